@@ -16,6 +16,8 @@ import { type BuildOptions, buildSync } from 'esbuild';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { compilerCommand } from '#tools/typescript/compiler';
 
+import { bundleProgram } from '../typescript/bundled-program.js';
+
 /** The scripts of pages, by the names that `htmlBundle` uses. */
 const PAGES = {
   'report-page': BUNDLE_OPTIONS.entryPoints[0],
@@ -29,11 +31,6 @@ const OUTPUT = join(ROOT, 'dist');
 const IMPORTS = { '#kit/*': './kit/*.js', '#cluster/*': './cluster/*.js' };
 
 const FOR_NODE = { absWorkingDir: ROOT, platform: 'node', target: 'node20', format: 'cjs', keepNames: true } satisfies BuildOptions;
-
-/** One file with everything but `external`. */
-function bundle(source: string, name: string, options: Partial<BuildOptions>): void {
-  buildSync({ ...FOR_NODE, ...options, bundle: true, entryPoints: [source], outfile: join(OUTPUT, name) });
-}
 
 function compileKit(): void {
   const names = readdirSync(join(ROOT, 'kit'), { recursive: true, encoding: 'utf8' });
@@ -52,9 +49,8 @@ rmSync(OUTPUT, { recursive: true, force: true });
 writeTypes();
 writeFileSync(join(OUTPUT, 'package.json'), `${JSON.stringify({ imports: IMPORTS }, null, 2)}\n`);
 compileKit();
-bundle('cluster/database/connect.ts', 'index.js', { packages: 'external', external: ['#kit/*'] });
-// People wait for this command, and one file loads sooner than a hundred of packages. The names of the other commands are in a `require`, which
-// would include all of them.
-bundle('cli/kv/packaged.ts', 'kv.js', { external: ['./commands/*'], minifyWhitespace: true });
+const client = { entryPoints: ['cluster/database/connect.ts'], outfile: join(OUTPUT, 'index.js') };
+buildSync({ ...FOR_NODE, ...client, bundle: true, packages: 'external', external: ['#kit/*'] });
+writeFileSync(join(OUTPUT, 'kv.js'), bundleProgram(ROOT, 'cli/kv/main.ts').code);
 for (const [name, entryPoint] of Object.entries(PAGES))
   buildSync({ ...BUNDLE_OPTIONS, absWorkingDir: ROOT, entryPoints: [entryPoint], write: true, outfile: join(OUTPUT, `${name}.js`) });

@@ -4,11 +4,13 @@
  * loads no compiler if the output is in `.cache/compiled`.
  */
 const { createHash } = require('node:crypto');
-const { mkdirSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
+const { readFileSync } = require('node:fs');
 const { enableCompileCache, flushCompileCache } = require('node:module');
 const path = require('node:path');
 
 const { install } = require('@cspotcode/source-map-support');
+
+const { readCacheFile, writeCacheFile } = require('./cache-file.js');
 
 const ROOT = path.join(__dirname, '..', '..');
 const FOLDER = path.join(ROOT, '.cache', 'compiled');
@@ -48,30 +50,10 @@ function compile(file) {
   const source = readFileSync(file, 'utf8');
   const key = createHash('sha256').update(`${SETTINGS}\n${file}\n${source}`).digest('hex');
   const entry = path.join(FOLDER, `${encodeURIComponent(path.relative(ROOT, file))}.js`);
-  const known = read(entry);
+  const known = readCacheFile(entry).toString();
   // An entry that another process is writing is not complete yet.
   if (known.startsWith(key) && known.endsWith(key)) return known.slice(key.length, -key.length);
   const output = require('@swc/core').transformSync(source, { ...OPTIONS, filename: file }).code;
-  write(entry, `${key}${output}${key}`);
+  writeCacheFile(entry, `${key}${output}${key}`);
   return output;
-}
-
-function read(entry) {
-  try {
-    return readFileSync(entry, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
-/** In a checkout that cannot be written, every process compiles the files itself. */
-function write(entry, text) {
-  try {
-    mkdirSync(FOLDER, { recursive: true });
-    // Two processes that write one file at the same time would mix their texts.
-    writeFileSync(`${entry}.${process.pid}`, text);
-    renameSync(`${entry}.${process.pid}`, entry);
-  } catch {
-    // The output is used without being kept.
-  }
 }
