@@ -3,8 +3,9 @@ export interface Change {
   readonly key: Uint8Array;
   /** `undefined`: the key was deleted. */
   readonly value: Uint8Array | undefined;
-  /** Of the transaction. Together with the commit timestamp it identifies the transaction. */
+  /** Of the transaction. */
   readonly startTimestamp: bigint;
+  /** Of the transaction. No other one has the same. */
   readonly commitTimestamp: bigint;
 }
 

@@ -5,13 +5,18 @@ import { printBytes } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 import { printTimestamp } from '#kit/timestamp';
 
-/** What happens to a transaction of the target: another one conflicts with it, or the copier never learns whether it has committed. */
-export type TargetFault = 'conflict' | 'lost before the commit' | 'lost after the commit' | undefined;
+/**
+ * What happens to a transaction of the target: another one conflicts with it, another copier is faster with the next transactions of the source, or the copier
+ * never learns whether it has committed.
+ */
+export type TargetFault = 'conflict' | 'another copier' | 'lost before the commit' | 'lost after the commit' | undefined;
 
 /** A target in memory. After each commit it must equal the source at its position. */
 export class ModelTarget implements CopyTarget {
   position = 0n;
   commits = 0;
+  /** The last position that another copier has written. */
+  copiedByOthers = 0n;
   private data = new Map<string, string>();
 
   /** @param history the transactions of the source @param faultOf the fault of the n-th transaction */
@@ -23,12 +28,20 @@ export class ModelTarget implements CopyTarget {
   async run(work: (transaction: CopyTransaction) => Promise<void>): Promise<void> {
     const fault = this.faultOf(++this.commits);
     // Its writes are lost. The work begins again.
-    if (fault === 'conflict') await this.attempt(work);
+    if (fault === 'conflict' || fault === 'another copier') await this.attempt(work);
+    if (fault === 'another copier') this.copyAhead();
+    const before = this.position;
     const commit = await this.attempt(work);
     if (fault === 'lost before the commit') throw new Unavailable('the commit has no answer');
     commit();
-    this.check();
+    this.check(before);
     if (fault === 'lost after the commit') throw new Unavailable('the commit has no answer');
+  }
+
+  private copyAhead(): void {
+    const next = this.history.filter(({ commitTimestamp }) => commitTimestamp > this.position).slice(0, 2);
+    this.position = this.copiedByOthers = next.at(-1)?.commitTimestamp ?? this.position;
+    this.data = dataAt(this.history, this.position);
   }
 
   /** @returns a function that commits */
@@ -47,8 +60,15 @@ export class ModelTarget implements CopyTarget {
     };
   }
 
-  private check(): void {
-    const expected = contentAt(this.history, this.position);
+  private check(before: bigint): void {
+    const who = before === this.copiedByOthers && before > 0n ? ', which another copier had written meanwhile' : '';
+    check(
+      this.position >= before,
+      'copied once',
+      () =>
+        `The target had the position ${printTimestamp(before)}${who}. Expected that it never goes back, found ${printTimestamp(this.position)} after a commit.`,
+    );
+    const expected = contentOf(dataAt(this.history, this.position));
     const found = contentOf(this.data);
     check(
       found === expected,
@@ -59,7 +79,7 @@ export class ModelTarget implements CopyTarget {
   }
 }
 
-function contentAt(history: readonly ChangedTransaction[], timestamp: bigint): string {
+function dataAt(history: readonly ChangedTransaction[], timestamp: bigint): Map<string, string> {
   const data = new Map<string, string>();
   for (const { commitTimestamp, changes } of history) {
     if (commitTimestamp > timestamp) break;
@@ -68,7 +88,7 @@ function contentAt(history: readonly ChangedTransaction[], timestamp: bigint): s
       else data.set(printBytes(key), printBytes(value));
     }
   }
-  return contentOf(data);
+  return data;
 }
 
 function contentOf(data: ReadonlyMap<string, string>): string {

@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { compactTo, storageWith } from '#grader/scenarios/raft/fake-messages';
+import { compactTo, heartbeat, storageWith } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -39,7 +39,7 @@ export const answering = gradedTest('lab5a', 'answer-pre-votes', {
   references: thesis('section 9.6'),
   docsAnchor: 'answering',
   async run(context) {
-    for (const part of [eachQuestion, severalAgreements, timerContinues, candidateAnswers]) await context.part(part);
+    for (const part of [eachQuestion, severalAgreements, timerContinues, candidateAnswers, keepsLeader]) await context.part(part);
   },
 });
 
@@ -54,7 +54,7 @@ async function eachQuestion(context: ScenarioContext): Promise<void> {
 
 /** Sends the question of node `from` to node 1. */
 function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, logTerm], agrees }: Question): void {
-  const { role, term: own, vote } = group.status(1);
+  const { role, term: own, vote, leader } = group.status(1);
   const responses = group.responsesTo(1, preVote({ from, to: 1, term }, { index, logTerm }));
   const what = `Node 1 is in term ${own}, and its log ends at 3@4. Node ${from}, whose log ends at ${index}@${logTerm}, asks for term ${term}`;
   const [answer, ...more] = ofType(responses, MessageType.MsgPreVoteResp);
@@ -66,7 +66,7 @@ function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, lo
   const yesOrNo = (yes: boolean): string => (yes ? 'yes' : 'no (reject)');
   check(answer.reject === !agrees, PROPERTY, () => `${what}. Expected the answer ${yesOrNo(agrees)}, found ${yesOrNo(!agrees)}.`);
   expectFields(answer, { from, term: agrees ? term : own, what: `${what}, and gets the answer ${yesOrNo(agrees)}` });
-  group.expect(1, { role, term: own, vote }, PROPERTY, `${what}. It got an answer, which changes nothing`);
+  group.expect(1, { role, term: own, vote, leader }, PROPERTY, `${what}. It got an answer, which changes nothing`);
 }
 
 function expectFields(
@@ -111,4 +111,13 @@ async function candidateAnswers(context: ScenarioContext): Promise<void> {
   const { term } = group.status(1);
   expectAnswer(group, 3, { term: term + 1, log: [3, 4], agrees: true });
   expectAnswer(group, 3, { term, log: [3, 4], agrees: false });
+}
+
+/** Its leader is silent, and its own election timeout, the longest one, has not elapsed. */
+async function keepsLeader(context: ScenarioContext): Promise<void> {
+  const storage = () => storageWith(LOG, { term: TERM, vote: 2 });
+  const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random: (bound) => bound - 1, storage });
+  group.responsesTo(1, heartbeat({ from: 2, to: 1, term: TERM }));
+  group.tick(1, ELECTION_TICKS);
+  for (const question of QUESTIONS) expectAnswer(group, 3, question);
 }

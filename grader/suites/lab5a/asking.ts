@@ -1,11 +1,12 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { compactTo, heartbeat, repeated, storageWith } from '#grader/scenarios/raft/fake-messages';
+import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { PreVoteGroup, ofType, receivers, yesTo } from './pre-vote-group';
+import { PreVoteGroup, noTo, ofType, receivers, yesTo } from './pre-vote-group';
 
 const PROPERTY = 'asking before an election';
 const TIMEOUTS = 12;
@@ -16,7 +17,8 @@ export const asking = gradedTest('lab5a', 'ask-first', {
   references: thesis('section 9.6'),
   docsAnchor: 'asking',
   async run(context) {
-    for (const part of [asksOthers, forgetsLeader, campaignsWithMajority, alone, asksAgain, candidateAsksAgain]) await context.part(part);
+    for (const part of [asksOthers, forgetsLeader, campaignsWithMajority, alone, asksAgain, candidateAsksAgain, onTime])
+      await context.part(part);
   },
 });
 
@@ -114,4 +116,29 @@ async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   group.expect(1, { role: 'follower', term, vote: 1 }, PROPERTY, what);
   const found = receivers(ofType(sent, MessageType.MsgPreVote));
   check(found === '2, 3', PROPERTY, () => `${what}. Expected a MsgPreVote to the nodes 2, 3, found receivers: ${found}.`);
+}
+
+/** Each round restarts the election timer, and answers that are no majority do not. */
+async function onTime(context: ScenarioContext): Promise<void> {
+  for (const random of [() => 0, (bound: number) => bound - 1]) {
+    const group = await PreVoteGroup.start(context, { size: 5, random });
+    let requests: readonly Message[] = [];
+    for (const since of ['its start', 'its first question', 'its second question']) {
+      const { electionTimeout } = group.driver(1).node.inspect();
+      for (let ticks = 1; ticks <= electionTimeout; ticks++) {
+        const [two, three] = requests;
+        if (ticks === ELECTION_TICKS / 2 && two && three) for (const answer of [yesTo(two), noTo(three)]) group.step(1, answer);
+        group.tick(1);
+        const sent = ofType(group.takeInFlight(), MessageType.MsgPreVote);
+        const isOver = ticks === electionTimeout;
+        const what = `The election timeout of node 1 has ${electionTimeout} ticks, and ${ticks} have passed since ${since}`;
+        check(
+          sent.length > 0 === isOver,
+          PROPERTY,
+          () => `${what}. Expected ${isOver ? 'a' : 'no'} question, found ${sent.length} MsgPreVote.`,
+        );
+        if (isOver) requests = sent;
+      }
+    }
+  }
 }

@@ -1,15 +1,13 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { addNode } from '#grader/scenarios/raft/changes';
+import { addNode, removeNode } from '#grader/scenarios/raft/changes';
 import { heartbeat } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { makeEntry } from '#kit/raft/message';
-import { MemoryRaftStorage } from '#kit/raft/storage';
-import { ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
+import { type Message, MessageType } from '#kit/wire/raft';
 
-import { PreVoteGroup, noTo, ofType, yesTo } from './pre-vote-group';
+import { PreVoteGroup, noTo, ofType, withChange, yesTo } from './pre-vote-group';
 
 const PROPERTY = 'rounds of pre-votes';
 
@@ -20,7 +18,8 @@ export const counting = gradedTest('lab5a', 'count-answers', {
   docsAnchor: 'counting-answers',
   async run(context) {
     const ofRounds = [oncePerMember, refusals, earlierRound, earlierTerm, earlierIncarnation, lateAnswers];
-    for (const part of [...ofRounds, leaderHeard, silentLeader, unappliedChange, silentLeaderAndChange]) await context.part(part);
+    const ofChanges = [unappliedChange, silentLeaderAndChange, removedMeanwhile, addedMeanwhile];
+    for (const part of [...ofRounds, leaderHeard, silentLeader, ...ofChanges]) await context.part(part);
   },
 });
 
@@ -132,15 +131,6 @@ async function unappliedChange(context: ScenarioContext): Promise<void> {
   expectStillAsking(group, [yesTo(two)], what);
 }
 
-/** Entry 1 of node 1 adds a member. */
-function withChange(context: ScenarioContext): Promise<PreVoteGroup> {
-  const storage = new MemoryRaftStorage();
-  const data = ConfChange.encode(addNode(4)).finish();
-  storage.append([makeEntry(1, 1, data, EntryType.EntryConfChange)]);
-  storage.setHardState({ term: 1, vote: 0, commit: 0 });
-  return PreVoteGroup.start(context, { size: 3, storage: (id) => (id === 1 ? storage : undefined) });
-}
-
 /** A node that may not campaign does not ask again when its election timeout has elapsed. It forgets its leader, and its old question. */
 async function silentLeaderAndChange(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
@@ -152,4 +142,35 @@ async function silentLeaderAndChange(context: ScenarioContext): Promise<void> {
   const what =
     'Node 1 asked, then heard from node 3, the leader of its term, that entry 1, which adds a member, is committed. An election timeout later it has applied the entry';
   expectStillAsking(group, [yesTo(two), yesTo(three)], `${what}. Nodes 2 and 3 agree to the question from before`);
+}
+
+/** A round begins with some members and ends with others. */
+async function removedMeanwhile(context: ScenarioContext): Promise<void> {
+  const five = await PreVoteGroup.start(context, { size: 5 });
+  const [two, three, four] = ask(five) as [Message, Message, Message];
+  five.step(1, yesTo(two));
+  five.apply(1, removeNode(2));
+  expectStillAsking(
+    five,
+    [yesTo(three)],
+    'Node 2 of 5 members has agreed, and was removed. Then node 3 agreed: 2 of 4 members',
+    yesTo(four),
+  );
+
+  const smaller = await PreVoteGroup.start(context, { size: 4 });
+  const [first] = ask(smaller) as [Message];
+  smaller.apply(1, removeNode(4));
+  expectStillAsking(smaller, [], 'Node 1 of 4 members has asked, and then node 4 was removed', yesTo(first));
+}
+
+async function addedMeanwhile(context: ScenarioContext): Promise<void> {
+  const group = await PreVoteGroup.start(context, { size: 3 });
+  const [two, three] = ask(group) as [Message, Message];
+  group.apply(1, addNode(4));
+  expectStillAsking(
+    group,
+    [yesTo(two)],
+    'Node 1 of 3 members has asked, and then node 4 was added. Node 2 agreed: 2 of 4 members',
+    yesTo(three),
+  );
 }

@@ -1,11 +1,13 @@
+import { addNode } from '#grader/scenarios/raft/changes';
 import { ELECTION_TICKS, type GroupOptions, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
-import { makeMessage } from '#kit/raft/message';
+import { describeConfChange, makeEntry, makeMessage } from '#kit/raft/message';
 import type { RaftStatus } from '#kit/raft/state';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { MemoryRaftStorage } from '#kit/raft/storage';
+import { ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
 /** The configuration of a node that has all parts up to this one. */
@@ -58,6 +60,10 @@ export class PreVoteGroup extends ScriptedGroup {
     this.call(id, 'ready and advance, until nothing is left to apply', () => driver.settle());
   }
 
+  apply(id: number, change: ConfChange): void {
+    this.call(id, `applyConfChange: ${describeConfChange(change)}`, (node) => node.applyConfChange(change));
+  }
+
   transfer(leader: number, target: number): void {
     this.call(leader, `transferLeader to node ${target}`, (node) => node.transferLeader(target));
   }
@@ -81,6 +87,15 @@ export class PreVoteGroup extends ScriptedGroup {
     const isLed = leader !== 0 && ids.includes(leader) && this.status(leader).role === 'leader';
     return isLed && ids.every((id) => this.status(id).term === term && this.status(id).leader === leader) ? leader : undefined;
   }
+}
+
+/** Entry 1 of node 1 adds a member. */
+export function withChange(context: ScenarioContext): Promise<PreVoteGroup> {
+  const storage = new MemoryRaftStorage();
+  const data = ConfChange.encode(addNode(4)).finish();
+  storage.append([makeEntry(1, 1, data, EntryType.EntryConfChange)]);
+  storage.setHardState({ term: 1, vote: 0, commit: 0 });
+  return PreVoteGroup.start(context, { size: 3, storage: (id) => (id === 1 ? storage : undefined) });
 }
 
 /** A fake pre-vote. @param term of the election that would follow */

@@ -8,7 +8,7 @@ import { TRANSFER_CONTEXT, hasContext } from '#kit/raft/context';
 import { makeMessage, messageName } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
-import { PreVoteGroup, ofType, preVote, receivers } from './pre-vote-group';
+import { PreVoteGroup, ofType, preVote, receivers, withChange } from './pre-vote-group';
 
 const PROPERTY = 'transfers with PreVote';
 
@@ -18,7 +18,7 @@ export const transferring = gradedTest('lab5a', 'transfer-with-pre-vote', {
   references: thesis('sections 3.10 and 4.2.3'),
   docsAnchor: 'leader-transfer',
   async run(context) {
-    for (const part of [transfers, marksRequests, marksNoOther, marksNoWaiting]) await context.part(part);
+    for (const part of [transfers, marksRequests, marksNoOther, marksNoWaiting, mayNotCampaign, leaderStays]) await context.part(part);
   },
 });
 
@@ -88,4 +88,20 @@ async function marksNoWaiting(context: ScenarioContext): Promise<void> {
     () =>
       `Node 2 received MsgTimeoutNow in term 1, while earlier messages waited to be sent. Expected the context TRANSFER_CONTEXT only in the vote requests of term 2, found it also in: ${found}.`,
   );
+}
+
+/** The rules of part 3a hold for this election, too. */
+async function mayNotCampaign(context: ScenarioContext): Promise<void> {
+  const group = await withChange(context);
+  group.step(1, heartbeat({ from: 3, to: 1, term: 1 }, 1));
+  group.step(1, makeMessage(MessageType.MsgTimeoutNow, 1, { from: 3, term: 1 }));
+  const what = 'Node 1 knows that entry 1, which adds a member, is committed, and has not applied it. It receives MsgTimeoutNow';
+  group.expect(1, { role: 'follower', term: 1 }, PROPERTY, what);
+}
+
+async function leaderStays(context: ScenarioContext): Promise<void> {
+  const group = await PreVoteGroup.led(context, { size: 3 });
+  const { term } = group.status(1);
+  group.step(1, makeMessage(MessageType.MsgTimeoutNow, 1, { from: 2, term }));
+  group.expect(1, { role: 'leader', term }, PROPERTY, 'Node 1 leads, and receives MsgTimeoutNow');
 }

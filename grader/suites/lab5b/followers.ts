@@ -18,7 +18,17 @@ export const followers = gradedTest('lab5b', 'follower-reads', {
   references: thesis('section 6.4'),
   docsAnchor: 'reads-of-followers',
   async run(context) {
-    for (const part of [asksLeader, behind, manyAtOnce, withoutLeader, snapshotFirst, waitingQuestion, waitingAnswer])
+    for (const part of [
+      asksLeader,
+      behind,
+      manyAtOnce,
+      withoutLeader,
+      snapshotFirst,
+      waitingQuestion,
+      waitingAnswer,
+      equalContexts,
+      lowerIndexLater,
+    ])
       await context.part(part);
   },
 });
@@ -120,4 +130,36 @@ async function waitingAnswer(context: ScenarioContext): Promise<void> {
   await group.settle();
   const what = 'Node 1 began a round for the read "b" while its answer to node 2, with the index of the read "a", waited to be sent';
   group.expectAnswered(['a', 'b'], PROPERTY, `${what}. Then all messages arrived`);
+}
+
+/** Each host numbers its own reads. */
+async function equalContexts(context: ScenarioContext): Promise<void> {
+  const group = await ReadGroup.led(context, { size: 3 });
+  group.read(1, 'first');
+  const responses = group.answerHeartbeats();
+  for (const id of group.ids) group.read(id, `of node ${id}`, bytesOf('same'));
+  await group.settle();
+  for (const response of responses) group.step(1, response);
+  await group.settle();
+  const what = 'While a round was in flight, each node began a read with the context "same". Then all messages arrived';
+  group.expectAnswered(['of node 1', 'of node 2', 'of node 3'], PROPERTY, what);
+}
+
+/** The answers of the leader overtake each other. */
+async function lowerIndexLater(context: ScenarioContext): Promise<void> {
+  const group = await ReadGroup.led(context, { size: 3 });
+  const { term, applied } = group.status(3);
+  for (const name of ['a', 'b']) group.read(3, name);
+  group.takeInFlight();
+  for (const [name, index] of [
+    ['b', applied + 1],
+    ['a', applied],
+  ] as const)
+    group.step(3, makeMessage(MessageType.MsgReadIndexResp, 3, { from: 1, term, index, context: bytesOf(name) }));
+  const what = `Node 3 has applied entry ${applied}. It receives ${applied + 1} as the index of the read "b", and then ${applied} as that of "a"`;
+  group.expectAnswered(['a'], PROPERTY, what);
+  group.expectWaiting(['b'], PROPERTY, what);
+  const { index } = group.propose(1, bytesOf('new'));
+  await group.run(2 * HEARTBEAT_TICKS, [1]);
+  group.expectSees('b', index, PROPERTY, `${what}. Then it has applied entry ${index}`);
 }

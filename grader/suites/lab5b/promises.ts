@@ -4,6 +4,7 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { contextOf } from '#kit/raft/context';
 import { makeMessage, messageName } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -98,9 +99,17 @@ async function againstPreVotes(context: ScenarioContext): Promise<void> {
       [MessageType.MsgAppend, false],
       [MessageType.MsgHeartbeat, false],
     ] as const) {
-      const found = ignoresForPromise(group.driver(2).node.inspect(), makeMessage(msgType, 2, { from: 3, term: term + 1 }));
+      const found = ignoresForPromise(
+        group.driver(2).node.inspect(),
+        makeMessage(msgType, 2, { from: 3, term: term + 1, ...ofRound(msgType) }),
+      );
       const what = `The promise of node 2 ${isPromised ? 'lasts' : 'has ended'}, and a ${messageName(msgType)} arrives`;
       check(found === ignored, PROPERTY, () => `${what}. Expected ${ignored} from ignoresForPromise, found ${found}.`);
     }
   }
+}
+
+/** A pre-vote has a context, too: that of its round. */
+function ofRound(msgType: MessageType): Partial<Message> {
+  return msgType === MessageType.MsgPreVote ? { context: contextOf(7) } : {};
 }

@@ -18,6 +18,8 @@ export interface ReadGroupOptions extends GroupOptions {
 
 interface Read {
   readonly name: string;
+  /** The node that wants to read. */
+  readonly id: number;
   readonly context: Uint8Array;
   /** The index up to which the node had applied the log when it was allowed to answer; `undefined` before. */
   applied: number | undefined;
@@ -58,19 +60,18 @@ export class ReadGroup extends ScriptedGroup {
   }
 
   private answer(context: Uint8Array, id: number, applied: number): void {
-    const read = this.reads.find((other) => equalBytes(other.context, context) && other.applied === undefined);
+    const read = this.reads.find((other) => other.id === id && equalBytes(other.context, context) && other.applied === undefined);
     check(
       read !== undefined,
       'answers to reads',
-      () => `Expected that takeReadable of node ${id} returns the context of each read once, found ${printBytes(context)}.`,
+      () => `Expected that takeReadable of node ${id} returns the context of each of its own reads once, found ${printBytes(context)}.`,
     );
     read.applied = applied;
   }
 
-  /** A node wants to read. @param name no other read has it */
-  read(id: number, name: string): void {
-    const context = bytesOf(name);
-    this.reads.push({ name, context, applied: undefined });
+  /** A node wants to read. @param name no other read has it @param context no other read of this node has it */
+  read(id: number, name: string, context = bytesOf(name)): void {
+    this.reads.push({ name, id, context, applied: undefined });
     this.call(id, `readIndex "${name}"`, (node) => node.readIndex(context));
   }
 

@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { foundersStorage, removeNode } from '#grader/scenarios/raft/changes';
+import { addNode, foundersStorage, removeNode } from '#grader/scenarios/raft/changes';
 import { HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -17,7 +17,17 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
   references: thesis('section 6.4'),
   docsAnchor: 'one-round-for-many-reads',
   async run(context) {
-    for (const part of [nextRound, earlierRound, earlierHeartbeat, oncePerMember, lostHeartbeats, removedMembers]) await context.part(part);
+    for (const part of [
+      nextRound,
+      earlierRound,
+      earlierHeartbeat,
+      oncePerMember,
+      lostHeartbeats,
+      removedMembers,
+      addedMember,
+      waitingLonger,
+    ])
+      await context.part(part);
   },
 });
 
@@ -110,4 +120,32 @@ async function removedMembers(context: ScenarioContext): Promise<void> {
   five.apply(1, removeNode(5));
   five.step(1, responses[0]!);
   five.expectWaiting(['b'], PROPERTY, 'Node 5 of 5 members has answered the leader, and was removed. Then node 2 answered: 2 of 4 members');
+}
+
+async function addedMember(context: ScenarioContext): Promise<void> {
+  const group = await ReadGroup.led(context, { size: 3, changesMembers: true, storage: () => foundersStorage([1, 2, 3]) });
+  group.read(1, 'a');
+  const [two, three] = group.answerHeartbeats() as [Message, Message];
+  group.apply(1, addNode(4));
+  group.step(1, two);
+  const what = 'Node 1 of 3 members began a round, and then node 4 was added. Node 2 answered: 2 of 4 members';
+  group.expectWaiting(['a'], PROPERTY, what);
+  group.step(1, three);
+  group.expectAnswered(['a'], PROPERTY, `${what}. Then node 3 answered`);
+}
+
+/** Repeated heartbeats belong to the same round. Otherwise no round would end if responses take longer than a heartbeat interval. */
+async function waitingLonger(context: ScenarioContext): Promise<void> {
+  const group = await ReadGroup.led(context, { size: 5 });
+  group.read(1, 'a');
+  const [two, three] = group.answerHeartbeats() as [Message, Message];
+  group.step(1, two);
+  group.read(1, 'b');
+  group.tick(1, 2 * HEARTBEAT_TICKS);
+  group.takeInFlight();
+  group.step(1, three);
+  const what =
+    'Node 2 of 5 answered in the round for the read "a". Then the read "b" began, heartbeats were repeated, and node 3 answered the first one';
+  group.expectAnswered(['a'], PROPERTY, what);
+  group.expectWaiting(['b'], PROPERTY, what);
 }

@@ -3,14 +3,15 @@
  * point of a replacement: after each message that is delivered.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
-import { START } from '#grader/scenarios/raft/changes';
+import { START, addNode } from '#grader/scenarios/raft/changes';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { bytesOf } from '#kit/bytes';
 import { describeConfState } from '#kit/raft/conf-state';
 import { makeEntry } from '#kit/raft/message';
-import { ConfChangeV2, EntryType } from '#kit/wire/raft';
+import { ConfChange, ConfChangeV2, EntryType } from '#kit/wire/raft';
 
 import { add, changeOf, learn } from './joint-changes';
 import { JointGroup, confStateOf } from './joint-group';
@@ -26,7 +27,7 @@ export const lostLeaders = gradedTest('lab5c', 'lost-leader', {
   references: paper('section 6'),
   docsAnchor: 'a-lost-leader',
   async run(context) {
-    await context.part(() => waitsForChange(context));
+    for (const part of [waitsForChange, waitsOnlyForChanges]) await context.part(part);
     let delivered = 0;
     while (await loseLeaderAfter(context, delivered)) delivered++;
     check(delivered > 0, PROPERTY, () => 'Expected messages after a change was proposed, found none.');
@@ -77,4 +78,36 @@ async function waitsForChange(context: ScenarioContext): Promise<void> {
   const what = `Node 2 knows that entry ${index}, which changes the voters, is committed, and has not applied it`;
   check(found.term === term, PROPERTY, () => `${what}. Expected that it does not campaign, found a ${found.role} in term ${found.term}.`);
   await group.expectElection([2, 3, 4], PROPERTY, `${what}. Then it has applied it`);
+}
+
+const DATA = {
+  [EntryType.EntryNormal]: bytesOf('x'),
+  [EntryType.EntryConfChange]: ConfChange.encode(addNode(4)).finish(),
+  [EntryType.EntryConfChangeV2]: ConfChangeV2.encode(changeOf([add(4)])).finish(),
+};
+
+/** The types of the entries that node 2 has not applied, how many of them it knows to be committed, and whether it may campaign. */
+const UNAPPLIED = [
+  [[EntryType.EntryNormal], 1, true],
+  [[EntryType.EntryNormal, EntryType.EntryConfChangeV2], 1, true],
+  [[EntryType.EntryNormal, EntryType.EntryConfChangeV2, EntryType.EntryNormal], 3, false],
+  [[EntryType.EntryConfChange], 1, false],
+] as const;
+
+async function waitsOnlyForChanges(context: ScenarioContext): Promise<void> {
+  for (const [types, committed, mayCampaign] of UNAPPLIED) {
+    const entries = types.map((type, i) => makeEntry(START.term, START.index + 1 + i, DATA[type], type));
+    const commit = START.index + committed;
+    const group = await JointGroup.of(context, {
+      confState: BEFORE,
+      prepare: (storage) => {
+        storage.append(entries);
+        storage.setHardState({ term: START.term, vote: 0, commit });
+      },
+    });
+    group.campaign(2);
+    const log = entries.map(({ index, entryType }) => `entry ${index} of type ${EntryType[entryType]}`).join(', ');
+    const what = `Node 2 has not applied ${log}. Its commit index is ${commit}, and its election timeout has elapsed`;
+    group.expect(2, { role: mayCampaign ? 'candidate' : 'follower' }, PROPERTY, what);
+  }
 }

@@ -24,7 +24,7 @@ const DROPPED: readonly Step[] = [
 
 export const orderOfStates = gradedTest('lab6b', 'order-of-states', {
   title:
-    'An index that is added passes delete-only, write-only and backfill before it is public; one that is dropped passes them in the other direction',
+    'An index that is added passes delete-only, write-only and backfill before it is public; one that is dropped passes write-only and delete-only',
   points: 3,
   seeds: 1,
   recordsName: true,

@@ -29,7 +29,7 @@ export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   seeds: 40,
   docsAnchor: 'copying',
   async run(context) {
-    for (const part of [withoutFaults, withFaults]) await context.part(part);
+    for (const part of [withoutFaults, withFaults, withAnotherCopier]) await context.part(part);
   },
 });
 
@@ -40,6 +40,12 @@ async function withoutFaults(context: ScenarioContext): Promise<void> {
 async function withFaults(context: ScenarioContext): Promise<void> {
   const { choices } = context.simulation;
   await copyAll(context, (transaction) => FAULTS[choices.choose(CHOICE, 0, transaction, 2 * FAULTS.length)]);
+}
+
+/** A copier that seemed to have crashed still works. */
+async function withAnotherCopier(context: ScenarioContext): Promise<void> {
+  const { choices } = context.simulation;
+  await copyAll(context, (transaction) => (choices.choose(CHOICE, 0, transaction, 4) === 0 ? 'another copier' : undefined));
 }
 
 /** After a fault, another copier begins, at the position of the target or before it. */
@@ -60,7 +66,7 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
     const isDone = await tracedCall({ simulation, actor: 'copier' }, { call: () => what }, () =>
       copied(copy(target, { transactions, resolved })),
     );
-    const expected = resolved > position ? resolved : position;
+    const expected = [position, target.copiedByOthers].reduce((max, other) => (other > max ? other : max), resolved);
     check(
       !isDone || target.position === expected,
       'copied once',
