@@ -9,6 +9,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { checkIndex } from '#harness/scenario/sql/check-index';
 import { handleOfId } from '#harness/scenario/sql/numbers-table';
 import { SqlCluster } from '#harness/scenario/sql/sql-cluster';
+import { untilAnswered } from '#harness/scenario/sql/until-answered';
 import { lockKey } from '#kit/mvcc/keys';
 import { indexPrefix, rowKey } from '#kit/sql/keys';
 
@@ -61,12 +62,15 @@ async function simulate(context: ScenarioContext): Promise<void> {
   await operator.run();
   context.heal();
   await waitUntil(context, 'All SQL nodes serve again', () => cluster.nodes.every(({ service }) => service !== undefined), DONE_WITHIN_MS);
-  // A node that crashed before the schema had the job has done nothing.
-  if ((await owner!.service!.host.readSchema()).tables[0]!.indexes.length === 0) void cluster.addIndex(owner!);
+  // A node that crashed before the schema had the job has done nothing. A node works on its own jobs in the background.
+  await untilAnswered(context.simulation, async () => {
+    if ((await owner!.service!.host.readSchema()).tables[0]!.indexes.length === 0) await cluster.beginIndex(owner!);
+  });
   const isDone = (): boolean => cluster.nodes.every((node) => cluster.stateOn(node) === 'public');
   await waitUntil(context, 'The index is public after all faults have ended', isDone, DONE_WITHIN_MS);
   workload.stop();
   await Promise.all(clients);
-  for (const { service } of cluster.nodes) await checkIndex(service!, cluster.log, cluster.lastIndexId);
+  for (const { service } of cluster.nodes)
+    await untilAnswered(context.simulation, () => checkIndex(service!, cluster.log, cluster.lastIndexId));
   cluster.log.checkUpdates();
 }

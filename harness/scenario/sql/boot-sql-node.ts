@@ -9,6 +9,8 @@ import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { SchemaTimes } from '#sql/catalogue/schema-times';
 import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
 
+import { untilAnswered } from './until-answered';
+
 /** Short, so that the locks of a dead node do not stop a short run for long. */
 const LOCK_TTL_MS = 200;
 
@@ -33,7 +35,7 @@ export async function bootSqlNode(interfaces: NodeInterfaces, code: ModuleScope,
   const { NodeHost: Host } = code.load<{ NodeHost: typeof NodeHost }>('#sql/catalogue/node-host');
   const schema = new Schema(clientOf(interfaces, code, options.scheduler), runtime, options.times);
   const upkeep = new Upkeep(schema, (message) => runtime.log(message));
-  await upkeep.start();
+  await untilAnswered(runtime, () => upkeep.start());
   return { schema, upkeep, host: new Host(schema), code };
 }
 
