@@ -42,6 +42,10 @@ export function listOption(flags: string, description: string): Option {
   return repeatable<string>(flags, description, (list, before) => (before === undefined ? list : `${before},${list}`));
 }
 
+export function assumeOption(): Option {
+  return listOption('--assume <parts>', 'take these parts (comma-separated) from the reference; they earn no points');
+}
+
 /** Of an option that cannot be repeated, the last value counts. `warn` is called for each value that does not. */
 export function reportReplacedValues(command: Command, warn: (line: string) => void): void {
   for (const option of command.options) {

@@ -22,7 +22,7 @@ import { ClassProgress } from '#cli/class/class-progress';
 import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { integer, listOption, positiveInteger, testOption, workersOption } from '#cli/options';
+import { assumeOption, integer, listOption, positiveInteger, testOption, workersOption } from '#cli/options';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 
@@ -45,7 +45,7 @@ export function define(command: Command): Action {
     .requiredOption('--out <dir>', 'folder for the results; run the same command again to continue an interrupted run')
     .addOption(listOption('--parts <parts>', 'labs or parts (comma-separated; default: all but optional ones)'))
     .option('--since <file>', 'the class.json of an earlier run: show what has changed')
-    .addOption(listOption('--assume <parts>', 'take these parts (comma-separated) from the reference; they earn no points'))
+    .addOption(assumeOption())
     .addOption(testOption())
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
     .option('--seed-base <n>', 'the first seed', integer, 1)

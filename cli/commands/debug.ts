@@ -15,7 +15,7 @@ import { withFailingRun } from '#cli/debug/failing-run';
 import { withFreeRun } from '#cli/debug/with-free-run';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { integer, listOption, positiveInteger, solutionOption } from '#cli/options';
+import { assumeOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 
 interface DebugFlags {
@@ -34,7 +34,7 @@ export function define(command: Command): Action {
   command
     .argument('[part]', 'the part of the test')
     .addOption(solutionOption('labs'))
-    .addOption(listOption('--assume <parts>', 'take these parts (comma-separated) from the reference'))
+    .addOption(assumeOption())
     .option('--replay <file>', 'the run in this file, which is written with a report')
     .option('--test <text>', 'the test whose name or title contains this text')
     .option('--seed <n>', 'the seed of the run (default: one that fails, or 1)', integer)

@@ -5,13 +5,13 @@ import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
 import type * as GradingFile from '#cli/grade/grading';
-import { integer, listOption, positiveInteger, solutionOption, testOption, workersOption } from '#cli/options';
+import { assumeOption, integer, positiveInteger, solutionOption, testOption, workersOption } from '#cli/options';
 
 export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts (default: all but optional ones)')
     .addOption(solutionOption('labs'))
-    .addOption(listOption('--assume <parts>', 'take these parts (comma-separated) from the reference; they earn no points'))
+    .addOption(assumeOption())
     .addOption(testOption())
     .option('--seed <n>', 'only this seed, and print what happened in it', integer)
     .option('--replay <file>', 'only the run in this file, which is written with a report')

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { autograderArchive } from '#cli/gradescope/autograder-archive';
-import { integer, listOption, positiveInteger, testOption, workersOption } from '#cli/options';
+import { assumeOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
 import { print } from '#cli/print';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type TestTexts, select } from '#grader/run/plan';
@@ -28,7 +28,7 @@ export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts (default: all but optional ones)')
     .requiredOption('--out <FILE>', 'the file to write: autograder.zip')
-    .addOption(listOption('--assume <parts>', 'take these parts (comma-separated) from the reference; they earn no points'))
+    .addOption(assumeOption())
     .addOption(testOption())
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
     .option('--seed-base <n>', 'the first seed (default: 1)', integer)

@@ -3,8 +3,10 @@ import type { Command } from 'commander';
 import { nextStep } from '#grader/next/next-step';
 import { styleFor } from '#grader/output/terminal';
 import { type TestTexts, select } from '#grader/run/plan';
+import type { GradedCode } from '#grader/run/replay-command';
 import type { TestResult } from '#grader/run/results';
-import { findSolution, foldersFor, type Solution } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/solution';
+import { UsageError } from '#grader/usage-error';
 import { PARTS } from '#kit/parts';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
@@ -12,13 +14,14 @@ import { findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
 import { type NextTest, printAllPass, printNext } from '#cli/next/print-next';
 import { ShownHints } from '#cli/next/shown-hints';
-import { solutionOption, testOption, workersOption } from '#cli/options';
+import { assumeOption, solutionOption, testOption, workersOption } from '#cli/options';
 import { printError } from '#cli/print';
 
 interface NextFlags {
   readonly test?: TestTexts;
   readonly more?: boolean;
   readonly solution: string;
+  readonly assume?: string;
   readonly workers?: number;
 }
 
@@ -28,16 +31,20 @@ export function define(command: Command): Action {
     .addOption(testOption())
     .option('--more', 'show the next hint for the same test')
     .addOption(solutionOption('labs'))
+    .addOption(assumeOption())
     .addOption(workersOption());
   return next;
 }
 
 /** Shows the one test to work on now. */
-async function next(parts: readonly string[], { solution: name, workers, test: text, more = false }: NextFlags): Promise<ExitCode> {
-  const { parts: selected, tests } = select({ parts, test: text });
+async function next(parts: readonly string[], { solution: name, assume, workers, test: text, more = false }: NextFlags): Promise<ExitCode> {
+  const { parts: selected, tests, assumed } = select({ parts, assume, test: text });
   const solution = findSolution(name);
-  const test = await findNext(solution, selected, {
+  const graded = selected.filter((part) => !assumed.has(part.name));
+  if (graded.length === 0) throw new UsageError(`--assume ${assume}: no part is left to work on.`);
+  const test = await findNext(solution, graded, {
     tests,
+    assumed,
     workers,
     grading: (part) => printError(`Grading ${part.name} …`),
   });
@@ -46,10 +53,10 @@ async function next(parts: readonly string[], { solution: name, workers, test: t
     return EXIT.pass;
   }
   if (test === undefined) {
-    process.stdout.write(printAllPass(selected, PARTS[PARTS.indexOf(selected.at(-1)!) + 1]));
+    process.stdout.write(printAllPass(graded, PARTS[PARTS.indexOf(graded.at(-1)!) + 1]));
     return EXIT.pass;
   }
-  const described = describe(test, solution);
+  const described = describe(test, { solution, assumed });
   const shown = new ShownHints(solution, test.id, described.hints);
   const count = more ? Math.min(shown.count + 1, described.hints.length) : described.section?.hint === undefined ? 0 : 1;
   process.stdout.write(more ? printHint(described, count) : printNext(described));
@@ -57,11 +64,11 @@ async function next(parts: readonly string[], { solution: name, workers, test: t
   return test.verdict === 'unknown' ? EXIT.internalError : EXIT.pointsLost;
 }
 
-function describe(test: TestResult, solution: Solution): NextTest {
+function describe(test: TestResult, { solution, assumed }: GradedCode): NextTest {
   const part = PARTS.find(({ name }) => test.id.startsWith(`${name}/`))!;
   return {
     test,
-    ...nextStep(test, Object.values(foldersFor(solution, [part], new Set()))),
+    ...nextStep(test, Object.values(foldersFor(solution, [part], assumed))),
     // The replay command without its seed: all seeds of this test.
     command: test.failure!.replay.replace(/ --seed \d+/, ''),
     columns: styleFor(process.stdout).columns,

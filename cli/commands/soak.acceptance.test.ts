@@ -16,3 +16,10 @@ test('a soak ends when its time is over, in the middle of a round, and names the
   expect(stdout).toContain('The time was too short to run: lab2b/');
   expect(status).toBe(EXIT.pass);
 });
+
+test('a soak takes assumed parts from the reference, and so does the command that replays its failure', async () => {
+  const { stdout } = await runTypekv('soak', '--part', 'lab4', '--assume', 'lab4a,lab4c', '--minutes', '5');
+  expect(stdout).toContain('not implemented yet: lab4b: ');
+  expect(stdout).not.toContain('not implemented yet: lab4a: ');
+  expect(stdout).toContain('--assume lab4a,lab4c');
+});

@@ -12,7 +12,7 @@ import { styleFor } from '#grader/output/terminal';
 import { checkWritable, writeResults } from '#grader/output/write-results';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { integer, solutionOption, workersOption } from '#cli/options';
+import { assumeOption, integer, solutionOption, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { requireCheckout } from '#cli/require-checkout';
 import type * as QueuedRoundsFile from '#cli/soak/queued-rounds';
@@ -25,6 +25,7 @@ interface SoakFlags {
   readonly part: string;
   readonly minutes: number;
   readonly solution: string;
+  readonly assume?: string;
   readonly seedBase: number;
   readonly workers?: number;
   readonly json?: string;
@@ -37,6 +38,7 @@ export function define(command: Command): Action {
     .requiredOption('--part <part>', 'the part, or the lab')
     .option('--minutes <n>', 'how long', Number.parseFloat, 20)
     .addOption(solutionOption('labs'))
+    .addOption(assumeOption())
     .option('--later-stubs', 'take every file of a later part from the stubs')
     .option('--seed-base <n>', 'the first seed', integer, 1_000_000)
     .addOption(workersOption())
@@ -57,7 +59,8 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 async function soak(flags: SoakFlags): Promise<ExitCode> {
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);
-  const selection = select({ parts: [flags.part] });
+  const selection = select({ parts: [flags.part], assume: flags.assume });
+  if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to soak.`);
   const solution = findSolution(flags.solution);
   const { folders, discard } = await foldersOf(solution, selection, flags);
   print(`Soaking ${flags.part} with the code of ${solution.name}, ${quantity(flags.minutes, 'minute')}, seeds from ${flags.seedBase} on …`);
@@ -81,7 +84,7 @@ async function roundsFor(solution: Solution, folders: PartFolders, selection: Se
   // Loaded only here: the npm package does not have it.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { QueuedRounds } = require('#cli/soak/queued-rounds') as typeof QueuedRoundsFile;
-  return QueuedRounds.connect(queue, { solution, folders, parts: selection.parts, loadsLaterParts: laterStubs });
+  return QueuedRounds.connect(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
 }
 
 /** The sums over all rounds, and the round in flight. */
@@ -144,7 +147,8 @@ class SoakSession {
     const parts = this.selection.parts.map((part) => {
       const tests = this.selection.tests.flatMap(({ test }) => (test.part === part.name ? (this.totals.get(test.id) ?? []) : []));
       const points = (value: (test: TestResult) => number): number => tests.reduce((total, test) => total + value(test), 0);
-      return { part: part.name, earned: points((test) => test.earned), possible: points((test) => test.points), assumed: false, tests };
+      const assumed = this.selection.assumed.has(part.name);
+      return { part: part.name, earned: points((test) => test.earned), possible: points((test) => test.points), assumed, tests };
     });
     return {
       schema: 1,
@@ -163,16 +167,16 @@ class SoakSession {
 async function foldersOf(solution: Solution, { parts, assumed }: Selection, { laterStubs }: SoakFlags): Promise<MadeFolders> {
   if (laterStubs !== true) return { folders: foldersFor(solution, parts, assumed), discard: () => undefined };
   requireCheckout('--later-stubs');
-  const made = await makeLaterStubs(solution, parts);
+  const made = await makeLaterStubs(solution, parts, assumed);
   process.once('exit', made.discard);
   return made;
 }
 
 /** Loaded only here: the generator of stubs loads a compiler. */
-function makeLaterStubs(solution: Solution, parts: readonly Part[]): Promise<MadeFolders> {
+function makeLaterStubs(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): Promise<MadeFolders> {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { withLaterStubs } = require('#grader/run/later-stubs') as typeof LaterStubs;
-  return withLaterStubs(solution, parts);
+  return withLaterStubs(solution, parts, assumed);
 }
 
 function add(before: TestResult | undefined, more: TestResult): TestResult {

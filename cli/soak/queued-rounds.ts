@@ -2,18 +2,17 @@ import { type GradeJob, type JobEnd, type JobQueue, encodeFiles } from '#grader/
 import { SharedQueue } from '#grader/class/jobs/shared-queue';
 import { filesOfPart } from '#grader/class/submissions/take-files';
 import { writeReport } from '#grader/output/write-report';
-import type { PlannedTest } from '#grader/run/plan';
+import type { PlannedTest, Selection } from '#grader/run/plan';
 import type { TestResult } from '#grader/run/results';
 import type { Solution } from '#grader/run/solution';
 import type { PartFolders } from '#grader/worker/task';
-import type { Part } from '#kit/parts';
 
 import type { Rounds } from './rounds';
 
 export interface SoakedCode {
   readonly solution: Solution;
   readonly folders: PartFolders;
-  readonly parts: readonly Part[];
+  readonly selection: Pick<Selection, 'parts' | 'assumed'>;
   readonly loadsLaterParts: boolean;
 }
 
@@ -29,9 +28,12 @@ export class QueuedRounds implements Rounds {
   ) {}
 
   /** @throws UsageError if there is no server at this address */
-  static async connect(url: string, { solution, folders, parts, loadsLaterParts }: SoakedCode): Promise<QueuedRounds> {
+  static async connect(
+    url: string,
+    { solution, folders, selection: { parts, assumed }, loadsLaterParts }: SoakedCode,
+  ): Promise<QueuedRounds> {
     const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
-    const options = { parts: parts.map(({ name }) => name), assumed: [], seeds: null, seedBase: 1 };
+    const options = { parts: parts.map(({ name }) => name), assumed: [...assumed], seeds: null, seedBase: 1 };
     return new QueuedRounds(await SharedQueue.connect(url), {
       options,
       files: encodeFiles(files),

@@ -19,10 +19,14 @@ export interface MadeFolders {
  * A copy of `solution` in which every file of a part after `parts` is a stub, also in a folder that parts share. It shows
  * that a finished part needs nothing of a later one. The stubs are generated, because `labs/` may have been edited.
  */
-export async function withLaterStubs(solution: Solution, parts: readonly Part[]): Promise<MadeFolders> {
+export async function withLaterStubs(
+  solution: Solution,
+  parts: readonly Part[],
+  assumed: ReadonlySet<string> = new Set(),
+): Promise<MadeFolders> {
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
   const home = mkdtempSync(join(tmpdir(), 'typekv-later-stubs-'));
-  for (const [folder, path] of Object.entries(foldersFor(solution, parts, new Set()))) {
+  for (const [folder, path] of Object.entries(foldersFor(solution, parts, assumed))) {
     cpSync(path, join(home, folder), { recursive: true });
   }
   const { files } = await generateStubs({ root: PROJECT_ROOT, check: true });

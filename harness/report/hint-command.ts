@@ -2,10 +2,10 @@
  * The command that shows the next hint for a test.
  *
  * @param testId `lab1/scan-bounds`
- * @param replay the replay command, which names the solution if it is not `labs`
+ * @param replay the replay command, which names the solution if it is not `labs`, and the assumed parts
  */
 export function hintCommand(testId: string, replay: string): string {
   const [part, name] = testId.split('/');
-  const [solution = ''] = / --solution (?:'[^']*'|"[^"]*"|\S+)/.exec(replay) ?? [];
-  return `npx typekv next ${part} --test ${name} --more${solution}`;
+  const code = replay.match(/ --(?:solution|assume) (?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
+  return `npx typekv next ${part} --test ${name} --more${code.join('')}`;
 }
