@@ -182,7 +182,8 @@ const PROPERTY_ANCHORS: Readonly<Record<GradedProperty | 'assertion' | 'determin
   'messages per command': 'lab5d#messages',
   'order of applying': 'lab5d#applying',
   'syncs per command': 'lab5d#syncs',
-  'time per command': 'lab5d#time',
+  // Each of these tests has a section of its own.
+  'time per command': {},
 
   'data of removed peers': 'lab3b#removing-this-peer',
   'one peer per store': 'lab3b#proposing-a-change-of-peers',

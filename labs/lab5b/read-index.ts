@@ -47,8 +47,8 @@ export function handleReadIndexResponse(state: RaftState, message: Message): voi
  * No read gets an index before an entry of the leader's term is committed. Until then, the leader may not know which of its last entries its
  * predecessor has committed: its own commit index can be too low.
  *
- * With leases (`config.lease`), a round that ends extends the lease. While the leader has a lease, reads need no round: their index is the present
- * commit index.
+ * With leases (`config.lease`), a round that begins sets `reads.roundBeganAt`, and a round that ends extends the lease. While the leader has a lease, reads
+ * need no round: their index is the present commit index.
  */
 export function continueReads(state: RaftState): void {
   throw new NotImplemented('lab5b: continueReads');
@@ -80,7 +80,7 @@ export function countResponse(state: RaftState, message: Message): void {
 
 /**
  * This node has stopped leading, or leads a later term. The reads that wait or are being confirmed are dropped: the nodes that asked ask again. So is the
- * lease. Reads with a known index stay.
+ * lease, and `hasTransferred` becomes false. Reads with a known index stay.
  */
 export function dropReads(state: RaftState): void {
   throw new NotImplemented('lab5b: dropReads');

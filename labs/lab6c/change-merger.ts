@@ -26,7 +26,7 @@ export class ChangeMerger {
 
   /**
    * Adds the answer to a request for `range`. It has all changes of this range with commit timestamps above `resolvedIn(range)`, as it was when the request was
-   * sent, up to `found.resolved`. Some of them may have been added since then, by answers for other ranges: these are dropped.
+   * sent, up to `found.resolved`, and no later ones. Some of them may have been added since then, by answers for other ranges: these are dropped.
    */
   add(range: KeyRange, found: RegionChanges): void {
     throw new NotImplemented('lab6c: ChangeMerger.add');

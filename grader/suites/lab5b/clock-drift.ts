@@ -9,7 +9,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 
-import { LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
+import { LEASE_MS, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
 
 const PROPERTY = 'clock drift';
 
@@ -44,26 +44,35 @@ async function readIndexIsSafe(context: ScenarioContext, clocks: Clocks): Promis
 }
 
 async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<void> {
-  const { isOld, what } = await readWhileReplaced(context, clocks, true);
+  const { isOld, what, leaderMs } = await readWhileReplaced(context, clocks, true);
   const message = (): string =>
-    `${what}. No clock drifts more than ${100 * MAX_DRIFT} %. Expected that the lease was over, found an answer with old data.`;
+    `${what}. No clock drifts more than ${100 * MAX_DRIFT} %. The round began ${leaderMs.toFixed(1)} ms ago on the clock of node 1. Expected that the lease was over after ${LEASE_MS.toFixed(1)} ms, found an answer with old data.`;
   check(!isOld, PROPERTY, message);
 }
 
 /** This is what a lease means, and no mistake of the solution: the clock of the leader says that the lease lasts. */
 async function leaseFails(context: ScenarioContext): Promise<void> {
-  const { isOld, what } = await readWhileReplaced(context, ABOVE, true);
+  const { isOld, what, leaderMs } = await readWhileReplaced(context, ABOVE, true);
+  check(
+    leaderMs < LEASE_MS,
+    'promises',
+    () =>
+      `${what}, but only after ${leaderMs.toFixed(1)} ms on the clock of node 1. Expected an election as soon as the promises have ended.`,
+  );
   const message = (): string =>
     `${what}. The clock of node 1 is much slower than the maximum drift allows, and shows that its lease still lasts. Expected that it answers without asking, found no answer.`;
   check(isOld, PROPERTY, message);
 }
 
-/** @returns whether node 1 answered a read after node 2 had committed an entry that node 1 does not have */
-async function readWhileReplaced(
-  context: ScenarioContext,
-  { leader, others }: Clocks,
-  hasLeases: boolean,
-): Promise<{ readonly isOld: boolean; readonly what: string }> {
+interface Replacement {
+  /** Whether node 1 answered a read after node 2 had committed an entry that node 1 does not have. */
+  readonly isOld: boolean;
+  /** When node 2 had committed this entry: the time since the round, on the clock of node 1. */
+  readonly leaderMs: number;
+  readonly what: string;
+}
+
+async function readWhileReplaced(context: ScenarioContext, { leader, others }: Clocks, hasLeases: boolean): Promise<Replacement> {
   const group = await LeaseGroup.led(context, {
     size: 3,
     rateOf: (id) => (id === 1 ? leader : others) / 1000,
@@ -73,10 +82,11 @@ async function readWhileReplaced(
   await group.extendLease('first');
   group.isolate(1);
   let [isReplaced, isOld] = [false, false];
-  let entry = Infinity;
+  let [entry, leaderMs] = [Infinity, Infinity];
   await group.pass(3 * ELECTION_TICKS * TICK_MS, [2, 3], (ms) => {
     const { role, commit } = group.status(2);
     isReplaced = commit >= entry;
+    if (isReplaced) leaderMs = Math.min(leaderMs, (ms * leader) / 1000);
     if (role === 'leader' && entry === Infinity) entry = group.propose(2, bytesOf('new')).index;
     const name = `after ${ms} ms`;
     group.read(1, name);
@@ -89,5 +99,5 @@ async function readWhileReplaced(
     'elected leader',
     () => `Node 1 was cut off. Expected that node 2 leads and commits an entry, found:\n${group.describe()}`,
   );
-  return { isOld, what };
+  return { isOld, leaderMs, what };
 }

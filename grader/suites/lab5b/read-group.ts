@@ -60,11 +60,14 @@ export class ReadGroup extends ScriptedGroup {
   }
 
   private answer(context: Uint8Array, id: number, applied: number): void {
-    const read = this.reads.find((other) => other.id === id && equalBytes(other.context, context) && other.applied === undefined);
+    const read = this.reads.find((other) => other.id === id && equalBytes(other.context, context));
+    const what = `takeReadable of node ${id} has returned the context ${printBytes(context)}`;
+    const where = 'Has a message lost the context of its read, or has a read of a follower stayed on the leader?';
+    check(read !== undefined, 'answers to reads', () => `${what}, but no read of this node has this context. ${where}`);
     check(
-      read !== undefined,
+      read.applied === undefined,
       'answers to reads',
-      () => `Expected that takeReadable of node ${id} returns the context of each of its own reads once, found ${printBytes(context)}.`,
+      () => `${what} a second time. Expected that it takes the read out of reads.confirmed.`,
     );
     read.applied = applied;
   }

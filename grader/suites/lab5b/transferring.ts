@@ -67,6 +67,7 @@ async function leasesOfNextTerm(context: ScenarioContext): Promise<void> {
   group.expect(1, { role: 'leader' }, PROPERTY, 'Node 1 transferred its leadership to node 2, and node 2 to node 1');
   await group.extendLease('first');
   group.read(1, 'a');
-  const what = 'Node 1 transferred its leadership in an earlier term. Now it leads again, and has a lease';
-  group.expectAnswered(['a'], PROPERTY, `${what}. No message was delivered since then`);
+  const what =
+    'Node 1 transferred its leadership in an earlier term. Now it leads again, and a majority has answered a round. That gives a lease again';
+  group.expectAnswered(['a'], PROPERTY, `${what}. Then it read, and no message was delivered`);
 }

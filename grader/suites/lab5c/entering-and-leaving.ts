@@ -22,7 +22,8 @@ export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
   references: paper('section 6'),
   docsAnchor: 'entering-and-leaving',
   async run(context) {
-    for (const part of [entry, oneAfterTheOther, leavesOnce, forgetsRemoved, explicit, duringTransfer, endsTransfer, newVotersAreActive])
+    const ofTransfers = [duringTransfer, endsTransfer, keepsTransfer];
+    for (const part of [entry, oneAfterTheOther, leavesOnce, forgetsRemoved, explicit, ...ofTransfers, newVotersAreActive, onFollowers])
       await context.part(part);
   },
 });
@@ -148,6 +149,17 @@ async function endsTransfer(context: ScenarioContext): Promise<void> {
   }
 }
 
+async function keepsTransfer(context: ScenarioContext): Promise<void> {
+  const group = await JointGroup.ledBy(1, context, { confState: BEFORE, size: 4 });
+  group.isolate(3);
+  group.change(1, learn(4));
+  group.transfer(1, 3);
+  await group.settle();
+  const what =
+    'During a transfer to node 3, the leader applied a change that makes a learner of node 4. Node 3 still votes, so the transfer continues';
+  await group.expectRefused(1, changeOf([add(4)]), PROPERTY, what, 'NotLeader');
+}
+
 /** They had no time to answer. */
 async function newVotersAreActive(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1] }), size: 3 });
@@ -166,4 +178,20 @@ async function forgetsRemoved(context: ScenarioContext): Promise<void> {
   const [match, { lastIndex }] = [group.minMatch(1), group.status(1)];
   const what = `Node 3 was replaced by node 4, and all members have the entries up to ${lastIndex}`;
   check(match === lastIndex, PROPERTY, () => `${what}. Expected that all match to ${lastIndex}, found ${match}.`);
+}
+
+/** Only a leader decides whether a change is possible, and only a leader has more to do than to change its configuration. */
+async function onFollowers(context: ScenarioContext): Promise<void> {
+  const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1, 2, 3], learners: [4] }) });
+  for (const change of [changeOf([add(4)]), LEAVE]) await group.expectRefused(2, change, PROPERTY, 'Node 2 is a follower', 'NotLeader');
+  const since = group.sent.length;
+  const { index } = group.change(1, learn(3));
+  for (let ticks = 0; ticks < 2 * HEARTBEAT_TICKS; ticks++) {
+    await group.run(1, [1]);
+    for (const id of [2, 3, 4])
+      group.expect(id, { leader: 1 }, PROPERTY, `The followers apply entry ${index}, which makes a learner of node 3`);
+  }
+  const wrong = group.sent.slice(since).find(({ from, msgType }) => from !== 1 && msgType === MessageType.MsgHeartbeat);
+  const what = `The followers have applied entry ${index}, after which nodes 3 and 4 are learners`;
+  check(wrong === undefined, PROPERTY, () => `${what}. Expected heartbeats only of the leader, found one of node ${wrong!.from}.`);
 }

@@ -81,7 +81,7 @@ export const figureTests: readonly SimulatedTest[] = [
     references: thesis('section 10.2'),
   }),
   figureTest('all-at-once', {
-    title: '500 commands that arrive at once do not wait for another event when memory becomes free',
+    title: '500 commands that arrive at once do not wait for another event when memory becomes free: at most 600 ms per 1,000 commands',
     points: 8,
     docsAnchor: 'memory',
     references: thesis('section 10.2.2'),

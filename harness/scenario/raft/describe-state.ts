@@ -10,7 +10,7 @@ const ENTRIES_SHOWN = 6;
 
 /**
  * The state that decides what a node does next, as fields of a `state` event: its log, its stable index, the votes of a candidate, the entry up
- * to which a change of members waits, the answers to its pre-votes, its reads without the log, the configuration if some members do not vote, and of a leader the transfer in progress and what it knows of each member. Fields that do not apply are empty. Never throws: the solution wrote this state.
+ * to which a change of members waits, the answers to its pre-votes, its reads without the log, its lease, the configuration if some members do not vote, and of a leader the transfer in progress and what it knows of each member. Fields that do not apply are empty. Never throws: the solution wrote this state.
  * @param nameOf the name of a member in the fields
  */
 export function describeState(
@@ -31,6 +31,7 @@ export function describeState(
       change: pendingConfIndex > log.applied ? `pendingConfIndex ${pendingConfIndex}, applied ${log.applied}` : '',
       ...(config.preVote === 'asks' ? { 'pre-votes': describePreVotes(state) } : {}),
       ...(config.readsWithoutLog ? { reads: describeReads(state.reads) } : {}),
+      ...(config.lease !== null ? { lease: describeLease(state) } : {}),
       ...(config.jointConsensus ? { configuration: describeConfState(confState) } : {}),
       ...Object.fromEntries(ofMembers),
     };
@@ -56,6 +57,14 @@ function describeReads({ waiting, confirming, round, index, answered, confirmed 
     ...confirmed.map((read) => `at index ${read.index}: ${names([read])}`),
   ];
   return parts.join('; ');
+}
+
+/** `latest round began at 1000.0 ms, lease ends at 1073.6 ms`, of a follower `promised at 2000.0 ms`. The times are those of the node's own clock. */
+function describeLease({ role, reads }: Readonly<RaftState>): string {
+  const at = (ms: number): string => `at ${ms.toFixed(1)} ms`;
+  if (role !== 'leader') return `promised ${at(reads.promisedAt)}`;
+  if (reads.hasTransferred) return 'given up for a transfer';
+  return reads.leaseEndsAt === -Infinity ? 'none' : `latest round began ${at(reads.roundBeganAt)}, lease ends ${at(reads.leaseEndsAt)}`;
 }
 
 /** `1@1 2@1`, and what was discarded before them. */

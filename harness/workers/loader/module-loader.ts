@@ -142,8 +142,9 @@ export class ModuleLoader implements CodeSource {
     const target = resolve(folder, name);
     const home = this.partOf(importer);
     if (home !== undefined && !target.startsWith(home + sep)) {
+      const [meant = 'lab1/…'] = /\blab\d\w*\/[\w/-]+/.exec(name) ?? [];
       throw new ForbiddenCall(
-        `${show(importer)} imports '${name}', which is outside of its part. Import other parts by name, '#labs/lab1/…'.`,
+        `${show(importer)} imports '${name}', which is outside of its part. Import other parts by name, '#labs/${meant}'.`,
       );
     }
     return target;

@@ -1,0 +1,38 @@
+/**
+ * Goal: the beginning of a page names all parts that its tests need. Method: grade the reference of the part with the parts that the page assumes, while all
+ * other parts are stubs.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan';
+import { runTests } from '#grader/run/run-tests';
+import { findSolution, foldersFor } from '#grader/run/solution';
+import { decodeText } from '#kit/decode-text';
+import { PARTS } from '#kit/parts';
+
+jest.setTimeout(600_000);
+
+/** The maximum per test. With so few seeds, coverage points are not checked. */
+const SEEDS_MAX = 3;
+
+let pool: GradePool;
+beforeAll(() => void (pool = makePool(2)));
+afterAll(() => pool.close());
+
+function assumedBy(page: string): string[] {
+  const [beginning] = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))).split('\n## ');
+  return [...beginning!.matchAll(/--assume ([\w,]+)/g)].map(([, parts]) => parts!);
+}
+
+test.each(PARTS)('the tests of $name need only the parts that its page assumes', async ({ name, folder, page }) => {
+  const { parts, tests } = select({ parts: [name] });
+  const { assumed } = select({ parts: [name], assume: [folder, ...assumedBy(page)].join(',') });
+  // An exploration calls the same functions as the other tests of its part, and takes longer than all of them together.
+  const others = tests.filter(({ test: { id } }) => !id.includes('/explored'));
+  const plans = others.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, SEEDS_MAX) }));
+  const runs = await runTests(pool, foldersFor(findSolution('labs'), parts, assumed), plans, { confirm: false });
+  expect(runs.flatMap((run) => (run.verdict() === 'pass' ? [] : `${run.test.id}: ${run.smallestFailure?.failure?.message}`))).toEqual([]);
+});
