@@ -46,16 +46,23 @@ export class ModelTarget implements CopyTarget {
 
   /** @returns a function that commits */
   private async attempt(work: (transaction: CopyTransaction) => Promise<void>): Promise<() => void> {
-    const data = new Map(this.data);
+    let data: Map<string, string> | undefined;
+    const written = (): Map<string, string> => (data ??= new Map(this.data));
     let { position } = this;
     await work({
-      put: (key, value) => void data.set(printBytes(key), printBytes(value)),
-      delete: (key) => void data.delete(printBytes(key)),
+      put: (key, value) => void written().set(printBytes(key), printBytes(value)),
+      delete: (key) => void written().delete(printBytes(key)),
       position: () => Promise.resolve(this.position),
       setPosition: (next) => (position = next),
     });
     return () => {
-      this.data = data;
+      check(
+        data === undefined || position !== this.position,
+        'copied once',
+        () =>
+          `A transaction of the target writes keys, and the position stays ${printTimestamp(position)}. Expected a later position with each write: the target already has all changes up to there.`,
+      );
+      this.data = data ?? this.data;
       this.position = position;
     };
   }
