@@ -43,7 +43,7 @@ export function listOption(flags: string, description: string): Option {
 }
 
 export function assumeOption(): Option {
-  return listOption('--assume <parts>', 'take these parts (comma-separated) from the reference; they earn no points');
+  return listOption('--assume <parts>', 'take these parts (comma-separated) from the reference');
 }
 
 /** Of an option that cannot be repeated, the last value counts. `warn` is called for each value that does not. */

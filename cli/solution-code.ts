@@ -4,7 +4,8 @@ import { join } from 'node:path';
 
 import { hasStubs } from '#grader/next/find-stub';
 import { PROJECT_ROOT } from '#grader/root';
-import { findSolution, foldersFor, referenceFolder } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/solution';
+import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import type { ModuleScope } from '#harness/scenario/code-source';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
@@ -26,7 +27,11 @@ export function findParts(solution: string, names: readonly string[], what: stri
   const parts = PARTS.filter(({ name }) => names.includes(name));
   const found = findSolution(solution);
   const fromReference = solution === 'reference' ? [] : parts.filter((part) => lacks(found.folder, part)).map(({ name }) => name);
-  if (fromReference.length > 0) referenceFolder(`${what} needs ${fromReference.join(', ')}`, 'Write the part first.');
+  const missing = parts.find((part) => fromReference.includes(part.name) && lacks(join(PROJECT_ROOT, 'reference'), part));
+  if (missing !== undefined)
+    throw new UsageError(
+      `${what} needs ${missing.name}, and this edition of the course has no reference solution of it. Write the part first.`,
+    );
   return { folders: foldersFor(found, parts, new Set(fromReference)), fromReference };
 }
 

@@ -34,8 +34,11 @@ afterAll(async () => {
 });
 
 /** Starts a command that keeps running. @returns its output up to `text` */
-async function start(text: string, ...words: string[]): Promise<string> {
-  const child = startTypekv(...words, '--directory', directory);
+function start(text: string, ...words: string[]): Promise<string> {
+  return untilPrinted(startTypekv(...words, '--directory', directory), text);
+}
+
+async function untilPrinted(child: ChildProcess, text: string): Promise<string> {
   processes.push(child);
   child.stderr!.resume();
   let all = '';
@@ -73,6 +76,26 @@ test('a student runs the server with some parts of lab6, and the reference provi
   expect(printed).toContain('Your solution has no lab6b');
   const client = await SqlClient.connect(other);
   expect((await client.query('SELECT COUNT(*) > 2 FROM visits')).rows).toEqual([['1']]);
+  client.close();
+});
+
+test('a cluster runs with the untouched stubs if the reference provides labs 1 to 4, and SQL in memory needs no lab4 of the solution', async () => {
+  const own = ['--directory', join(directory, 'assumed')];
+  const basePort = String(await freePorts(3));
+  try {
+    expect(await runTypekv('cluster', '--detach', '--assume', 'lab1,lab2,lab3,lab4', '--base-port', basePort, ...own)).toMatchObject({
+      status: 0,
+    });
+    expect(await runTypekv('kv', 'txn', 'put a 1', ...own)).toMatchObject({ status: 0 });
+  } finally {
+    await runTypekv('cluster', 'stop', ...own);
+  }
+  const other = await freePorts(1);
+  const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
+  await untilPrinted(server, 'Press Ctrl-C');
+  const client = await SqlClient.connect(other);
+  await client.query('CREATE TABLE t (id INT PRIMARY KEY)');
+  expect((await client.query('INSERT INTO t VALUES (1)')).affectedRows).toBe(1);
   client.close();
 });
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { StoreProgram } from '#cluster/processes/store-process';
 import { PARTS } from '#kit/parts';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
+import { assumedParts } from '#grader/run/plan';
 import { findSolution, foldersFor } from '#grader/run/solution';
 import { hasStubs } from '#grader/next/find-stub';
 import { UsageError } from '#grader/usage-error';
@@ -13,17 +14,24 @@ import { findFile } from '#harness/workers/loader/find-file';
 /** The parts that a cluster with more than one region needs, beside those before them. */
 const REGION_PARTS = ['lab3a', 'lab3b', 'lab3c'];
 
+export interface StoreProgramOptions {
+  /** The value of `--assume`. Default: no part. */
+  readonly assume?: string | undefined;
+  /** More options for Node, for example those of a profiler. */
+  readonly execArgv?: readonly string[] | undefined;
+}
+
 /**
  * How to run a store with the code of a solution. What is implemented decides: without lab3, the cluster has one region and no scheduler; without
  * lab4, it has no transactions; without lab5b, reads go through the log; without lab5c, regions change one peer at a time.
  *
  * @param solution the value of `--solution`
- * @param execArgv more options for Node, for example those of a profiler
  */
-export function storeProgram(solution: string, execArgv: readonly string[] = []): StoreProgram {
+export function storeProgram(solution: string, { assume, execArgv = [] }: StoreProgramOptions = {}): StoreProgram {
   const found = findSolution(solution);
-  const parts = PARTS.filter(({ folder }) => findFile(found.folder, join(found.folder, folder)) !== undefined);
-  const folders = foldersFor(found, parts, new Set());
+  const assumed = assumedParts(assume);
+  const parts = PARTS.filter(({ name, folder }) => assumed.has(name) || findFile(found.folder, join(found.folder, folder)) !== undefined);
+  const folders = foldersFor(found, parts, assumed);
   const has = (part: string): boolean => folders[part] !== undefined && !hasStubs(folders[part]);
   return {
     changesRegions: REGION_PARTS.every(has),

@@ -62,7 +62,9 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
     const { safePoint } = error as Partial<PositionTooOld>;
     if (safePoint !== undefined) printError(flags.copyTo === undefined ? `To leave them out, begin with --from ${safePoint}.` : COPY_AGAIN);
     if (message.includes('not implemented yet'))
-      printError('The stores run a solution without lab6c. Start the cluster with --solution reference until yours is ready.');
+      printError(
+        'The stores run a solution without lab6c. Start the cluster with one that has it: your own, or the reference. With --assume, the reference provides the parts that yours lacks.',
+      );
     return EXIT.failed;
   } finally {
     for (const client of clients) client.close();

@@ -29,6 +29,7 @@ export interface ClusterFlags {
   readonly directory: string;
   readonly basePort?: number;
   readonly solution: string;
+  readonly assume?: string;
   readonly replicas?: number;
   /** In bytes. */
   readonly regionSize?: number;
@@ -89,7 +90,7 @@ export class ClusterSession {
           security: flags,
           log,
           regionMaxBytes: flags.regionSize,
-          program: storeProgram(flags.solution),
+          program: storeProgram(flags.solution, { assume: flags.assume }),
           events,
         }),
     );

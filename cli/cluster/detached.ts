@@ -53,10 +53,10 @@ function openOutput(directory: string, file: string): number {
 
 /** The options with which the cluster is started. */
 function wordsOf({ directory, solution, stores, basePort, replicas, regionSize, statusPort, tokenFile, ...flags }: ClusterFlags): string[] {
-  const { listen, advertise, ca, cert, key, logLevel, logFormat, raft } = flags;
+  const { assume, listen, advertise, ca, cert, key, logLevel, logFormat, raft } = flags;
   const options = {
     ...{ directory, solution, stores, 'base-port': basePort, replicas, 'region-size': regionSize, 'status-port': statusPort },
-    ...{ listen, advertise, ca, cert, key, 'token-file': tokenFile, 'log-level': logLevel, 'log-format': logFormat, raft },
+    ...{ assume, listen, advertise, ca, cert, key, 'token-file': tokenFile, 'log-level': logLevel, 'log-format': logFormat, raft },
   };
   return Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
 }

@@ -82,7 +82,9 @@ export class EndedStores {
     const { solution } = this.environment;
     if (failure?.name === 'NotImplemented') {
       const own =
-        solution === 'reference' ? '' : ` The cluster runs with the code of ${solution}; add --solution reference to run the reference.`;
+        solution === 'reference'
+          ? ''
+          : ` The cluster runs with the code of ${solution}; add --solution reference to run the reference, or --assume with the parts that you lack.`;
       printError(`store ${storeId}: ${failure.message}.${own}`);
       return EXIT.failed;
     }

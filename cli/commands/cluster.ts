@@ -9,7 +9,7 @@ import { joinCluster } from '#cluster/processes/join-cluster';
 import { RAFT_KINDS } from '#cluster/store/real-store';
 import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
-import { byteSize, port, positiveInteger, solutionOption } from '#cli/options';
+import { assumeOption, byteSize, port, positiveInteger, solutionOption } from '#cli/options';
 import { UsageError } from '#grader/usage-error';
 
 interface Flags extends ClusterFlags {
@@ -30,6 +30,7 @@ export function define(command: Command): Action {
       ).argParser(port),
     )
     .addOption(solutionOption('labs'))
+    .addOption(assumeOption())
     .addOption(new Option('--replicas <n>', 'number of replicas of each region (default: as last time, or 3)').argParser(positiveInteger))
     .addOption(
       new Option('--region-size <size>', 'a larger region is split: 500KiB, 64MiB (default: as last time, or 96MiB)').argParser(byteSize),

@@ -79,3 +79,10 @@ test('with assumed parts, next names a function of the part itself, and its comm
   );
   expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe('--assume lab4: no part is left to work on.\n');
 });
+
+test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {
+  const words = ['grade', 'lab4b', '--test', 'get-versions', '--no-type-check'];
+  expect((await runTypekv(...words)).stdout).not.toContain('The tests also need');
+  const { stdout } = await runTypekv('grade', 'lab2b', '--test', 'everything', '--seeds', '1', '--no-type-check');
+  expect(stdout).toMatch(/The tests also need lab2a, an earlier part\.[^]*--assume/);
+});

@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { Interrupted, unlessInterrupted } from '#cli/bench/interrupted';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { integer, positiveInteger, workingSolutionOption } from '#cli/options';
+import { assumeOption, integer, positiveInteger, workingSolutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { storeProgram } from '#cli/store-program';
 import { FAULT_KINDS, type FaultKind } from '#cli/torture/fault-plan';
@@ -19,6 +19,7 @@ interface TortureFlags {
   readonly faults: readonly FaultKind[];
   readonly keep?: boolean;
   readonly solution: string;
+  readonly assume?: string;
 }
 
 export function define(command: Command): Action {
@@ -29,7 +30,8 @@ export function define(command: Command): Action {
     .addOption(new Option('--replicas <n>', 'number of copies of each region').argParser(positiveInteger).default(3))
     .addOption(new Option('--faults <list>', `some of ${FAULT_KINDS.join(',')}`).argParser(faultKinds).default(FAULT_KINDS, 'all'))
     .option('--keep', 'keep the data, logs and histories also if all checks pass')
-    .addOption(workingSolutionOption('lab4c'));
+    .addOption(workingSolutionOption('lab4c'))
+    .addOption(assumeOption());
   return torture;
 }
 
@@ -40,8 +42,8 @@ function faultKinds(text: string): FaultKind[] {
   return FAULT_KINDS.filter((kind) => names.includes(kind));
 }
 
-async function torture({ faults, solution, keep = false, ...flags }: TortureFlags): Promise<ExitCode> {
-  const program = storeProgram(solution);
+async function torture({ faults, solution, assume, keep = false, ...flags }: TortureFlags): Promise<ExitCode> {
+  const program = storeProgram(solution, { assume });
   if (!program.changesRegions) throw new UsageError(`the code of ${solution} has no lab3, or has stubs in it. Add --solution reference.`);
   const run = new Torture({ ...flags, keep, kinds: faults, program, print });
   try {

@@ -22,6 +22,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
+import { printMissingParts } from '#cli/grade/missing-parts';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 
@@ -154,6 +155,7 @@ class Grading {
     process.stdout.write(printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && results.earned < results.possible)
       process.stdout.write(NOT_SHRUNK);
+    process.stdout.write(printMissingParts(results, styleFor(process.stdout).columns));
     this.known.save(results, this.types);
     if (this.hasDefaultSeeds) new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));

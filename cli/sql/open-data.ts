@@ -10,11 +10,10 @@ import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import { SQL_PREFIX } from '#cluster/transactions/key-ranges';
 import type { transactionCalls } from '#cluster/transactions/transaction-service';
 import { PROJECT_ROOT } from '#grader/root';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { findParts } from '#cli/solution-code';
 import { UsageError } from '#grader/usage-error';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { EMPTY_BYTES } from '#kit/bytes';
-import { PARTS } from '#kit/parts';
 import { Unavailable } from '#kit/unavailable';
 import { collectMemory, memoryOptions } from '#sql/memory/memory-options';
 
@@ -88,30 +87,16 @@ function transactionsOf(client: ClusterClient): TransactionClient {
   }
 }
 
-/** Data in the memory of this process, with the transactions of a solution's lab4. */
+const TRANSACTION_PARTS = ['lab4a', 'lab4b', 'lab4c'];
+
+/** Data in the memory of this process, with the transactions of a solution's lab4. The reference provides the parts that it lacks. */
 async function openMemory(solution: string, runtime: ProcessRuntime, coprocessor: Coprocessor): Promise<TransactionClient> {
-  const parts = new Map(
-    Object.entries(
-      foldersFor(
-        findSolution(solution),
-        PARTS.filter(({ lab }) => lab === 'lab4'),
-        new Set(),
-      ),
-    ),
-  );
+  const parts = new Map(Object.entries(findParts(solution, TRANSACTION_PARTS, 'SQL in memory').folders));
   const loader = new ModuleLoader({ root: PROJECT_ROOT, parts, requireShared: require });
   const { load } = loader.instance({ forbidden: () => undefined, output: (line) => runtime.log(line) });
   const service = load<{ transactionCalls: typeof transactionCalls }>('#cluster/transactions/transaction-service');
   const options = await memoryOptions(service.transactionCalls, runtime, Date.now, coprocessor);
   const client = new TransactionClient(options);
-  try {
-    await client.run(async (transaction) => transaction.put(Uint8Array.of(0), Uint8Array.of(0)));
-  } catch (error) {
-    if ((error as Error).name !== 'NotImplemented') throw error;
-    throw new UsageError(
-      `SQL needs the transactions of lab4, but: ${(error as Error).message}. Use --solution reference until yours work.`,
-    );
-  }
   void collectMemory(options);
   return client;
 }

@@ -47,12 +47,20 @@ export interface SelectOptions {
 export function select(options: SelectOptions): Selection {
   const replayed = options.replay === undefined ? undefined : readReplay(options.replay);
   const parts = options.parts.length === 0 ? partsWith([replayed?.test ?? options.test ?? []].flat()) : namedParts(options.parts);
-  const assumedNames = options.assume?.split(',').filter((name) => name !== '') ?? [];
-  const assumed = new Set(assumedNames.flatMap((name) => resolve(name).map((part) => part.name)));
-  refuseHalfFolders(assumed);
+  const assumed = assumedParts(options.assume);
   const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap(testsOf);
   if (replayed !== undefined) return { parts, assumed, tests: [planReplay(inParts, replayed)] };
   return { parts, assumed, tests: matching(inParts, options.test).map((test) => plan(test, options)) };
+}
+
+/**
+ * @param list the value of `--assume`: comma-separated names of parts, folders or labs
+ * @throws UsageError that lists the valid names
+ */
+export function assumedParts(list = ''): ReadonlySet<string> {
+  const assumed = new Set(namedParts(list.split(',').filter((name) => name !== '')).map(({ name }) => name));
+  refuseHalfFolders(assumed);
+  return assumed;
 }
 
 function namedParts(names: readonly string[]): readonly Part[] {

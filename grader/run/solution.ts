@@ -69,7 +69,10 @@ export function referenceFolder(what: string, instead: string, root = PROJECT_RO
  */
 export function foldersFor(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): PartFolders {
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
-  const needed = PARTS.slice(0, last + 1);
+  // An edition may have the reference of one optional lab, and not that of an earlier one.
+  const isLeftOut = (part: Part): boolean =>
+    solution.name === 'reference' && part.optional === true && !parts.includes(part) && !existsSync(join(solution.folder, part.folder));
+  const needed = PARTS.slice(0, last + 1).filter((part) => !isLeftOut(part));
   const folderOf = ({ name, folder }: Part): string =>
     assumed.has(name) ? referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.') : folderIn(solution, folder);
   return Object.fromEntries(needed.map((part) => [part.folder, folderOf(part)]));

@@ -103,7 +103,7 @@ export class ClusterBench {
 
   private async startCluster(basePort: number): Promise<Candidate[]> {
     const { signal } = this.ending;
-    const program = storeProgram('reference', this.options.execArgv);
+    const program = storeProgram('reference', { execArgv: this.options.execArgv });
     const cluster = await makeDividedCluster({ directory: join(this.directory, 'typekv'), stores: STORES, basePort, program });
     signal.throwIfAborted();
     this.closers.push(() => cluster.stop());
