@@ -67,15 +67,13 @@ async function byRestart(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The snapshot of a node that does not have this part yet. */
+/** The snapshot of a node that does not have this part yet. Nothing of the configuration before it stays. */
 async function withoutVoters(context: ScenarioContext): Promise<void> {
-  const group = await JointGroup.of(context, { confState: confStateOf({ voters: [1, 2] }), size: 3 });
-  const metadata = { index: 9, term: 1, confState: { nodes: [1, 2, 3] } };
-  group.step(3, makeMessage(MessageType.MsgSnapshot, 3, { from: 1, term: 1, snapshot: { data: bytesOf(''), metadata } }));
-  group.expectConfiguration(
-    [3],
-    confStateOf({ voters: [1, 2, 3] }),
-    PROPERTY,
-    'Node 3 received a snapshot with the members 1, 2 and 3, and without voters',
-  );
+  for (const before of [confStateOf({ voters: [1, 2] }), { ...CONFIGURATION, autoLeave: true }]) {
+    const group = await JointGroup.of(context, { confState: before, size: 3 });
+    const metadata = { index: 9, term: 1, confState: { nodes: [1, 2, 3] } };
+    group.step(3, makeMessage(MessageType.MsgSnapshot, 3, { from: 1, term: 1, snapshot: { data: bytesOf(''), metadata } }));
+    const what = 'Node 3 received a snapshot with the members 1, 2 and 3, and without voters';
+    group.expectConfiguration([3], confStateOf({ voters: [1, 2, 3] }), PROPERTY, what);
+  }
 }
