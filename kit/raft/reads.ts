@@ -2,7 +2,7 @@
 export interface ReadRequest {
   /** The node that asks: the leader itself, or a follower. */
   readonly from: number;
-  /** By this the node that asks recognizes the read. No other read has the same one. */
+  /** By this the node that asks recognizes the read. No other read of this node has the same one. */
   readonly context: Uint8Array;
 }
 
