@@ -11,6 +11,7 @@ import type {
   WriteOptions,
 } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
+import { nextUserKey as after } from '#kit/mvcc/keys';
 
 import { KnownVersions, VERSIONS_MAX, type Versions, nameOf } from './known-versions';
 
@@ -176,12 +177,6 @@ function isOfOneKey(start: Uint8Array, end: Uint8Array): boolean {
   if (length < 0 || end.length !== start.length + 1) return false;
   for (let i = 0; i < length; i++) if (start[i] !== end[i]) return false;
   return true;
-}
-
-function after(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
 }
 
 function laterOf(left: Uint8Array, right: Uint8Array): Uint8Array {

@@ -43,6 +43,17 @@ export interface DecodedBytes {
  * @throws TypeKVError `InvalidArgument` if `encoded` does not start with encoded bytes
  */
 export function decodeBytes(encoded: Uint8Array): DecodedBytes {
+  const bytes = decodeFirstBytes(encoded);
+  return { bytes, rest: encoded.subarray(encodedLength(bytes)) };
+}
+
+/** The length of `encodeBytes(bytes)`. */
+export function encodedLength({ length }: Uint8Array): number {
+  return (Math.floor(length / GROUP_BYTES) + 1) * (GROUP_BYTES + 1);
+}
+
+/** `decodeBytes` without the rest. A view of a short array is expensive: V8 must first move the array out of its heap. */
+export function decodeFirstBytes(encoded: Uint8Array): Uint8Array {
   const groups = countGroups(encoded);
   const padding = MARKER_MORE - encoded[groups * (GROUP_BYTES + 1) - 1]!;
   const bytes = new Uint8Array(groups * GROUP_BYTES - padding);
@@ -50,7 +61,7 @@ export function decodeBytes(encoded: Uint8Array): DecodedBytes {
   // Otherwise two encodings would decode to the same bytes.
   for (let i = bytes.length; i < groups * GROUP_BYTES; i++)
     if (encoded[encodedPosition(i)] !== 0) throw malformed('the padding of the last group is not zero');
-  return { bytes, rest: encoded.subarray(groups * (GROUP_BYTES + 1)) };
+  return bytes;
 }
 
 /** The number of groups up to the one whose marker says that it is the last. */

@@ -67,9 +67,17 @@ function putUint32(bytes: Uint8Array, at: number, value: number): void {
  * @throws TypeKVError `InvalidArgument` if there are fewer than 8 bytes
  */
 export function decodeUint64(bytes: Uint8Array): bigint {
-  if (bytes.length < UINT64_BYTES)
-    throw new TypeKVError('InvalidArgument', `a 64-bit integer needs 8 bytes, but there are ${bytes.length}`);
-  for (let i = 0; i < UINT64_BYTES; i++) SHARED[i] = bytes[i]!;
+  return uint64At(bytes, 0);
+}
+
+/**
+ * The number that `putUint64` wrote at `at`.
+ * @throws TypeKVError `InvalidArgument` if fewer than 8 bytes follow
+ */
+export function uint64At(bytes: Uint8Array, at: number): bigint {
+  if (bytes.length - at < UINT64_BYTES)
+    throw new TypeKVError('InvalidArgument', `a 64-bit integer needs 8 bytes, but there are ${bytes.length - at}`);
+  for (let i = 0; i < UINT64_BYTES; i++) SHARED[i] = bytes[at + i]!;
   return SHARED_VIEW.getBigUint64(0);
 }
 

@@ -12,8 +12,16 @@
  * values of a user key are always in the same region.
  */
 import { concatBytes } from '#kit/bytes';
-import { GROUP_BYTES, MARKER_MORE, decodeBytes, encodeBytes, encodeWithRoom } from '#kit/codec/memcomparable';
-import { UINT64_BYTES, decodeUint64Descending, putUint64Descending } from '#kit/codec/uint64';
+import {
+  GROUP_BYTES,
+  MARKER_MORE,
+  decodeBytes,
+  decodeFirstBytes,
+  encodeBytes,
+  encodeWithRoom,
+  encodedLength,
+} from '#kit/codec/memcomparable';
+import { UINT64_BYTES, putUint64Descending, uint64At } from '#kit/codec/uint64';
 import type { KeyRange } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
@@ -75,9 +83,10 @@ export interface Version {
  * @throws TypeKVError `InvalidArgument` if `key` is not the key of a version
  */
 export function decodeVersionKey(key: Uint8Array): Version {
-  const { bytes: userKey, rest } = decodeBytes(key);
-  if (rest.length !== UINT64_BYTES) throw new TypeKVError('InvalidArgument', `${rest.length} bytes follow a user key, not a timestamp`);
-  return { userKey, timestamp: decodeUint64Descending(rest) };
+  const userKey = decodeFirstBytes(key);
+  const rest = key.length - encodedLength(userKey);
+  if (rest !== UINT64_BYTES) throw new TypeKVError('InvalidArgument', `${rest} bytes follow a user key, not a timestamp`);
+  return { userKey, timestamp: MAX_TIMESTAMP - uint64At(key, key.length - UINT64_BYTES) };
 }
 
 /**
@@ -85,7 +94,7 @@ export function decodeVersionKey(key: Uint8Array): Version {
  * @throws TypeKVError `InvalidArgument` if `key` does not begin with an encoded user key
  */
 export function decodeUserKey(key: Uint8Array): Uint8Array {
-  return decodeBytes(key).bytes;
+  return decodeFirstBytes(key);
 }
 
 /**
@@ -138,5 +147,7 @@ export function lastUserKeyBefore(userKey: Uint8Array): Uint8Array {
 
 /** The smallest user key after `userKey`. */
 export function nextUserKey(userKey: Uint8Array): Uint8Array {
-  return concatBytes(userKey, Uint8Array.of(0));
+  const next = new Uint8Array(userKey.length + 1);
+  next.set(userKey);
+  return next;
 }

@@ -1,4 +1,4 @@
-import { UINT64_BYTES, decodeUint64, encodeUint64 } from '#kit/codec/uint64';
+import { UINT64_BYTES, encodeUint64, uint64At } from '#kit/codec/uint64';
 import { concatBytes } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
 import { Op } from '#kit/wire/kvrpc';
@@ -44,7 +44,7 @@ export function decodeWrite(bytes: Uint8Array): Write {
   const origin = bytes[1 + UINT64_BYTES];
   if (bytes.length < 1 + UINT64_BYTES || bytes.length > 2 + UINT64_BYTES || WriteKind[kind] === undefined)
     throw new TypeKVError('InvalidArgument', `${bytes.length} bytes are not the record of a write`);
-  return { kind, startTimestamp: decodeUint64(bytes.subarray(1)), ...(origin !== undefined && { origin }) };
+  return { kind, startTimestamp: uint64At(bytes, 1), ...(origin !== undefined && { origin }) };
 }
 
 const KINDS: Readonly<Partial<Record<Op, WriteKind>>> = { [Op.Put]: WriteKind.Put, [Op.Del]: WriteKind.Delete, [Op.Lock]: WriteKind.Lock };

@@ -7,11 +7,10 @@ export function contains({ start, end }: KeyRange, key: Uint8Array): boolean {
 
 /** The keys that are in both ranges; it may be empty. */
 export function intersection(left: KeyRange, right: KeyRange): KeyRange {
-  const start = [left.start, right.start].reduce((max, bound) =>
-    max && bound ? (compareBytes(max, bound) > 0 ? max : bound) : (max ?? bound),
-  );
-  const end = [left.end, right.end].reduce((min, bound) => (min && bound ? (compareBytes(min, bound) < 0 ? min : bound) : (min ?? bound)));
-  return { ...(start && { start }), ...(end && { end }) };
+  const start = left.start && (!right.start || compareBytes(left.start, right.start) > 0) ? left.start : right.start;
+  const end = left.end && (!right.end || compareBytes(left.end, right.end) < 0) ? left.end : right.end;
+  if (start && end) return { start, end };
+  return start ? { start } : end ? { end } : {};
 }
 
 /** The keys that begin with `prefix`. */
