@@ -1,8 +1,6 @@
 import { kvScan } from '#labs/lab4c/scan';
 import { endingAt } from '#cluster/store/region-storage';
 import { AssertionError } from '#kit/assert';
-import { equalBytes } from '#kit/bytes';
-import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { KeyRange } from '#kit/engine';
 import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
@@ -61,21 +59,16 @@ async function boundaryAfter(
   keys: number,
   isDescending: boolean,
 ): Promise<Uint8Array | undefined> {
-  const versions = reader.iterator('write', { start: lockKey(start), end: lockKey(end), isDescending });
-  try {
-    let last: Uint8Array | undefined;
-    for (let count = 0; ;) {
-      const version = await versions.next();
-      if (version === undefined) return undefined;
-      const key = version.key.subarray(0, -UINT64_BYTES);
-      if (last !== undefined && equalBytes(last, key)) continue;
-      last = key;
-      if (++count < keys) continue;
-      const userKey = decodeUserKey(key);
-      return isDescending ? userKey : nextUserKey(userKey);
-    }
-  } finally {
-    versions.close();
+  let range = { start: lockKey(start), end: lockKey(end) };
+  for (let count = 1; ; count++) {
+    // An iterator per key: it need not pass the other versions.
+    const versions = reader.iterator('write', { start: range.start, end: range.end, isDescending });
+    const version = await versions.next().finally(() => versions.close());
+    if (version === undefined) return undefined;
+    const userKey = decodeUserKey(version.key);
+    const boundary = isDescending ? userKey : nextUserKey(userKey);
+    if (count === keys) return boundary;
+    range = isDescending ? { start: range.start, end: lockKey(boundary) } : { start: lockKey(boundary), end: range.end };
   }
 }
 
