@@ -1,5 +1,5 @@
 /** Goal: SQL works over a real cluster, also while its leader dies, and as the page "Your first table" says. */
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -51,21 +51,62 @@ async function untilPrinted(child: ChildProcess, text: string): Promise<string> 
   return all;
 }
 
+const PAGE = readFileSync(join(PROJECT_ROOT, 'docs', 'sql.md'), 'utf8');
+const BLOCKS = [...PAGE.matchAll(/```sql\n([^]*?)```(?:\n\n```text\n([^]*?)```)?/g)].map(([, sql, expected]) => ({ sql: sql!, expected }));
+const INSERT_OF_LOOP = /-e "(INSERT [^"]+)"/.exec(PAGE)![1]!;
+
 test('the statements of the page "Your first table" print what it says', async () => {
-  const page = readFileSync(join(PROJECT_ROOT, 'docs', 'sql.md'), 'utf8');
   const client = await SqlClient.connect(port);
-  const blocks = [...page.matchAll(/```sql\n([^]*?)```(?:\n\n```text\n([^]*?)```)?/g)];
-  expect(blocks.length).toBeGreaterThan(3);
-  const [, insertOfLoop] = /-e "(INSERT [^"]+)"/.exec(page)!;
-  for (const [, statements, expected] of blocks) {
+  expect(BLOCKS.length).toBeGreaterThan(3);
+  for (const { sql, expected } of BLOCKS) {
     let printed = '';
-    for (const sql of statements!.split(/;\n/).filter((statement) => statement.trim() !== ''))
-      printed += printTable(await client.query(sql));
+    for (const statement of sql.split(/;\n/).filter((text) => text.trim() !== '')) printed += printTable(await client.query(statement));
     if (expected !== undefined) expect(printed).toBe(expected);
   }
-  expect((await client.query(insertOfLoop!)).affectedRows).toBe(1);
+  expect((await client.query(INSERT_OF_LOOP)).affectedRows).toBe(1);
   client.close();
 });
+
+const hasMariadb = spawnSync('mariadb', ['--version']).status === 0;
+// jest does not show why a test was skipped.
+if (!hasMariadb) process.stderr.write('Skipped the test of the client mariadb: install mariadb-client (Debian).\n');
+
+/** Runs a program of MariaDB's clients, which must succeed. @returns what it prints */
+async function mariadb(program: string, words: readonly string[], input = ''): Promise<string> {
+  const child = spawn(program, ['--no-defaults', '-h', '127.0.0.1', '-P', String(port), '-u', 'root', ...words]);
+  // A program that reads nothing may have ended already.
+  child.stdin.on('error', () => undefined).end(input);
+  const { status, stdout, stderr } = await ended(child);
+  if (status !== 0) throw new Error(`${program} has ended with ${status}: ${stderr}`);
+  return stdout;
+}
+
+(hasMariadb ? test : test.skip)(
+  'the client mariadb follows the page: it adds an index while a loop inserts, and reads a dump',
+  async () => {
+    await mariadb('mariadb', [], 'CREATE DATABASE page; CREATE DATABASE restored;');
+    let [isLooping, inserted] = [true, 0];
+    const insertAgainAndAgain = async (): Promise<void> => {
+      for (; isLooping; inserted++) await mariadb('mariadb', ['page', '-e', INSERT_OF_LOOP]);
+    };
+    let loop: Promise<void> | undefined;
+    try {
+      for (const { sql, expected } of BLOCKS) {
+        if (sql.startsWith('CREATE INDEX')) loop = insertAgainAndAgain();
+        const printed = await mariadb('mariadb', ['--table', 'page'], sql);
+        if (expected !== undefined) expect(printed).toBe(expected);
+      }
+    } finally {
+      isLooping = false;
+      await loop;
+    }
+    expect(inserted).toBeGreaterThan(0);
+    await mariadb('mariadb', ['restored'], await mariadb('mariadb-dump', ['--single-transaction', '--skip-add-locks', 'page', 'visits']));
+    const rows = 3 + inserted;
+    for (const database of ['page', 'restored'])
+      expect(await mariadb('mariadb', [database], BLOCKS.at(-1)!.sql)).toBe(`by_index\tby_table\n${rows}\t${rows}\n`);
+  },
+);
 
 test('a student runs the server with some parts of lab6, and the reference provides the others', async () => {
   const solution = join(directory, 'solution');
