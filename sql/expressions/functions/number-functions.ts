@@ -20,7 +20,8 @@ function rounding(ofDecimal: (value: ReturnType<typeof toDecimal>) => bigint, of
     count: [1, 1],
     call([operand]) {
       const type = numericType(operand!.type);
-      return derived(type.kind === 'double' ? { ...DOUBLE, scale: 0 } : INTEGER, [operand!], (row) => {
+      const result = type.kind === 'double' ? { ...DOUBLE, scale: 0 } : type.kind === 'integer' ? type : INTEGER;
+      return derived(result, [operand!], (row) => {
         const value = operand!.evaluate(row);
         if (value === null) return null;
         return type.kind === 'double' ? ofNumber(toDouble(value, operand!.type)) : ofDecimal(toDecimal(value, operand!.type));
