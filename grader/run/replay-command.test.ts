@@ -33,3 +33,8 @@ test('a test without seeds is named without one, and a replay file is quoted', (
   const file = 'my reports/lab1-delete-1.replay.json';
   expect(replayCommand({ kind: 'file', testId: 'lab1/delete', file }, code('labs'))).toBe(`npx typekv grade lab1 --replay '${file}'`);
 });
+
+test('a whole lab and a whole folder are assumed by their own names', () => {
+  const assumed = ['lab2aa', 'lab2ab', 'lab2ac', 'lab2c', 'lab3a', 'lab3b', 'lab3c'];
+  expect(replayCommand({ kind: 'test', testId: 'lab4c/x' }, code('labs', assumed))).toMatch(/ --assume lab2a,lab2c,lab3$/);
+});

@@ -1,5 +1,7 @@
 import { platform } from 'node:os';
 
+import { PARTS, partsNamed } from '#kit/parts';
+
 import type { Solution } from './solution';
 
 /** The sources of the code that was graded. Every command that repeats a run contains them. */
@@ -21,8 +23,15 @@ export type ReplayedRun =
 export function replayCommand(run: ReplayedRun, { solution, assumed }: GradedCode, system: NodeJS.Platform = platform()): string {
   const words = ['npx', 'typekv', 'grade', ...wordsFor(run)];
   if (solution.name !== 'labs') words.push('--solution', solution.name);
-  if (assumed.size > 0) words.push('--assume', [...assumed].join(','));
+  if (assumed.size > 0) words.push('--assume', shortNames(assumed).join(','));
   return words.map(system === 'win32' ? quoteForWindows : quote).join(' ');
+}
+
+/** A lab or a folder stands for its parts, if all of them are there. */
+function shortNames(parts: ReadonlySet<string>): string[] {
+  const isComplete = (group: string): boolean => partsNamed(group)!.every(({ name }) => parts.has(name));
+  const names = PARTS.filter(({ name }) => parts.has(name)).map(({ lab, folder, name }) => [lab, folder].find(isComplete) ?? name);
+  return [...new Set(names)];
 }
 
 function wordsFor(run: ReplayedRun): string[] {
