@@ -39,7 +39,11 @@ function figureTest(name: keyof typeof FIGURE_LIMITS, definition: Definition): S
     method: 'simulation',
     network: NETWORK,
     recordsName: true,
-    run: async (context) => checkFigure(await measure(context, FIGURE_LIMITS[name].load), FIGURE_LIMITS[name]),
+    async run(context) {
+      const line = checkFigure(await measure(context, FIGURE_LIMITS[name].load), FIGURE_LIMITS[name]);
+      // A grade of one seed prints the output of its run.
+      context.simulation.record('test', 'output', { line });
+    },
   });
 }
 

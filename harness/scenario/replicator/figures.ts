@@ -65,8 +65,13 @@ function sum(counts: Iterable<number>): number {
   return [...counts].reduce((total, count) => total + count, 0);
 }
 
+/** `10,648`. In the workers of a grade, `toLocaleString` knows no locales. */
+export function printCount(count: number): string {
+  return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
+}
+
 function describeCounts(counts: readonly (readonly [string, number])[]): string {
-  return counts.map(([name, count]) => `${count.toLocaleString('en-US')} ${name}`).join(', ');
+  return counts.map(([name, count]) => `${printCount(count)} ${name}`).join(', ');
 }
 
 function milliseconds(microseconds: number): string {
