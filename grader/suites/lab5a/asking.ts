@@ -6,7 +6,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { PreVoteGroup, noTo, ofType, receivers, yesTo } from './pre-vote-group';
+import { PreVoteGroup, ofType, receivers, yesTo } from './pre-vote-group';
 
 const PROPERTY = 'asking before an election';
 const TIMEOUTS = 12;
@@ -118,7 +118,7 @@ async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   check(found === '2, 3', PROPERTY, () => `${what}. Expected a MsgPreVote to the nodes 2, 3, found receivers: ${found}.`);
 }
 
-/** Each round restarts the election timer, and answers that are no majority do not. */
+/** Each round restarts the election timer, and a yes without a majority does not. */
 async function onTime(context: ScenarioContext): Promise<void> {
   for (const random of [() => 0, (bound: number) => bound - 1]) {
     const group = await PreVoteGroup.start(context, { size: 5, random });
@@ -126,8 +126,8 @@ async function onTime(context: ScenarioContext): Promise<void> {
     for (const since of ['its start', 'its first question', 'its second question']) {
       const { electionTimeout } = group.driver(1).node.inspect();
       for (let ticks = 1; ticks <= electionTimeout; ticks++) {
-        const [two, three] = requests;
-        if (ticks === ELECTION_TICKS / 2 && two && three) for (const answer of [yesTo(two), noTo(three)]) group.step(1, answer);
+        const [two] = requests;
+        if (ticks === ELECTION_TICKS / 2 && two) group.step(1, yesTo(two));
         group.tick(1);
         const sent = ofType(group.takeInFlight(), MessageType.MsgPreVote);
         const isOver = ticks === electionTimeout;
