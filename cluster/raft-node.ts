@@ -1,5 +1,5 @@
 import { becomeFollower, broadcastHeartbeat } from '#labs/lab2a/election';
-import { commitTo, compact, lastIndex, lastTerm, termAt } from '#labs/lab2a/log';
+import { compact, lastIndex, lastTerm, termAt } from '#labs/lab2a/log';
 import { advance, hasReady, ready } from '#labs/lab2a/ready';
 import { appendNoop, propose } from '#labs/lab2a/replication';
 import { proposeConfChange, startTerm } from '#labs/lab3a/membership';
@@ -16,6 +16,7 @@ import type { CommittedEntry } from '#kit/wire/raft-server';
 
 import { hasCurrentTerm, isIgnored, PRE_VOTE_MESSAGES, startElection, tick, tickFollower, tickLeader } from './raft/elections';
 import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/handle-message';
+import { learnCommitted } from './raft/learn-committed';
 import { type Quorum, quorumOf } from './raft/quorum';
 import { fixFields } from './store/fix-fields';
 import { earlyAppends } from './store/parallel-writes';
@@ -69,9 +70,10 @@ export class RaftNode {
 
   /** Handles a message that arrived. The caller must not modify it afterwards. */
   step(message: Message): void {
-    this.process(() => {
+    const handle = (): void => {
       if (!isIgnored(this.#state, message) && hasCurrentTerm(this.#state, message)) handleMessage(this.#state, message);
-    });
+    };
+    this.process(() => this.#quorum.receiving(this.#state, message, handle));
   }
 
   /** Handles an early response to a heartbeat: the sender is alive, and may still be working on the appends. */
@@ -256,13 +258,9 @@ export class RaftNode {
     if (this.pendingCompactIndex > log.snapshotIndex && this.pendingCompactIndex <= log.applied) compact(log, this.pendingCompactIndex);
   }
 
-  /**
-   * Commits the log up to an entry that another node knows to be committed. Has no effect if this log does not have the entry: only up to
-   * a common entry are two logs the same (Raft, section 5.3). A leader decides by itself what is committed.
-   */
-  learnCommitted({ index, term }: CommittedEntry): void {
-    const { log, role } = this.#state;
-    if (role !== 'leader' && index > log.committed && termAt(log, index) === term) commitTo(log, index);
+  /** Commits the log up to an entry that another node knows to be committed, if this log has the entry. */
+  learnCommitted(entry: CommittedEntry): void {
+    learnCommitted(this.#state, entry);
   }
 
   /** The term of the entry at `index`; `undefined` if it was discarded or does not exist yet. */

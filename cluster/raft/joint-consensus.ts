@@ -3,8 +3,9 @@
  * record what they have learned, and prevents or undoes their decision.
  */
 import { campaign } from '#labs/lab2a/election';
+import { termAt } from '#labs/lab2a/log';
 import { sendSnapshots } from '#labs/lab2c/raft-snapshot';
-import { hasMajority } from '#labs/lab5c/configuration';
+import { hasMajority, isVoter } from '#labs/lab5c/configuration';
 import {
   countVotesJoint,
   maybeCommitJoint,
@@ -14,7 +15,9 @@ import {
   saveConfState,
 } from '#labs/lab5c/joint-consensus';
 import type { RaftState } from '#kit/raft/state';
-import { MessageType } from '#kit/wire/raft';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+import { learnCommitted } from './learn-committed';
 
 /** An earlier part handles an answer: a vote or a pre-vote. It cannot find a majority, because half of the members do not exist. */
 export function recordAnswer(state: RaftState, record: () => void): void {
@@ -22,6 +25,28 @@ export function recordAnswer(state: RaftState, record: () => void): void {
   state.members = [...members, ...members.map((id) => -id)];
   record();
   state.members = members;
+}
+
+/**
+ * The node handles a message. If it does not vote any more, its refusals of votes name its last applied entry, and their receivers commit up to there.
+ *
+ * Otherwise a group can stop forever. A leader applies the change that removes it, and its last heartbeats are lost. The others still need its vote. It
+ * refuses, because its log is longer, and it never campaigns. (In raft-rs, votes carry the commit index for the same reason.)
+ */
+export function tellingCommitted(state: RaftState, message: Message, handle: () => void): void {
+  const { config, log, messages } = state;
+  const { length } = messages;
+  // What is committed does not depend on the term of the message.
+  if (isRefusal(message)) learnCommitted(state, { index: message.commit, term: message.logTerm });
+  handle();
+  const refusal = state.messages.slice(length).find(isRefusal);
+  if (refusal === undefined || isVoter(state.confState, config.id)) return;
+  refusal.commit = log.applied;
+  refusal.logTerm = termAt(log, log.applied) ?? 0;
+}
+
+function isRefusal({ msgType, reject }: Message): boolean {
+  return reject && (msgType === MessageType.MsgRequestVoteResponse || msgType === MessageType.MsgPreVoteResp);
 }
 
 /** The node handles an event. An election may end, or a round of pre-votes. */

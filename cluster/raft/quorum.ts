@@ -14,6 +14,7 @@ import {
   receiveConfState,
   recordAnswer,
   sendSnapshotsJoint,
+  tellingCommitted,
 } from './joint-consensus';
 
 /** Who decides what a majority is. `RaftNode` calls each of these functions at its point of an event. The actions call the parts. */
@@ -29,6 +30,8 @@ export interface Quorum {
   deciding(state: RaftState, act: () => void): void;
   /** The node handles an event that may move the commit index. */
   committing<Result>(state: RaftState, act: () => Result): Result;
+  /** The node handles a message of any term. */
+  receiving(state: RaftState, message: Message, handle: () => void): void;
   /** The node learns a vote. */
   recording(state: RaftState, act: () => void): void;
   /** The node confirms reads. */
@@ -50,6 +53,7 @@ const ONE_MAJORITY: Quorum = {
   hasMajority: ({ members }, agrees) => 2 * members.filter(agrees).length > members.length,
   deciding: (_, act) => act(),
   committing: (_, act) => act(),
+  receiving: (_state, _message, handle) => handle(),
   recording: (_, act) => act(),
   confirming: (_, act) => act(),
   prepareTick: () => undefined,
@@ -67,6 +71,7 @@ const JOINT: Quorum = {
   hasMajority: ({ confState }, agrees) => hasMajority(confState, agrees),
   deciding,
   committing,
+  receiving: tellingCommitted,
   recording: recordAnswer,
   confirming,
   prepareTick: prepareQuorumCheck,

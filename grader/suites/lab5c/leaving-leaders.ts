@@ -7,7 +7,7 @@ import { bytesOf } from '#kit/bytes';
 import { type ConfChangeSingle, ConfChangeTransition } from '#kit/wire/raft';
 
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
-import { JointGroup, confStateOf } from './joint-group';
+import { JointGroup, type JointGroupOptions, confStateOf } from './joint-group';
 
 const PROPERTY = 'leaders that leave';
 const BEFORE = confStateOf({ voters: [1, 2, 3] });
@@ -22,6 +22,7 @@ export const leavingLeaders = gradedTest('lab5c', 'leaving-leader', {
     await context.part(() => leaves(context, remove(1), confStateOf({ voters: [2, 3, 4] })));
     await context.part(() => leaves(context, learn(1), confStateOf({ voters: [2, 3, 4], learners: [1] })));
     await context.part(() => doesNotCount(context));
+    await context.part(() => lastHeartbeatsLost(context));
   },
 });
 
@@ -67,4 +68,22 @@ async function doesNotCount(context: ScenarioContext): Promise<void> {
   const { index } = group.propose(1, bytesOf('x'));
   await group.run(HEARTBEAT_TICKS, [1]);
   group.expectCommit(1, commit, PROPERTY, `Node 1 leads, and nodes 2 and 3 are the new voters. Of these, only node 2 has entry ${index}`);
+}
+
+/** The others need the vote of node 1, and its log is longer than theirs. */
+export async function lastHeartbeatsLost(context: ScenarioContext, options: Partial<JointGroupOptions> = {}): Promise<void> {
+  for (const [confState, change] of [
+    [confStateOf({ voters: [1, 2] }), changeOf([remove(1)])],
+    [confStateOf({ voters: [2], votersOutgoing: [1], learnersNext: [1] }), LEAVE],
+  ] as const) {
+    const group = await JointGroup.ledBy(1, context, { ...options, confState });
+    const { index } = group.proposeV2(1, change);
+    for (let left = group.inFlight.length; left > 0; left--) group.deliver();
+    group.isDropped = ({ from }) => from === 1;
+    group.propose(1, bytesOf('only on node 1'));
+    await group.settle();
+    group.heal();
+    const what = `Node 1 applied entry ${index}, after which it does not vote. Its next entry and its last heartbeat were lost`;
+    await group.expectElection([2], PROPERTY, what);
+  }
 }

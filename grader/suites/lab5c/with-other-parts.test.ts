@@ -3,6 +3,7 @@ import type { CodeSource } from '#harness/scenario/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 
+import { lastHeartbeatsLost, leavingLeaders } from './leaving-leaders';
 import { simulateJoint, simulatedJoint } from './simulation';
 
 const code: CodeSource = { instance: () => ({ load: <Exports>(name: string) => jest.requireActual<object>(name) as Exports }) };
@@ -18,3 +19,8 @@ test.each([{ preVote: 'asks' }, { readsWithoutLog: true }] as const)(
     }
   },
 );
+
+test('a node that asks for pre-votes learns from a removed leader that the change is committed', async () => {
+  const scenario: Scenario = { ...leavingLeaders, run: (context) => lastHeartbeatsLost(context, { preVote: 'asks' }) };
+  expect((await runScenario(scenario, { seed: 1, code, keepEvents: false })).failure).toBeUndefined();
+});
