@@ -2,7 +2,7 @@
  * Lets part 5c decide what a majority is. The earlier parts count one majority of all members, and act on it at once. So this host lets them
  * record what they have learned, and prevents or undoes their decision.
  */
-import { campaign } from '#labs/lab2a/election';
+import { becomeFollower, campaign } from '#labs/lab2a/election';
 import { termAt } from '#labs/lab2a/log';
 import { sendSnapshots } from '#labs/lab2c/raft-snapshot';
 import { hasMajority, isVoter } from '#labs/lab5c/configuration';
@@ -56,6 +56,8 @@ export function deciding(state: RaftState, act: () => void): void {
   act();
   const hasMorePreVotes = state.preVoteRound !== preVoteRound || state.preVotes.size > size;
   if (hasMorePreVotes && state.role === 'follower') countPreVotes(state);
+  // It has learned of a change since its election began, which may have removed it.
+  if (state.role === 'candidate' && !mayCampaignJoint(state)) becomeFollower(state, state.term, 0);
   if (state.role === 'candidate') countVotesJoint(state);
 }
 
