@@ -133,7 +133,7 @@ test('a cluster runs with the untouched stubs if the reference provides labs 1 t
   }
   const other = await freePorts(1);
   const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
-  await untilPrinted(server, 'Press Ctrl-C');
+  expect(await untilPrinted(server, 'Press Ctrl-C')).toContain('Your solution has no lab4a, lab4b, lab4c, lab6a, lab6b yet');
   const client = await SqlClient.connect(other);
   await client.query('CREATE TABLE t (id INT PRIMARY KEY)');
   expect((await client.query('INSERT INTO t VALUES (1)')).affectedRows).toBe(1);

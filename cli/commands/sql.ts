@@ -30,7 +30,6 @@ export function define(command: Command): Action {
 /** Serves clients of MySQL until the process is told to stop. @param isNamed whether the user has named a cluster: it must run then */
 async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   const code = loadSqlCode(flags.solution, printError);
-  const { SqlServer, fromReference } = code;
   const listen = { host: flags.listen, port: flags.port };
   const address = formatListenAddress(listen);
   await tryToListen(listen).catch((error: Error) => {
@@ -39,7 +38,7 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   const runtime = new ProcessRuntime((error) => printError(`sql: ${String(error)}`));
   const data = await openData(flags, runtime, isNamed, code);
   const { password, identity } = protectionOf(flags, data.security);
-  const server = new SqlServer({
+  const server = new code.SqlServer({
     ...data,
     runtime,
     now: Date.now,
@@ -51,6 +50,7 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
     throw error instanceof SqlError ? new UsageError(`${error.message}.`) : error;
   });
   print(`TypeKV serves SQL on ${address}: ${data.description}.`);
+  const fromReference = [...(data.fromReference ?? []), ...code.fromReference];
   if (fromReference.length > 0) print(`Your solution has no ${fromReference.join(', ')} yet: this code is the reference's.`);
   const login = password === undefined ? '' : identity === undefined ? ' -p' : ' -p --ssl';
   print(`Connect with: mariadb -h ${flags.listen} -P ${flags.port} -u root${login}. Press Ctrl-C to stop.`);

@@ -12,6 +12,7 @@ import type { transactionCalls } from '#cluster/transactions/transaction-service
 import { PROJECT_ROOT } from '#grader/root';
 import { findParts } from '#cli/solution-code';
 import { UsageError } from '#grader/usage-error';
+import type { PartFolders } from '#grader/worker/task';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
@@ -32,6 +33,8 @@ export interface SqlData {
   readonly client: TransactionClient;
   /** For people: where the data are. */
   readonly description: string;
+  /** The parts of lab4 that the reference provides for data in memory, because the solution lacks them. */
+  readonly fromReference?: readonly string[];
   /** Of the cluster. */
   readonly security?: Security;
   close(): void;
@@ -66,7 +69,13 @@ export async function openData(
   client?.close();
   if (isNamed) throw new UsageError(`No cluster runs in ${place}. Start it with npx typekv cluster.`);
   const description = `no cluster runs in ${place}, so the data are in memory, and lost when the server stops`;
-  return { client: await openMemory(flags.solution, runtime, code.sqlCoprocessor(EMPTY_BYTES)), description, close: () => undefined };
+  const { folders, fromReference } = findParts(flags.solution, TRANSACTION_PARTS, 'SQL in memory');
+  return {
+    client: await openMemory(folders, runtime, code.sqlCoprocessor(EMPTY_BYTES)),
+    description,
+    fromReference,
+    close: () => undefined,
+  };
 }
 
 async function find(flags: SqlFlags): Promise<ReachableCluster | undefined> {
@@ -89,9 +98,9 @@ function transactionsOf(client: ClusterClient): TransactionClient {
 
 const TRANSACTION_PARTS = ['lab4a', 'lab4b', 'lab4c'];
 
-/** Data in the memory of this process, with the transactions of a solution's lab4. The reference provides the parts that it lacks. */
-async function openMemory(solution: string, runtime: ProcessRuntime, coprocessor: Coprocessor): Promise<TransactionClient> {
-  const parts = new Map(Object.entries(findParts(solution, TRANSACTION_PARTS, 'SQL in memory').folders));
+/** Data in the memory of this process, with the transactions of a solution's lab4. */
+async function openMemory(folders: PartFolders, runtime: ProcessRuntime, coprocessor: Coprocessor): Promise<TransactionClient> {
+  const parts = new Map(Object.entries(folders));
   const loader = new ModuleLoader({ root: PROJECT_ROOT, parts, requireShared: require });
   const { load } = loader.instance({ forbidden: () => undefined, output: (line) => runtime.log(line) });
   const service = load<{ transactionCalls: typeof transactionCalls }>('#cluster/transactions/transaction-service');
