@@ -1,5 +1,7 @@
 import { Command } from 'commander';
 
+import { VERSION } from '#grader/version';
+
 import { type Action, COMMANDS, loadCommand } from './commands';
 import type { ExitCode } from './exit-codes';
 
@@ -13,6 +15,8 @@ import type { ExitCode } from './exit-codes';
 export function makeProgram(end: (code: ExitCode) => void, loaded: readonly string[] = Object.keys(COMMANDS), load = loadCommand): Command {
   const program = new Command('npx typekv')
     .description('TypeKV: build a distributed key-value database, and test that it works.\nOptions of a command: npx typekv COMMAND --help')
+    .version(VERSION, '--version', 'print the version of TypeKV')
+    .enablePositionalOptions()
     .helpCommand(false);
   program.exitOverride().configureOutput({ outputError: () => undefined, writeErr: () => undefined });
   for (const [name, description] of Object.entries(COMMANDS)) {

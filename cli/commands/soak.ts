@@ -18,6 +18,7 @@ import { requireCheckout } from '#cli/require-checkout';
 import type * as QueuedRoundsFile from '#cli/soak/queued-rounds';
 import { roundOf } from '#cli/soak/round-of';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
+import { VERSION } from '#grader/version';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 
@@ -152,6 +153,7 @@ class SoakSession {
     });
     return {
       schema: 1,
+      version: VERSION,
       earned: this.sum((test) => test.earned),
       possible: this.sum((test) => test.points),
       wallSeconds: Math.round(this.seconds * 100) / 100,

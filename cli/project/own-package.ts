@@ -3,8 +3,7 @@ import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { packEdition } from '#cli/pack/pack-edition';
-import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
+import { VERSION } from '#grader/version';
 
 import { OWN_FOLDER } from './saved-base';
 
@@ -15,12 +14,11 @@ import { OWN_FOLDER } from './saved-base';
  * @returns the dependency for its `package.json`
  */
 export async function addOwnPackage(project: string): Promise<string> {
-  const { version } = JSON.parse(decodeText(readFileSync(join(PROJECT_ROOT, 'package.json')))) as { version: string };
   const unnamed = join(project, OWN_FOLDER, 'typekv.tgz');
   await packEdition(unnamed, { reference: 'all' });
   // npm takes another file with the same name for the one that it knows.
   const hash = createHash('sha256').update(readFileSync(unnamed)).digest('hex').slice(0, 8);
-  const name = `typekv-${version}-${hash}.tgz`;
+  const name = `typekv-${VERSION}-${hash}.tgz`;
   renameSync(unnamed, join(project, OWN_FOLDER, name));
   return `file:${OWN_FOLDER}/${name}`;
 }

@@ -22,7 +22,7 @@ interface PackageFile {
  * The text of each file of a new project. `update` merges the differences between two versions of them.
  *
  * @param name of the project
- * @param dependency where npm finds TypeKV: `file:.typekv/typekv-0.1.0.tgz`
+ * @param dependency where npm finds TypeKV: `file:.typekv/typekv-0.2.0.tgz`
  */
 export async function projectFiles(name: string, dependency: string): Promise<ReadonlyMap<string, string>> {
   const copied = Object.entries(COPIED).map(([path, source]) => [path, textOf(source)] as const);

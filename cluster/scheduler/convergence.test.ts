@@ -6,7 +6,7 @@ import fc from 'fast-check';
 
 import { confStateOf } from '#kit/store/roles';
 
-import { ModelCluster, type ModelRegion } from './testing/model-cluster';
+import { ModelCluster, type ModelRegion } from './model-cluster';
 
 const STORES = [1, 2, 3, 4, 5];
 

@@ -5,7 +5,7 @@
 import { ConfChangeType } from '#kit/wire/raft';
 
 import type { RegionOrder } from './operator';
-import { ModelCluster } from './testing/model-cluster';
+import { ModelCluster } from './model-cluster';
 
 const TIMEOUT_MS = 10_000;
 

@@ -4,6 +4,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { readLastState } from '#grader/remembered/last-state';
 import { typekvState } from '#grader/remembered/files-state';
 import type { Selection } from '#grader/run/plan';
+import { VERSION } from '#grader/version';
 
 import type { ClassFolder, FinishedSubmission } from './class-folder';
 import { type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
@@ -38,6 +39,7 @@ export async function gradeClass(submissions: readonly Submission[], settings: G
   finished.sort((left, right) => (left.result.key < right.result.key ? -1 : 1));
   const results: ClassResults = {
     schema: 1,
+    version: VERSION,
     options: grading.options,
     possible: grading.tests.reduce((sum, test) => sum + test.points, 0),
     tests: grading.tests,

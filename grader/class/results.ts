@@ -10,6 +10,8 @@ import type { Verdict } from '#harness/scenario/verdict';
  */
 export interface ClassResults {
   readonly schema: 1;
+  /** The version of the TypeKV that graded. Results of version 0.1.0 do not have it. */
+  readonly version?: string;
   readonly options: ClassOptions;
   /** The sum of the points of all tests. */
   readonly possible: number;

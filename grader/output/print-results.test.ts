@@ -24,6 +24,7 @@ function print(tests: readonly TestResult[], columns = COLUMNS, remembered: read
   const sums = { earned: 1, possible: 100 };
   const results: GradeResults = {
     schema: 1,
+    version: '0.2.0',
     ...sums,
     wallSeconds: 1,
     cpuSeconds: 1,

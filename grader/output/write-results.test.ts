@@ -27,7 +27,7 @@ function resultsWith(verdict: Verdict, interrupted = false): GradeResults {
   const test: TestResult = { id: 'lab1/x', name: 'x', points: 3, earned: 0, verdict, ...counts, failure: about };
   const sums = { earned: 0, possible: 3 };
   const parts = [{ part: 'lab1', ...sums, assumed: false, tests: [test] }];
-  return { schema: 1, ...sums, wallSeconds: 1, cpuSeconds: 0, cpuBudgetSeconds: null, interrupted, parts };
+  return { schema: 1, version: '0.2.0', ...sums, wallSeconds: 1, cpuSeconds: 0, cpuBudgetSeconds: null, interrupted, parts };
 }
 
 test('Gradescope gets the lost points', () => {

@@ -1,3 +1,5 @@
+import { VERSION } from '#grader/version';
+
 import { docsOf } from './docs-of';
 import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './replay-command';
@@ -26,6 +28,7 @@ export function collect(options: CollectOptions): GradeResults {
   const sum = (value: (part: PartResult) => number): number => parts.reduce((total, part) => total + value(part), 0);
   return {
     schema: 1,
+    version: VERSION,
     earned: sum((part) => part.earned),
     possible: sum((part) => part.possible),
     wallSeconds: inHundredths(options.wallSeconds),

@@ -27,7 +27,17 @@ function results(earned: number, verdict: TestResult['verdict'] = 'pass'): Grade
     cpuSeconds: 0,
   };
   const part = { part: 'lab2aa', earned, possible: 9, assumed: false, tests: [test] };
-  return { schema: 1, earned, possible: 9, wallSeconds: 0, cpuSeconds: 0, cpuBudgetSeconds: 0, interrupted: false, parts: [part] };
+  return {
+    schema: 1,
+    version: '0.2.0',
+    earned,
+    possible: 9,
+    wallSeconds: 0,
+    cpuSeconds: 0,
+    cpuBudgetSeconds: 0,
+    interrupted: false,
+    parts: [part],
+  };
 }
 
 test('the best grade counts, whatever has changed since; a grade with assumed parts is another one', () => {

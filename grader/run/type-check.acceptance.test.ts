@@ -1,10 +1,12 @@
 /** Goal: the type check reads a solution as the module loader does, wherever it is. Method: a solution with one real type error. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { cacheFolder } from '#grader/cache-folder';
 import { PARTS } from '#kit/parts';
 
+import { findSolution, foldersFor } from './solution';
 import { startTypeCheck } from './type-check';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-types-'));
@@ -25,4 +27,21 @@ test('imports and folders that the loader accepts have no type errors, and a rea
   expect(await startTypeCheck({ lab1: folder }, [PARTS[0]!]).errors()).toEqual([
     `${join(folder, 'main.ts')}(4,14): error TS2322: Type 'number' is not assignable to type 'string'.`,
   ]);
+});
+
+test('all parts of the reference are checked together', async () => {
+  const check = startTypeCheck(foldersFor(findSolution('reference'), PARTS, new Set()), PARTS);
+  expect([await check.errors(), check.hasSucceeded()]).toEqual([[], true]);
+});
+
+test('a solution with a long path inside of the checkout is checked', async () => {
+  const submissions = mkdtempSync(join(cacheFolder('tests'), 'submissions-'));
+  try {
+    const folder = join(submissions, 'a'.repeat(250), 'labs', 'lab1');
+    cpSync(join(findSolution('reference').folder, 'lab1'), folder, { recursive: true });
+    const check = startTypeCheck({ lab1: folder }, [PARTS[0]!]);
+    expect([await check.errors(), check.hasSucceeded()]).toEqual([[], true]);
+  } finally {
+    rmSync(submissions, { recursive: true });
+  }
 });

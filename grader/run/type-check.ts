@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
-import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 
 import { showPath } from '#harness/workers/loader/show-path';
 import type { Part } from '#kit/parts';
@@ -39,15 +40,15 @@ interface Project {
   discard(): void;
 }
 
-/**
- * For our own folders, the compiler's build information is kept for the next grade. For other folders it is not: a whole
- * class may be graded at the same time.
- */
+/** The compiler's build information is kept for these solutions. Others may be graded once, or many of them at the same time. */
+const GRADED_OFTEN = [join(PROJECT_ROOT, 'labs'), join(PROJECT_ROOT, 'reference')];
+
 function projectFor(folders: PartFolders, graded: readonly string[]): Project {
-  // On Windows, the path to another drive is absolute.
-  const homes = graded.map((folder) => relative(PROJECT_ROOT, folder));
-  if (!homes.some((home) => home.startsWith('..') || isAbsolute(home)))
-    return { file: writeProject(folders, graded, homes.join('-').replaceAll(sep, '-')), discard: () => undefined };
+  if (graded.every((folder) => GRADED_OFTEN.includes(dirname(folder)))) {
+    // A hash, because the name of a file has at most 255 bytes.
+    const name = createHash('sha256').update(graded.join('\n')).digest('hex').slice(0, 16);
+    return { file: writeProject(folders, graded, name), discard: () => undefined };
+  }
   const file = writeProject(folders, graded, unfinishedName('outside'));
   return { file, discard: () => [file, file.replace(/json$/, 'tsbuildinfo')].forEach((made) => rmSync(made, { force: true })) };
 }

@@ -8,7 +8,7 @@ import type { Property } from '#harness/scenario/property';
  * - `violation`: a property was violated;
  * - `stuck`: no progress within the bounds of virtual time and events;
  * - `crash`: an exception, an unhandled rejection, a spinning loop, an exit, too much memory or output in the solution;
- * - `unknown`: a checker exceeded its step budget. This is an internal error: never a lost point, and never a pass.
+ * - `unknown`: a checker exceeded its step budget, or a file of TypeKV is missing. This is an internal error: never a lost point, and never a pass.
  */
 export type Verdict = 'pass' | 'violation' | 'stuck' | 'crash' | 'unknown';
 
@@ -98,6 +98,12 @@ export function stuck(message: string): RunFailed {
 
 export function unknown(message: string): RunFailed {
   return new RunFailed({ verdict: 'unknown', property: 'checker budget', message });
+}
+
+/** @param what the file or package of TypeKV that cannot be loaded, and why */
+export function brokenInstallation(what: string): RunFailed {
+  const message = `The installation of TypeKV is incomplete: ${what}\nYour code is not the cause. Delete node_modules/ and install again.`;
+  return new RunFailed({ verdict: 'unknown', property: 'internal error', message });
 }
 
 /** @param kind `exception`, `not implemented`, `unhandled rejection`, `forbidden call`, `output`, `exit`, `spinning`, `memory` */

@@ -2,7 +2,7 @@
  * Goal: the orders of the scheduler, with the solution in it, lead to a balanced cluster, and then there are no more orders. Method: a
  * model of the cluster, without Raft, executes the orders. Each seed has another cluster; its regions report in random order.
  */
-import type { ModelCluster as Cluster, ModelRegion } from '#cluster/scheduler/testing/model-cluster';
+import type { ModelCluster as Cluster, ModelRegion } from '#cluster/scheduler/model-cluster';
 import { gradedTest } from '#grader/catalogue/define-test';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { tidb } from '#grader/suites/references';
@@ -66,7 +66,7 @@ class ConvergingCluster {
     const draws = new Draws(context, CLUSTERS);
     const { stores, regions } = draw(draws);
     return new ConvergingCluster(
-      code.load<ClusterModule>('#cluster/scheduler/testing/model-cluster'),
+      code.load<ClusterModule>('#cluster/scheduler/model-cluster'),
       stores,
       regions,
       draws,

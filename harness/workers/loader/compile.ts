@@ -2,6 +2,7 @@ import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import type * as FreeIdentifiersFile from '#harness/workers/loader/free-identifiers';
 import { forbiddenMessage, isRefusedGlobal } from '#harness/workers/loader/globals';
 import { evaluate, originalLine, toJavaScript } from '#harness/workers/loader/javascript';
+import { loadTool } from '#harness/workers/loader/load-tool';
 import { showPath } from '#harness/workers/loader/show-path';
 import { cached } from '#harness/workers/loader/source-cache';
 
@@ -55,7 +56,7 @@ const MAX_FUNCTIONS = 1_000;
 /** Loaded when a file has changed: it takes as long as the start of a small simulation. */
 function loadAnalysis(): typeof FreeIdentifiersFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return require('#harness/workers/loader/free-identifiers') as typeof FreeIdentifiersFile;
+  return loadTool(() => require('#harness/workers/loader/free-identifiers') as typeof FreeIdentifiersFile);
 }
 
 /** A name that is no global name at all is left for the run, which says that it is not defined. */

@@ -7,6 +7,7 @@ import type * as Swc from '@swc/core';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { CompiledFiles } from '#harness/workers/loader/compiled-files';
+import { loadTool } from '#harness/workers/loader/load-tool';
 import { showPath } from '#harness/workers/loader/show-path';
 import { SolutionError } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
@@ -63,14 +64,15 @@ export function toJavaScript(file: string, source: string): string {
 /** Loaded when a file has changed: it takes a tenth of the time in which a worker starts. */
 function loadCompiler(): typeof Swc {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return require('@swc/core') as typeof Swc;
+  return loadTool(() => require('@swc/core') as typeof Swc);
 }
 
 function transform(file: string, source: string): CompiledSource {
+  const compiler = loadCompiler();
   try {
     // A first line for the shell becomes a comment, so that the line numbers stay correct.
     const text = source.replace(/^#!/, '//');
-    const { code, map } = loadCompiler().transformSync(text, {
+    const { code, map } = compiler.transformSync(text, {
       ...SWC_OPTIONS,
       filename: file,
       sourceMaps: true,

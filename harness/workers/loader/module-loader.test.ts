@@ -268,3 +268,36 @@ test('a line for the shell at the head of a file is no error', () => {
   const { instance } = tree({ 'parts/lab1/main.ts': '#!/usr/bin/env node\nexport const one = 1;' });
   expect(instance().load('#labs/lab1/main')).toEqual({ one: 1 });
 });
+
+describe('a missing file', () => {
+  const OURS = { failure: { verdict: 'unknown', message: expect.stringContaining('The installation of TypeKV is incomplete') as string } };
+
+  function errorOfLoading(name: string, files: Files): unknown {
+    const { root } = tree(files);
+    const requireShared = (wanted: string): never => {
+      throw Object.assign(new Error(`Cannot find module '${wanted}'`), { code: 'MODULE_NOT_FOUND' });
+    };
+    const loader = new ModuleLoader({ root, parts: new Map([['lab1', join(root, 'parts', 'lab1')]]), requireShared });
+    try {
+      return loader.instance({ forbidden: () => undefined, output: () => undefined }).load(name);
+    } catch (error) {
+      return error;
+    }
+  }
+
+  test.each([
+    ['a test loads', '#cluster/lost', {}],
+    ['given code imports', '#cluster/host', { 'cluster/host.ts': "import './lost';" }],
+    ['given code shares', '#cluster/host', { 'cluster/host.ts': "import '#kit/lost';" }],
+    ['a module of the kit imports', '#labs/lab1/one', { 'parts/lab1/one.ts': "import '#kit/there';", 'kit/there.ts': '' }],
+  ])('of TypeKV that %s gives no verdict', (_, name, files) => {
+    expect(errorOfLoading(name, files)).toMatchObject(OURS);
+  });
+
+  test.each([
+    ['of a part', '#cluster/host', { 'cluster/host.ts': "import '#labs/lab1/lost';", 'parts/lab1/one.ts': '' }],
+    ['that only a solution names', '#labs/lab1/one', { 'parts/lab1/one.ts': "import '#kit/mistyped';" }],
+  ])('%s is an error of the solution', (_, name, files) => {
+    expect(errorOfLoading(name, files)).toMatchObject({ name: 'SolutionError' });
+  });
+});

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 
@@ -14,6 +14,7 @@ import { currentImport } from '#releases/renamed';
 import { type Capabilities, makeCapabilities } from '#harness/workers/loader/capabilities';
 import { describeMissing, readSolutionFile, typescriptFile } from '#harness/workers/loader/solution-files';
 import type { CodeSource, CodeWatcher, ModuleScope } from '#harness/scenario/code-source';
+import { RunFailed, brokenInstallation } from '#harness/scenario/verdict';
 
 export interface ModuleLoaderOptions {
   /** The folder that contains `kit/`, `cluster/` and `sql/`. */
@@ -57,7 +58,7 @@ export class ModuleLoader implements CodeSource {
   /** @param importer the importing file; `undefined` for the host */
   private load(name: string, importer: string | undefined, instances: Instances, capabilities: Capabilities): unknown {
     const file = this.resolveOnce(name, importer);
-    if (file === undefined) return this.requireShared(name);
+    if (file === undefined) return this.requireShared(name, importer);
     const known = instances.get(file);
     if (known !== undefined) return known.exports;
     const module = { exports: {} };
@@ -77,13 +78,21 @@ export class ModuleLoader implements CodeSource {
    * Node resolves a module again for each request, which would be most of the cost of a new instance. Parts reach this code only
    * if they were not given.
    */
-  private requireShared(name: string): unknown {
-    if (!this.shared.has(name)) this.shared.set(name, this.findShared(currentImport(name)));
+  private requireShared(name: string, importer: string | undefined): unknown {
+    if (!this.shared.has(name)) this.shared.set(name, this.findShared(currentImport(name), importer));
     return this.shared.get(name);
   }
 
-  private findShared(name: string): unknown {
-    return isPart(name) ? absentPart(name) : this.shareModule(name);
+  private findShared(name: string, importer: string | undefined): unknown {
+    if (isPart(name)) return absentPart(name);
+    try {
+      return this.shareModule(name);
+    } catch (error) {
+      if (!isModuleMissing(error)) throw error;
+      // A solution can name a module of the kit that has never existed.
+      const isMistyped = this.partOf(importer) !== undefined && !existsSync(join(this.options.root, `${name.slice(1)}.ts`));
+      throw isMistyped ? error : brokenInstallation(error.message.split('\n', 1)[0]!);
+    }
   }
 
   private shareModule(name: string): unknown {
@@ -99,6 +108,7 @@ export class ModuleLoader implements CodeSource {
 
   /** The error that a solution's module threw while it was loaded, with the file's name. An error that already names it is unchanged. */
   private loadError(file: string, error: unknown): unknown {
+    if (RunFailed.is(error)) return error;
     // Checked by its fields and not by its class: it may be an Error of another realm.
     const { name = '', stack } = (error ?? {}) as Partial<Error>;
     if (this.partOf(file) === undefined || ['SolutionError', 'ForbiddenCall', 'NotImplemented'].includes(name)) return error;
@@ -159,6 +169,7 @@ export class ModuleLoader implements CodeSource {
     const file = typescriptFile(path, this.partOf(path));
     if (file !== undefined) return file;
     const wanted = importer === undefined ? '' : ` ('${name}' is imported by ${show(importer)})`;
+    if (this.partOf(path) === undefined) throw brokenInstallation(`${show(path)}.ts is missing${wanted}.`);
     throw new SolutionError(describeMissing(path, wanted, [...this.options.parts.values()]));
   }
 }
@@ -195,6 +206,10 @@ function checkName(name: unknown, importer: string): string {
 function refusedImport(name: string, importer: string | undefined): string {
   const what = isBuiltin(name) ? `Node's module '${name}'` : `'${name}'`;
   return `${show(importer)} imports ${what}. A solution may import '#kit/…' without its engines, parts such as '#labs/lab1/…', and its own files.`;
+}
+
+function isModuleMissing(error: unknown): error is Error {
+  return (error as { code?: unknown } | undefined)?.code === 'MODULE_NOT_FOUND';
 }
 
 function isPart(name: string): boolean {

@@ -8,10 +8,10 @@ import { type Peer, type Store, StoreState } from '#kit/wire/meta';
 import { ConfChangeType } from '#kit/wire/raft';
 import type { ChangePeerV2 } from '#kit/wire/scheduler';
 
-import { Coordinator } from '../coordinator';
-import type { RegionOrder } from '../operator';
-import { type SchedulerConfig, schedulerConfigWithDefaults } from '../scheduler-config';
-import { StoreTable } from '../store-table';
+import { Coordinator } from './coordinator';
+import type { RegionOrder } from './operator';
+import { type SchedulerConfig, schedulerConfigWithDefaults } from './scheduler-config';
+import { StoreTable } from './store-table';
 
 /** A region of the model: its members, leader and pending peers, without Raft. */
 export interface ModelRegion {
@@ -25,7 +25,7 @@ export const DOWN_AFTER_MS = 5_000;
 
 /**
  * A cluster without Raft that follows the orders of a coordinator: in each step one region reports and executes the order that it
- * gets. A new peer is pending until the region's next report. For tests.
+ * gets. A new peer is pending until the region's next report. The graded tests of lab3c use it.
  */
 export class ModelCluster {
   coordinator: Coordinator;
