@@ -29,6 +29,7 @@ const shared = {
 const ours = {
   ...shared,
   testEnvironment: '<rootDir>/tools/jest/native-environment.js',
+  runtime: '<rootDir>/tools/jest/shared-packages-runtime.js',
   // A part is imported from the reference.
   testEnvironmentOptions: { customExportConditions: ['node', 'require', 'default', 'reference'] },
 };
@@ -36,6 +37,8 @@ const ours = {
 const unit = {
   ...ours,
   displayName: 'unit',
+  // A test that hangs is reported within a minute. The slowest test needs about a twentieth of this, so a busy machine does not fail it.
+  testTimeout: 45_000,
   testMatch: ['<rootDir>/**/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/labs/', '\\.(?:graded|acceptance|nightly)\\.test\\.ts$'],
 };
@@ -74,7 +77,7 @@ const noProject = named.find((word) => ![unit, acceptance, nightly, graded, own]
 if (noProject !== undefined)
   throw new Error(`${noProject} is not a project of jest. For some files of a project: --testPathPatterns=${noProject}`);
 
-// Against tests that hang. A busy machine must not fail a test, so it is far more than any of them takes.
+// The limit for a test that hangs, in the other projects. A busy machine must not fail a test, so it is far more than any of them takes.
 const testTimeout = 300_000;
 
 // Many acceptance tests wait for other processes.
@@ -83,6 +86,7 @@ const maxWorkers = Math.ceil(availableParallelism() * (words.some((word) => word
 module.exports = {
   testTimeout,
   maxWorkers,
+  globalTeardown: './tools/jest/exit-after-run.js',
   testSequencer: './tools/jest/slow-first.js',
   projects: namesProject || namesFile ? [unit, acceptance, nightly, graded, own] : [graded],
 };

@@ -1,0 +1,74 @@
+'use strict';
+/**
+ * The thread that ends a process in which a test hangs. jest's timeout is a timer of the main thread, so it cannot interrupt a synchronous loop,
+ * an endless chain of microtasks, or a synchronous wait for another process.
+ *
+ * The limit for loops is CPU time: on a busy machine, a test that waits for a core does not hang.
+ */
+const { writeSync } = require('node:fs');
+const inspector = require('node:inspector');
+const { parentPort } = require('node:worker_threads');
+
+const SAMPLE_MS = 250;
+/** A process that uses less CPU time than this in a sample is waiting. */
+const IDLE_CPU_MS = 5;
+/** A test may use this share of its timeout as CPU time. */
+const CPU_SHARE = 0.5;
+/** If jest's timeout can end a wait, it must come first: it runs the hooks that clean up, and the remaining tests. */
+const GRACE_MS = 5_000;
+/** A built-in function cannot be paused. After this time, the report has no stack. */
+const PAUSE_TIMEOUT_MS = 2_000;
+const FRAMES_MAX = 10;
+
+let timer;
+
+// Each message replaces the step that is watched. `undefined` means that no test file is running.
+parentPort.on('message', (step) => {
+  clearInterval(timer);
+  if (step !== undefined) watch(step);
+});
+
+function watch({ name, timeoutMs }) {
+  const cpuAtStartMs = cpuMs();
+  let cpuAtSampleMs = cpuAtStartMs;
+  let idleMs = 0;
+  timer = setInterval(() => {
+    const cpuNowMs = cpuMs();
+    if (cpuNowMs - cpuAtSampleMs < IDLE_CPU_MS) idleMs += SAMPLE_MS;
+    cpuAtSampleMs = cpuNowMs;
+    if (cpuNowMs - cpuAtStartMs > CPU_SHARE * timeoutMs) end(name, `It used more than ${(CPU_SHARE * timeoutMs) / 1000} s of CPU time.`);
+    else if (idleMs > timeoutMs + GRACE_MS) end(name, `It waited for more than ${timeoutMs / 1000} s.`);
+  }, SAMPLE_MS);
+}
+
+function cpuMs() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/** In a worker, jest then fails the file and continues with a new worker. If jest runs the file itself, the run ends. */
+function end(name, reason) {
+  clearInterval(timer);
+  withStack((frames) => {
+    try {
+      writeSync(2, ['', `A test hangs: ${name}`, `${reason} Its process is killed.`, ...frames, ''].join('\n'));
+    } finally {
+      process.kill(process.pid, 'SIGKILL');
+    }
+  });
+}
+
+/** The frames have no line numbers, because the inspector knows only those of the compiled code. */
+function withStack(report) {
+  setTimeout(() => report([]), PAUSE_TIMEOUT_MS);
+  const session = new inspector.Session();
+  session.connectToMainThread();
+  const files = new Map();
+  session.on('Debugger.scriptParsed', ({ params }) => files.set(params.scriptId, params.url));
+  session.on('Debugger.paused', ({ params }) => {
+    const frames = params.callFrames.slice(0, FRAMES_MAX);
+    report(frames.map(({ functionName, location }) => `    at ${functionName || '(anonymous)'} (${files.get(location.scriptId)})`));
+  });
+  session.post('Debugger.enable');
+  session.post('Debugger.pause');
+}

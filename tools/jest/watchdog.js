@@ -1,0 +1,49 @@
+'use strict';
+
+const inspector = require('node:inspector');
+const path = require('node:path');
+const { Worker } = require('node:worker_threads');
+
+/** One thread watches all test files of a process. */
+let thread;
+
+/** Tells `watchdog-thread.js` what a test file is running, and with which timeout. */
+module.exports = class Watchdog {
+  /** Concurrent tests run together. */
+  #running = new Set();
+
+  /** @param {string} file the name of the test file in a report */
+  constructor(file) {
+    this.file = file;
+    if (thread !== undefined) return;
+    thread = new Worker(path.join(__dirname, 'watchdog-thread.js'));
+    thread.unref();
+  }
+
+  /** Takes the events of jest-circus. Each of those below starts the limits again. */
+  handleTestEvent({ name, test, hook }, { testTimeout }) {
+    if (name === 'setup') this.#watch('while the file is loaded', testTimeout);
+    else if (name === 'test_started') this.#running.add(test);
+    else if (name === 'test_done') this.#running.delete(test);
+    else if (name === 'hook_start') this.#watch(`${hook.type} hook`, hook.timeout || testTimeout);
+    else if (name === 'test_fn_start') this.#watch(undefined, testTimeout);
+    if (name === 'test_done') this.#watch(this.#running.size === 0 ? `after ${titleOf(test)}` : undefined, testTimeout);
+  }
+
+  stop() {
+    thread.postMessage(undefined);
+  }
+
+  #watch(step, defaultTimeoutMs) {
+    // A debugger may pause the test for any time.
+    if (inspector.url() !== undefined) return this.stop();
+    const tests = [...this.#running];
+    const name = [this.file, tests.map(titleOf).join(', or '), step].filter(Boolean).join(' › ');
+    thread.postMessage({ name, timeoutMs: Math.max(defaultTimeoutMs, ...tests.map(({ timeout }) => timeout ?? 0)) });
+  }
+};
+
+/** The outermost block is the file, which has no title. */
+function titleOf({ name, parent }) {
+  return parent.parent === undefined ? name : `${titleOf(parent)} › ${name}`;
+}
