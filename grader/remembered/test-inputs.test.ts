@@ -91,8 +91,10 @@ test('the folders of TypeKV whose code a worker loads are those that count', () 
 test('if a file of TypeKV was written after this process started, there is no key: the old code may be loaded', () => {
   const keyOf = (): string | undefined => new InputFiles(course.folders).of(planOf('lab1'))?.key;
   const started = performance.timeOrigin;
-  expect(keyOf()).toBeDefined();
   try {
+    // The real start does not serve: somebody may save a file while the tests run.
+    Object.defineProperty(performance, 'timeOrigin', { value: Infinity, configurable: true });
+    expect(keyOf()).toBeDefined();
     Object.defineProperty(performance, 'timeOrigin', { value: 0, configurable: true });
     expect(keyOf()).toBeUndefined();
   } finally {

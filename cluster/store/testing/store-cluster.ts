@@ -8,7 +8,7 @@ import { adminCommand, readCommand, writeCommand } from '#kit/store/command';
 import { hasPeer } from '#kit/store/region';
 import { Unavailable } from '#kit/unavailable';
 import type { Peer as PeerId, Region } from '#kit/wire/meta';
-import { ConfChangeType } from '#kit/wire/raft';
+import { ConfChangeType, MessageType } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest, type RaftCmdRequest, type RaftCmdResponse } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
@@ -50,6 +50,9 @@ interface Running {
 }
 
 type Passes = (message: RaftMessage) => boolean;
+
+/** A round delivers all messages in flight. Correct stores need far fewer. */
+const SETTLE_ROUNDS_MAX = 1_000;
 
 export const ALL: Passes = () => true;
 
@@ -164,9 +167,12 @@ export class StoreCluster {
     await this.settle();
   }
 
-  /** Delivers messages until there are none. */
+  /** Delivers messages until there are none. @throws Error if the stores never stop sending */
   async settle(): Promise<void> {
+    let rounds = 0;
     do {
+      if (++rounds > SETTLE_ROUNDS_MAX)
+        throw new Error(`after ${SETTLE_ROUNDS_MAX} rounds without a tick, the stores still send: ${this.typesInFlight()}`);
       for (const message of this.messages.splice(0)) {
         if (this.passes(message)) this.running.get(message.toPeer!.storeId)?.store.receive([structuredClone(message)]);
       }
@@ -174,6 +180,10 @@ export class StoreCluster {
       for (let turn = 0; turn < 500; turn++) await Promise.resolve();
     } while (this.messages.length > 0);
     if (this.failures.length > 0) throw this.failures[0];
+  }
+
+  private typesInFlight(): string {
+    return [...new Set(this.messages.map(({ message }) => message && MessageType[message.msgType]))].join(', ');
   }
 
   async tick(...stores: readonly number[]): Promise<void> {
