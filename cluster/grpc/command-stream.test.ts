@@ -7,6 +7,7 @@ import { clientMethods, STORE_SERVICE } from './client-methods';
 import { GrpcConnection } from './grpc-connection';
 import { type RunningServer, runServer, shutDown } from './run-server';
 import { startStoreServer } from './serve';
+import { withoutWaiting } from './testing/without-waiting';
 
 const MINUTE = 60_000;
 const rawPut = () => Promise.resolve(RawPutResponse.create());
@@ -28,7 +29,13 @@ async function serve(rawGet: (key: string) => Promise<string>): Promise<void> {
     rawGet: async ({ key }: RawGetRequest) => RawGetResponse.create({ value: bytesOf(await rawGet(text.decode(key))) }),
   };
   server = await startStoreServer({ listen: '127.0.0.1:0', handlers: { calls, receive: () => undefined } });
+  await connect();
+}
+
+/** On a busy machine, connecting can take longer than a call allows for it. */
+async function connect(): Promise<void> {
   connection = new GrpcConnection(new Map([[1, server.address]]));
+  await connection.reachesAny(MINUTE);
 }
 
 test('each of many requests gets its own answer, in whatever order the store answers', async () => {
@@ -36,8 +43,6 @@ test('each of many requests gets its own answer, in whatever order the store ans
     await new Promise((resolve) => setTimeout(resolve, (Number(key) * 7) % 10));
     return `value of ${key}`;
   });
-  // Connects first: it may take longer than the time for it while thousands of requests are encoded.
-  await get('0');
   const keys = Array.from({ length: 5_000 }, (_, i) => String(i));
   const answers = await Promise.all(keys.map(get));
   const wrong = answers.filter((answer, i) => answer.kind !== 'answered' || !equals(answer.response.value, `value of ${i}`));
@@ -51,11 +56,9 @@ test('a request that fails, or is never answered, leaves the others alone', asyn
     late: () => new Promise<string>(() => undefined),
   };
   await serve((key) => answer[key as keyof typeof answer]());
-  // Connects first: a request that has not left in time is refused.
-  await get('good');
   const late = connection.call(1, 'rawGet', RawGetRequest.create({ key: bytesOf('late') }), 500);
-  const outcomes = await Promise.all([get('good'), get('lost'), late, get('good')]);
-  expect(outcomes.map(({ kind }) => kind)).toEqual(['answered', 'unknown', 'unknown', 'answered']);
+  const outcomes = Promise.all([get('good'), get('lost'), late, get('good')].map(async (call) => (await call).kind));
+  expect(await withoutWaiting(outcomes)).toEqual(['answered', 'unknown', 'unknown', 'answered']);
   expect((await get('good')).kind).toBe('answered');
 });
 
@@ -71,7 +74,7 @@ test('a store of an earlier release, which has no such stream, gets each request
   const { commands: __, ...service } = STORE_SERVICE;
   grpc.addService(service, methods as never);
   server = await runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));
-  connection = new GrpcConnection(new Map([[1, server.address]]));
+  await connect();
   const answers = await Promise.all(['a', 'b'].map(get));
   expect(answers).toMatchObject([{ response: { notFound: true } }, { response: { notFound: true } }]);
   expect(await get('c')).toMatchObject({ response: { notFound: true } });

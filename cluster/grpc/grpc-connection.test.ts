@@ -12,8 +12,10 @@ import { type CallFailure, GrpcConnection } from './grpc-connection';
 import { MAX_MESSAGE_BYTES, MAX_STORE_MESSAGE_BYTES } from './limits';
 import type { RunningServer } from './run-server';
 import { startStoreServer } from './serve';
+import { withoutWaiting } from './testing/without-waiting';
 
-const SECOND = 1_000;
+/** A timeout that never ends a call of a test. */
+const HOUR = 3_600_000;
 const request = RawPutRequest.create({ key: bytesOf('key'), value: bytesOf('value') });
 
 let server: RunningServer;
@@ -29,27 +31,33 @@ async function serve(rawPut: RawCalls['rawPut'], others: Partial<RawCalls> = {})
   connection = new GrpcConnection(new Map([[1, server.address]]), (failure) => failures.push(failure));
 }
 
+/** Also connects: on a busy machine, that can take longer than a call allows for it. */
+async function serveConnected(...handlers: Parameters<typeof serve>): Promise<void> {
+  await serve(...handlers);
+  await connection.reachesAny(HOUR);
+}
+
 afterEach(async () => {
   connection.close();
   await server.stop();
 });
 
 test('an answer is answered', async () => {
-  await serve(() => Promise.resolve(RawPutResponse.create()));
-  expect(await connection.call(1, 'rawPut', request, SECOND)).toEqual({ kind: 'answered', response: RawPutResponse.create() });
+  await serveConnected(() => Promise.resolve(RawPutResponse.create()));
+  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual({ kind: 'answered', response: RawPutResponse.create() });
   expect(failures).toEqual([]);
 });
 
 test('a call to a store that cannot be connected to is refused', async () => {
   await serve(() => Promise.resolve(RawPutResponse.create()));
   await server.stop();
-  expect(await connection.call(1, 'rawPut', request, SECOND)).toEqual({ kind: 'refused' });
+  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual({ kind: 'refused' });
   expect(failures).toEqual([{ storeId: 1, address: server.address, reason: 'connection failed' }]);
 });
 
 test('a call to a store that nobody knows is refused', async () => {
-  await serve(() => Promise.resolve(RawPutResponse.create()));
-  expect(await connection.call(9, 'rawPut', request, SECOND)).toEqual({ kind: 'refused' });
+  await serveConnected(() => Promise.resolve(RawPutResponse.create()));
+  expect(await connection.call(9, 'rawPut', request, HOUR)).toEqual({ kind: 'refused' });
 });
 
 test('one store that can be connected to is enough, also where another one stands still', async () => {
@@ -66,60 +74,64 @@ test('one store that can be connected to is enough, also where another one stand
       [2, server.address],
     ]),
   );
-  // Longer than a test may take.
-  expect(await connection.reachesAny(100 * SECOND)).toBe(true);
-  expect(await connection.call(1, 'rawPut', request, 100 * SECOND)).toEqual({ kind: 'refused' });
-  for (const socket of sockets) socket.destroy();
-  still.close();
+  try {
+    expect(await withoutWaiting(connection.reachesAny(HOUR))).toBe(true);
+    expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toEqual({ kind: 'refused' });
+  } finally {
+    for (const socket of sockets) socket.destroy();
+    still.close();
+  }
 });
 
 test('nobody there is noticed', async () => {
   await serve(() => Promise.resolve(RawPutResponse.create()));
   await server.stop();
-  expect(await connection.reachesAny(100 * SECOND)).toBe(false);
+  expect(await withoutWaiting(connection.reachesAny(HOUR))).toBe(false);
 });
 
 test('a call that gets no answer in time is unknown', async () => {
-  await serve(() => new Promise(() => undefined));
+  await serveConnected(() => new Promise(() => undefined));
   expect(await connection.call(1, 'rawPut', request, 100)).toEqual({ kind: 'unknown' });
   expect(failures).toMatchObject([{ storeId: 1, reason: 'no answer in time' }]);
 });
 
 test('a call whose store stops before it answers is unknown', async () => {
-  await serve(() => {
+  await serveConnected(() => {
     void server.stop();
     return new Promise(() => undefined);
   });
-  expect(await connection.call(1, 'rawPut', request, 10 * SECOND)).toEqual({ kind: 'unknown' });
+  expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toEqual({ kind: 'unknown' });
+  // The store said so. The client did not have to find out with a ping.
+  expect(failures).toMatchObject([{ reason: 'UNAVAILABLE: the store has ended the connection' }]);
 });
 
 test('a call of which the store itself does not know the outcome is unknown', async () => {
-  await serve(() => Promise.reject(new Unavailable('passed by')));
-  expect(await connection.call(1, 'rawPut', request, SECOND)).toEqual({ kind: 'unknown' });
+  await serveConnected(() => Promise.reject(new Unavailable('passed by')));
+  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual({ kind: 'unknown' });
   expect(failures).toMatchObject([{ reason: 'UNAVAILABLE: passed by' }]);
 });
 
 test('a store whose code is not written yet is RequestRefused, with the words of the stub', async () => {
-  await serve(() => Promise.reject(new NotImplemented('lab1: rawPut')));
-  await expect(connection.call(1, 'rawPut', request, SECOND)).rejects.toMatchObject({
+  await serveConnected(() => Promise.reject(new NotImplemented('lab1: rawPut')));
+  await expect(connection.call(1, 'rawPut', request, HOUR)).rejects.toMatchObject({
     name: 'RequestRefused',
     message: 'not implemented yet: lab1: rawPut',
   });
 });
 
 test('an entry that fits into no message between stores is refused in words, and does not get to the handler', async () => {
-  await serve(() => Promise.reject(new Error('it got through')));
+  await serveConnected(() => Promise.reject(new Error('it got through')));
   const large = RawPutRequest.create({ key: bytesOf('key'), value: new Uint8Array(MAX_MESSAGE_BYTES - 2) });
-  const { response } = (await connection.call(1, 'rawPut', large, 10 * SECOND)) as { response: RawPutResponse };
+  const { response } = (await connection.call(1, 'rawPut', large, HOUR)) as { response: RawPutResponse };
   expect(response.error).toBe(
     `InvalidArgument: the key and the value have ${MAX_MESSAGE_BYTES + 1} bytes together; the maximum is ${MAX_MESSAGE_BYTES}`,
   );
 });
 
 test('a request that is too large for the connection is refused with the limit, and not sent', async () => {
-  await serve(() => Promise.reject(new Error('it got through')));
+  await serveConnected(() => Promise.reject(new Error('it got through')));
   const large = RawPutRequest.create({ key: bytesOf('key'), value: new Uint8Array(MAX_STORE_MESSAGE_BYTES) });
-  await expect(connection.call(1, 'rawPut', large, 10 * SECOND)).rejects.toMatchObject({
+  await expect(connection.call(1, 'rawPut', large, HOUR)).rejects.toMatchObject({
     name: 'RequestRefused',
     message: expect.stringMatching(new RegExp(`the request has \\d+ bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}$`)) as string,
   });
@@ -128,6 +140,6 @@ test('a request that is too large for the connection is refused with the limit, 
 
 test('a response that is too large is ResponseTooLarge, not a read without an answer', async () => {
   const kvs = [{ error: undefined, key: bytesOf('key'), value: new Uint8Array(MAX_STORE_MESSAGE_BYTES) }];
-  await serve(() => Promise.reject(new Error('not called')), { rawScan: () => Promise.resolve(RawScanResponse.create({ kvs })) });
-  await expect(connection.call(1, 'rawScan', RawScanRequest.create(), 10 * SECOND)).rejects.toBeInstanceOf(ResponseTooLarge);
+  await serveConnected(() => Promise.reject(new Error('not called')), { rawScan: () => Promise.resolve(RawScanResponse.create({ kvs })) });
+  await expect(connection.call(1, 'rawScan', RawScanRequest.create(), HOUR)).rejects.toBeInstanceOf(ResponseTooLarge);
 });

@@ -42,7 +42,9 @@ afterEach(() => server.stop());
 async function put(security: Security | undefined): Promise<unknown> {
   const connection = new GrpcConnection(new Map([[1, server.address]]), undefined, undefined, security);
   const request = RawPutRequest.create({ key: bytesOf('key'), value: bytesOf('value') });
-  return connection.call(1, 'rawPut', request, 2_000).finally(() => connection.close());
+  // On a busy machine, the handshake can take longer than a call allows for it.
+  await connection.reachesAny(60_000);
+  return connection.call(1, 'rawPut', request, 60_000).finally(() => connection.close());
 }
 
 async function sendMessage(security: Security): Promise<void> {

@@ -14,9 +14,9 @@ type Answer = AnswerBatch['answers'][number];
 /**
  * Answers the requests of one `Commands` stream, each as soon as it is done.
  * @param calls missing methods are UNIMPLEMENTED
- * @returns a function that ends the stream after the requests in progress
+ * @returns a function that ends the stream after the requests in progress, but at the latest after `graceMs`
  */
-export function serveCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>, calls: Partial<StoreCalls>): () => void {
+export function serveCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>, calls: Partial<StoreCalls>): (graceMs: number) => void {
   const writer = new BatchWriter(call);
   let unanswered = 0;
   let isEnding = false;
@@ -41,7 +41,11 @@ export function serveCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>
   call.on('end', end);
   // The client is gone. Its requests continue, as they do without a stream.
   call.on('error', () => undefined);
-  return end;
+  return (graceMs) => {
+    end();
+    // If the server only destroyed the connection, the client would not notice it until its next ping, and the server would wait for that.
+    setTimeout(() => call.end(), graceMs).unref();
+  };
 }
 
 /** Never rejects. */

@@ -67,7 +67,7 @@ export async function startStoreServer({
   const health = describe(server, [STORE_SERVICE_NAME, ...(handlers.scheduler === undefined ? [] : [SCHEDULER_SERVICE_NAME])]);
   const stop = (): Promise<void> => {
     health.stop();
-    service.stop();
+    service.stop(STORE_STOP_GRACE_MS);
     return shutDown(server, STORE_STOP_GRACE_MS);
   };
   return runServer(server, listen, stop, security && serverCredentials(security));

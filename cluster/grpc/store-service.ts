@@ -40,7 +40,7 @@ const SERVED = {
 /** The service `tinykvpb.TinyKv` of one store: requests of clients, and streams of other stores. */
 export class StoreService {
   /** Ends each open stream of Raft messages. A stream ends when one of the two stores stops. */
-  private readonly open = new Set<() => void>();
+  private readonly open = new Set<(graceMs: number) => void>();
   private readonly calls: Partial<StoreCalls>;
 
   constructor(private readonly handlers: StoreHandlers) {
@@ -65,15 +65,15 @@ export class StoreService {
     if (this.handlers.scheduler !== undefined) addSchedulerService(server, this.handlers.scheduler);
   }
 
-  /** Ends the streams, so that the server can shut down. */
-  stop(): void {
-    for (const end of [...this.open]) end();
+  /** Ends the streams, so that the server can shut down. Requests in flight have `graceMs` milliseconds for their answers. */
+  stop(graceMs: number): void {
+    for (const end of [...this.open]) end(graceMs);
   }
 
   private takeCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>): void {
     const end = serveCommands(call, this.calls);
     this.open.add(end);
-    call.on('end', () => this.open.delete(end)).on('cancelled', () => this.open.delete(end));
+    call.on('finish', () => this.open.delete(end)).on('cancelled', () => this.open.delete(end));
   }
 
   private takeMessages<Part>(

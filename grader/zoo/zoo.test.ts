@@ -33,4 +33,3 @@ test('the test that killed each mutant is recorded, with a seed that a grade run
     if (graded.kind === 'simulated') expect([mutant, seed! >= 1 && seed! <= graded.seeds]).toEqual([mutant, true]);
   }
 });
-
