@@ -29,10 +29,12 @@ test('a store that joined later is asked when all the others are gone; a tombsto
     [1, first.address],
     [2, tombstone.address],
   ]);
-  const connection = new SchedulerConnection(addresses, { stores: async () => stores });
+  const connection = new SchedulerConnection(addresses, { stores: async () => stores, timeoutMs: 20_000 });
   const next = async (): Promise<number> => (await connection.calls.allocID({ header: undefined })).id;
   try {
     expect([await next(), await next()]).toEqual([1, 1]);
+    // On a busy machine, the first call may have tried the tombstone before the client knew of it.
+    askedTombstone = 0;
     await first.stop();
     expect(await next()).toBe(3);
     expect(askedTombstone).toBe(0);

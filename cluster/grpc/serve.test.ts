@@ -6,6 +6,7 @@ import { bytesOf } from '#kit/bytes';
 import { RawDeleteResponse, RawGetResponse, RawPutResponse, RawScanResponse } from '#kit/wire/kvrpc';
 import { GrpcRawClient } from './grpc-raw-client';
 import { startServer } from './serve';
+import { withoutWaiting } from './testing/without-waiting';
 
 const empty: RawCalls = {
   rawGet: async () => RawGetResponse.create(),
@@ -14,6 +15,8 @@ const empty: RawCalls = {
   rawScan: async () => RawScanResponse.create(),
 };
 const key = bytesOf('key');
+/** A timeout that never ends a call of a test. */
+const HOUR = 3_600_000;
 
 test('what is no address is InvalidArgument', async () => {
   await expect(startServer({ listen: 'nonsense', handlers: empty })).rejects.toMatchObject({ code: 'InvalidArgument' });
@@ -85,17 +88,17 @@ test('a call that never ends does not keep the server from stopping', async () =
     return new Promise<RawGetResponse>(() => undefined);
   };
   const server = await startServer({ listen: '127.0.0.1:0', handlers: { ...empty, rawGet } });
-  const client = new GrpcRawClient(server.address);
-  const value = client.get({ key });
-  const refused = expect(value).rejects.toMatchObject({ code: expect.any(Number) });
+  const client = new GrpcRawClient(server.address, HOUR);
+  const outcome = client.get({ key }).catch((error: unknown) => error);
   await arrival;
-  await server.stop();
-  await refused;
+  expect(await withoutWaiting(server.stop())).toBeUndefined();
+  expect(await outcome).toMatchObject({ code: expect.any(Number) });
   client.close();
 });
 
 test('a call that takes too long is given up by the client', async () => {
-  const rawGet = () => new Promise<RawGetResponse>(() => undefined);
+  // The answer comes before the default timeout, so a client that ignores its own timeout gets it.
+  const rawGet = () => new Promise<RawGetResponse>((resolve) => setTimeout(resolve, 1_000, RawGetResponse.create()).unref());
   const server = await startServer({ listen: '127.0.0.1:0', handlers: { ...empty, rawGet } });
   const client = new GrpcRawClient(server.address, 50);
   await expect(client.get({ key })).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });

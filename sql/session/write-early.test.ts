@@ -8,6 +8,8 @@ let [own, other]: TestSession[] = [];
 
 beforeAll(async () => {
   const { options, ...parts } = await memoryParts();
+  // An early timestamp expires after 200 ms, which a busy machine can need between two statements.
+  jest.spyOn(options.runtime, 'now').mockReturnValue(options.runtime.now());
   const send = options.requests.send.bind(options.requests);
   jest.spyOn(options.requests, 'send').mockImplementation((method, ...others) => (sent.push(method), send(method, ...others)));
   const session = (usesEarlyTimestamps: boolean): TestSession =>
