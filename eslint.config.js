@@ -79,9 +79,20 @@ const TEXT_FILES = {
 const UNUSED = { argsIgnorePattern: '^_', varsIgnorePattern: '^_', destructuredArrayIgnorePattern: '^_', ignoreRestSiblings: true };
 
 const NODE_GLOBALS = Object.fromEntries(
-  ['__dirname', '__filename', 'process', 'console', 'Buffer', 'URL', 'performance', 'setTimeout', 'clearTimeout', 'setImmediate'].map(
-    (name) => [name, 'readonly'],
-  ),
+  [
+    '__dirname',
+    '__filename',
+    'process',
+    'console',
+    'Buffer',
+    'URL',
+    'performance',
+    'setTimeout',
+    'clearTimeout',
+    'setImmediate',
+    'setInterval',
+    'clearInterval',
+  ].map((name) => [name, 'readonly']),
 );
 
 /** The rules that need types are in `.oxlintrc.json`: the native linter needs a tenth of the time for them. */

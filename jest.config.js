@@ -37,7 +37,7 @@ const ours = {
 const unit = {
   ...ours,
   displayName: 'unit',
-  // A test that hangs is reported within a minute. The slowest test needs about a twentieth of this, so a busy machine does not fail it.
+  // A test that hangs is reported within a minute. The slowest test needs about 2 s, so a busy machine does not fail it.
   testTimeout: 45_000,
   testMatch: ['<rootDir>/**/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/labs/', '\\.(?:graded|acceptance|nightly)\\.test\\.ts$'],

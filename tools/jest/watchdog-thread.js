@@ -13,7 +13,7 @@ const SAMPLE_MS = 250;
 /** A process that uses less CPU time than this in a sample is waiting. */
 const IDLE_CPU_MS = 5;
 /** A test may use this share of its timeout as CPU time. */
-const CPU_SHARE = 0.5;
+const CPU_SHARE = 1 / 3;
 /** If jest's timeout can end a wait, it must come first: it runs the hooks that clean up, and the remaining tests. */
 const GRACE_MS = 5_000;
 /** A built-in function cannot be paused. After this time, the report has no stack. */
@@ -36,7 +36,8 @@ function watch({ name, timeoutMs }) {
     const cpuNowMs = cpuMs();
     if (cpuNowMs - cpuAtSampleMs < IDLE_CPU_MS) idleMs += SAMPLE_MS;
     cpuAtSampleMs = cpuNowMs;
-    if (cpuNowMs - cpuAtStartMs > CPU_SHARE * timeoutMs) end(name, `It used more than ${(CPU_SHARE * timeoutMs) / 1000} s of CPU time.`);
+    if (cpuNowMs - cpuAtStartMs > CPU_SHARE * timeoutMs)
+      end(name, `It used more than ${Math.round((CPU_SHARE * timeoutMs) / 1000)} s of CPU time.`);
     else if (idleMs > timeoutMs + GRACE_MS) end(name, `It waited for more than ${timeoutMs / 1000} s.`);
   }, SAMPLE_MS);
 }

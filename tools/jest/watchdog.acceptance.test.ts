@@ -5,7 +5,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const TIMEOUT_MS = 2_000;
+const TIMEOUT_MS = 3_000;
 const PASSING = `test('passes', () => {});`;
 
 /** Runs one file in jest's own process, and several files in workers. */
@@ -60,12 +60,12 @@ test.concurrent.each([
 
 test.concurrent('a synchronous wait is reported', async () => {
   const file = `test('blocks', () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); });`;
-  expect(await outputOfFailure(file)).toContain('A test hangs: 0.test.js › blocks\nIt waited for more than 2 s.');
+  expect(await outputOfFailure(file)).toContain('A test hangs: 0.test.js › blocks\nIt waited for more than 3 s.');
 });
 
 test.concurrent('a test that waits forever fails, and its timer does not keep jest alive', async () => {
   const output = await outputOfFailure(`test('waits', () => new Promise(() => setInterval(() => {}, 1000)));`);
-  expect(output).toMatch(/● waits\s+thrown: "Exceeded timeout of 2000 ms/);
+  expect(output).toMatch(/● waits\s+thrown: "Exceeded timeout of 3000 ms/);
   expect(output).toContain('A test left a socket, a timer or a process open.');
 });
 
