@@ -11,7 +11,7 @@ const others = Object.keys(commandsIn('checkout')).filter((name) => !ofProject.i
 test('a project has no commands of instructors, and each of them says how to hand in', () => {
   expect(others).toEqual(expect.arrayContaining(['class', 'worker', 'pack', 'gradescope']));
   expect(whyNotInProject('pack')).toBe(
-    'pack is for instructors, in a checkout of TypeKV; to hand in your work, read docs/start.md#hand-in.',
+    'pack is for instructors, in a checkout of TypeKV; to hand in your work, read: docs/start.md#hand-in',
   );
 });
 

@@ -12,6 +12,7 @@ import type { ExitCode } from './exit-codes';
 const ALL: Readonly<Record<string, string>> = {
   init: 'Make a project of your own, with TypeKV as a package.',
   grade: 'Grade a solution: all labs, one lab (lab2), or one part (lab2b).',
+  docs: 'Open the pages of the course in a browser.',
   debug: 'Decide yourself what happens next in a run, and go back in time.',
   next: 'Show the one test to work on now, with its hint.',
   soak: 'Run new seeds of a part until a test fails or the time is over.',
@@ -29,14 +30,13 @@ const ALL: Readonly<Record<string, string>> = {
   gradescope: 'Write the archive with which Gradescope grades submissions.',
   parts: 'List the parts of the course, or check that each part is complete.',
   bench: 'Measure the figures of docs/performance.md.',
-  docs: 'Render docs/ into a static site.',
   stubs: 'Generate labs/ from reference/.',
   proto: 'Generate the code of the wire messages and services.',
 };
 
 /** The npm package, which students have, does not have the files of these commands. */
 const OF_INSTRUCTORS = ['class', 'worker', 'pack', 'gradescope'];
-const OF_DEVELOPERS = ['zoo', 'bench', 'docs', 'stubs', 'proto'];
+const OF_DEVELOPERS = ['zoo', 'bench', 'stubs', 'proto'];
 const OF_CHECKOUTS = [...OF_INSTRUCTORS, ...OF_DEVELOPERS];
 
 /** The commands of a checkout, or of a project in which TypeKV is a package: name and description. */
@@ -50,7 +50,7 @@ export const COMMANDS = commandsIn(IS_INSTALLED ? 'project' : 'checkout');
 /** Why a project does not have a command of a checkout. `undefined` for all other words. */
 export function whyNotInProject(name: string): string | undefined {
   if (OF_INSTRUCTORS.includes(name))
-    return `${name} is for instructors, in a checkout of TypeKV; to hand in your work, read ${pagePaths('docs/start.md#hand-in')}.`;
+    return `${name} is for instructors, in a checkout of TypeKV; to hand in your work, read: ${pagePaths('docs/start.md#hand-in')}`;
   return OF_DEVELOPERS.includes(name) ? `${name} is for people who work on TypeKV itself, in a checkout of it.` : undefined;
 }
 

@@ -2,10 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan';
+import { PART_FOLDERS } from '#kit/parts';
 
-import { DOCUMENTS } from '#docs/site/navigation';
+import { buildSite } from '#docs/site/build-site';
+import { pageFor } from '#docs/site/edition-page';
+import { DOCUMENTS, PACKAGE_NAVIGATION } from '#docs/site/navigation';
 
 import { commandsIn } from './commands';
 import { makeProgram } from './program';
@@ -66,18 +70,45 @@ test('every npm script that is mentioned exists', () => {
   expect(wrong).toEqual([]);
 });
 
-test('the pages recommend npx typekv, because npm takes options for its own; npm scripts are mentioned only to explain that', () => {
+test('npm scripts are mentioned without options, except to explain that npm takes options for its own', () => {
   const ours = mentions(/npm run [a-z]/).filter((mention) => scripts[words(mention)[2]!]?.startsWith('node typekv ') === true);
-  expect(ours.map(({ text }) => text)).toEqual(['npm run grade lab1', 'npm run grade lab1 --seed 7']);
+  expect(ours.map(({ text }) => text).filter((text) => text.includes(' --'))).toEqual(['npm run grade lab1 --seed 7']);
 });
 
-test('pages for students mention npm scripts and commands that a project does not have only with the word "checkout"', () => {
-  const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('project')));
-  const ofCheckouts = new RegExp(`npm run [a-z]|npx typekv (?:${missing.join('|')})\\b`);
-  const pages = DOCUMENTS.filter((file) => /^docs\/(?:start|lab\w+|debugging|cluster)\.md$/.test(file));
-  const paragraphs = pages.flatMap((file) => readFileSync(join(PROJECT_ROOT, file), 'utf8').split('\n\n'));
-  expect(pages.length).toBeGreaterThan(10);
-  expect(paragraphs.filter((text) => ofCheckouts.test(text) && !text.includes('checkout'))).toEqual([]);
+describe.each([
+  ['no reference', []],
+  ['the reference of lab1 and lab2a', ['lab1', 'lab2a']],
+  ['the reference of labs 1 to 4', PART_FOLDERS.filter((folder) => folder < 'lab5')],
+  ['the whole reference', PART_FOLDERS],
+])('the pages of a package with %s', (_, folders) => {
+  const edition = { isCheckout: false, reference: new Set(folders) };
+  const lines = PACKAGE_NAVIGATION.flatMap(({ files }) => files).flatMap((file) =>
+    pageFor(edition, readFileSync(join(PROJECT_ROOT, file), 'utf8'))
+      .split('\n')
+      .map((line) => `${file}: ${line}`),
+  );
+
+  test('name no command, script or option that only a checkout has', () => {
+    const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('project')));
+    const scriptsAndOptions = 'npm ci|npm run (?!grade|docs)|--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
+    const ofCheckouts = new RegExp(`${scriptsAndOptions}|npx typekv (?:${missing.join('|')})\\b|[Pp]layground`);
+    expect(lines.length).toBeGreaterThan(5_000);
+    expect(lines.filter((line) => ofCheckouts.test(line))).toEqual([]);
+  });
+
+  test('recommend the reference of a part only if the package has it', () => {
+    const isRefused = (line: string): boolean =>
+      [...line.matchAll(/--assume(?: (lab[\w,]+))?/g)].some(([, parts]) =>
+        parts === undefined ? folders.length === 0 : !hasReferenceOf(parts.split(','), edition),
+      ) ||
+      (line.includes('--solution reference') && !hasReferenceOf(CLUSTER_LABS, edition));
+    expect(lines.filter(isRefused)).toEqual([]);
+  });
+
+  test('have no broken link, and no comment that is left over', async () => {
+    expect(lines.filter((line) => line.includes('<!--'))).toEqual([]);
+    expect(await buildSite({ output: undefined, edition })).toBeGreaterThan(100);
+  });
 });
 
 test('every call of typekv that is mentioned is correct', () => {

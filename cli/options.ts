@@ -1,19 +1,18 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
-import { PROJECT_ROOT } from '#grader/root';
+import { hasReferenceOf, thisEdition } from '#grader/edition';
+import { IS_INSTALLED } from '#grader/root';
 import type { TestTexts } from '#grader/run/plan';
 
 /** `--solution`: the same in all commands, with another default. */
 export function solutionOption(defaultValue: 'labs' | 'reference'): Option {
-  return new Option('--solution <labs|reference|PATH>', 'whose code').default(defaultValue);
+  const values = thisEdition().reference.size > 0 ? 'labs|reference|PATH' : 'labs|PATH';
+  return new Option(`--solution <${values}>`, 'whose code').default(defaultValue);
 }
 
 /** For commands that need code that works. @param part what they need of it: the reference of this edition of the course may lack it */
 export function workingSolutionOption(part: string): Option {
-  return solutionOption(existsSync(join(PROJECT_ROOT, 'reference', part)) ? 'reference' : 'labs');
+  return solutionOption(hasReferenceOf([part]) ? 'reference' : 'labs');
 }
 
 export function workersOption(): Option {
@@ -43,7 +42,14 @@ export function listOption(flags: string, description: string): Option {
 }
 
 export function assumeOption(): Option {
-  return listOption('--assume <parts>', 'take these parts (comma-separated) from the reference');
+  return listOption('--assume <parts>', 'take these parts (comma-separated) from the reference').hideHelp(
+    thisEdition().reference.size === 0,
+  );
+}
+
+/** An option that only a checkout accepts: see `requireCheckout`. The help of the package does not offer it. */
+export function checkoutOption(flags: string, description: string): Option {
+  return new Option(flags, description).hideHelp(IS_INSTALLED);
 }
 
 /** Of an option that cannot be repeated, the last value counts. `warn` is called for each value that does not. */

@@ -39,7 +39,7 @@ export async function debuggerPrograms(): Promise<DebuggerPrograms> {
   }
 }
 
-export async function buildPrograms(): Promise<DebuggerPrograms> {
+async function buildPrograms(): Promise<DebuggerPrograms> {
   // Loaded here, because the npm package is without it.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { bundle } = require('./bundle') as typeof BundleFile;

@@ -10,6 +10,8 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { ByteNotation } from '#cli/byte-notation';
 import { printError } from '#cli/print';
 import { findParts, loadModules } from '#cli/solution-code';
+import { hasReferenceOf } from '#grader/edition';
+import { pagePaths } from '#grader/output/page-path';
 import { UsageError } from '#grader/usage-error';
 import { EMPTY_BYTES, concatBytes } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
@@ -39,7 +41,7 @@ export interface ChangefeedFlags extends ClusterPlace {
 /** The maximum time to find out that no store can be reached, in milliseconds. */
 const CONNECT_MS = 2_000;
 
-const COPY_AGAIN = 'Begin again with an empty cluster, an export and an import: docs/cluster.md#copy-a-cluster.';
+const COPY_AGAIN = `Begin again with an empty cluster, an export and an import. Read: ${pagePaths('docs/cluster.md#copy-a-cluster')}`;
 
 /** Prints the changes of a cluster, or copies them into another one, until the process is told to stop. */
 export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
@@ -63,7 +65,7 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
     if (safePoint !== undefined) printError(flags.copyTo === undefined ? `To leave them out, begin with --from ${safePoint}.` : COPY_AGAIN);
     if (message.includes('not implemented yet'))
       printError(
-        'The stores run a solution without lab6c. Start the cluster with one that has it: your own, or the reference. With --assume, the reference provides the parts that yours lacks.',
+        `The stores run a solution without lab6c. Start the cluster again ${hasReferenceOf(['lab6c']) ? 'with --assume lab6c, or ' : ''}when you have written it.`,
       );
     return EXIT.failed;
   } finally {

@@ -4,6 +4,7 @@ import type { StoreFailure } from '#cluster/processes/store-messages';
 import type { StoreEnd } from '#cluster/processes/store-process';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
+import { hasReferenceOf } from '#grader/edition';
 
 /** A store that was killed from outside restarts after this time, so that the user can watch the others continue without it. */
 const RESTART_MS = 5_000;
@@ -81,10 +82,10 @@ export class EndedStores {
   complain(storeId: number, failure: StoreFailure | undefined, message: string): ExitCode {
     const { solution } = this.environment;
     if (failure?.name === 'NotImplemented') {
-      const own =
-        solution === 'reference'
-          ? ''
-          : ` The cluster runs with the code of ${solution}; add --solution reference to run the reference, or --assume with the parts that you lack.`;
+      const advice = hasReferenceOf(['lab1', 'lab2'])
+        ? 'add --solution reference to run the reference, or --assume with the parts that you lack'
+        : 'it needs all of lab1 and lab2';
+      const own = solution === 'reference' ? '' : ` The cluster runs with the code of ${solution}; ${advice}.`;
       printError(`store ${storeId}: ${failure.message}.${own}`);
       return EXIT.failed;
     }

@@ -1,46 +1,67 @@
-import { join } from 'node:path';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 import type { Command } from 'commander';
 
-import { BrokenDocs } from '#docs/site/broken-docs';
-import { buildSite } from '#docs/site/build-site';
-import { HAS_REFERENCE } from '#docs/site/figures';
-import { DOCUMENTS } from '#docs/site/navigation';
-import { playgroundAssets } from '#docs/site/playground/playground-assets';
-import { updateTables } from '#docs/site/table-copies';
-import { updateFigures } from '#browser/figures/figure-files';
-import { PROJECT_ROOT } from '#grader/root';
+import { projectSite } from '#docs/site/project-site';
+import { filesOfSite, writeSite } from '#docs/site/write-site';
+import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
+import { openInBrowser } from '#cli/debug/open-in-browser';
+import { findPage } from '#cli/docs/find-page';
+import type * as RenderSite from '#cli/docs/render-site';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { checkoutOption } from '#cli/options';
+import { print } from '#cli/print';
+import { requireCheckout } from '#cli/require-checkout';
 
-interface DocsFlags {
-  readonly output: string;
-  readonly check?: boolean;
-  readonly withoutSolutions?: boolean;
+interface DocsFlags extends RenderSite.RenderOptions {
+  readonly open: boolean;
 }
 
 export function define(command: Command): Action {
   command
+    .argument('[page]', 'the page to open, or one of its sections: lab2b, lab1#durability')
     .option('--output <dir>', 'folder for the site', 'site')
-    .option('--without-solutions', 'leave out the reference: figures play recorded runs')
-    .option('--check', 'only check links, anchors and blocks; write nothing');
-  return docs;
+    .option('--no-open', 'do not open the page')
+    .addOption(checkoutOption('--without-solutions', 'leave out the reference: figures play recorded runs'))
+    .addOption(checkoutOption('--check', 'only check links, anchors and blocks; write nothing'));
+  return IS_INSTALLED ? docsOfProject : docsOfCheckout;
 }
 
-/** Renders the pages, and writes the generated tables, pictures and recordings into their files. A page that cannot be published is reported, each problem on a line with file and line. */
-async function docs({ output, check, withoutSolutions }: DocsFlags): Promise<ExitCode> {
-  try {
-    if (check !== true) {
-      updateTables(PROJECT_ROOT, DOCUMENTS);
-      if (HAS_REFERENCE) await updateFigures(join(PROJECT_ROOT, 'docs', 'figures'));
-    }
-    const playground = (): ReturnType<typeof playgroundAssets> => playgroundAssets(withoutSolutions === true ? false : undefined);
-    const pages = await buildSite(check === true ? { output: undefined } : { output, playground, withoutSolutions });
-    console.log(check === true ? `No problems found in ${pages} pages.` : `Wrote ${pages} pages to ${output}. Open ${output}/index.html.`);
-    return EXIT.pass;
-  } catch (error) {
-    if (!(error instanceof BrokenDocs)) throw error;
-    console.error(error.message);
-    return EXIT.failed;
-  }
+/** The package has the pages rendered. */
+function docsOfProject(page: string | undefined, flags: DocsFlags): ExitCode {
+  const { output, check, withoutSolutions } = flags;
+  if (check === true) requireCheckout('--check');
+  if (withoutSolutions === true) requireCheckout('--without-solutions');
+  const files = projectSite(join(PROJECT_ROOT, 'dist', 'site'), '.');
+  const address = findPage(page ?? 'index', [...files.keys()]);
+  if (filesOfSite(output).length === 0 && [...files.keys()].some((path) => existsSync(join(output, path))))
+    throw new UsageError(`The folder ${output} has files that the pages would replace. Name another folder with --output.`);
+  writeSite(output, files);
+  return show(address, flags);
+}
+
+async function docsOfCheckout(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
+  const { output, check } = flags;
+  if (check === true && page !== undefined) throw new UsageError(`--check checks all pages, and opens none. Leave out ${page}.`);
+  // Loaded only here: the package does not have it.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const pages = await (require('#cli/docs/render-site') as typeof RenderSite).renderSite(flags);
+  if (pages === undefined) return EXIT.failed;
+  print(check === true ? `No problems found in ${pages} pages.` : `Wrote ${pages} pages to ${output}.`);
+  return check === true ? EXIT.pass : show(findPage(page ?? 'index', filesOfSite(output)), flags);
+}
+
+/** @param address in the site: `lab1.html#durability` */
+function show(address: string, { output, open }: DocsFlags): ExitCode {
+  print(`Open this page in a browser:\n${new URL(address, pathToFileURL(resolve(output, 'index.html'))).href}`);
+  if (!open || !process.stdout.isTTY) return EXIT.pass;
+  // Windows and macOS open a file without the section of its address, so the browser gets a page that leads there.
+  const redirect = resolve(output, 'open.html');
+  writeFileSync(redirect, `<!doctype html>\n<meta http-equiv="refresh" content="0; url=${address}">\n`);
+  openInBrowser(redirect);
+  return EXIT.pass;
 }

@@ -5,8 +5,8 @@ import type { Command } from 'commander';
 
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { installPackages, packageManagerOf } from '#cli/package-manager';
 import { print } from '#cli/print';
-import { installPackages } from '#cli/project/install-packages';
 import { addOwnPackage } from '#cli/project/own-package';
 import { projectFiles } from '#cli/project/project-files';
 import { saveBase } from '#cli/project/saved-base';
@@ -45,17 +45,22 @@ async function init(name: string, { from, install }: InitFlags): Promise<ExitCod
   if (install) installPackages(project);
   const folder = relative('', project);
   print(`Your project is in ${folder === '' ? 'this folder' : folder}. Your code is in its folder labs/. Begin:\n`);
-  if (folder !== '') print(`  cd ${folder}`);
-  if (!install) print('  npm install');
+  if (folder !== '') print(`  cd ${/^[\w./\\-]+$/.test(folder) ? folder : `"${folder}"`}`);
+  if (!install) print(`  ${packageManagerOf(project)} install`);
+  print('  npm run docs');
   print('  npx typekv next lab1');
   return EXIT.pass;
 }
+
+/** The limit of npm. */
+const NAME_LENGTH_MAX = 214;
 
 /** npm allows few characters in the name of a package. */
 function packageName(project: string): string {
   const name = basename(project)
     .toLowerCase()
-    .replaceAll(/[^a-z0-9-]+/g, '-');
+    .replaceAll(/[^a-z0-9-]+/g, '-')
+    .slice(0, NAME_LENGTH_MAX);
   return /^[a-z0-9]/.test(name) && name !== 'typekv' && name !== 'node_modules' ? name : 'my-kv';
 }
 

@@ -30,7 +30,7 @@ async function pack({ out, withoutSolutions = false, reveal }: PackFlags): Promi
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
   if (reveal !== undefined && !withoutSolutions) throw new UsageError('--reveal needs --without-solutions.');
   const revealed = revealedFolders(reveal ?? '');
-  await packEdition(out, { reference: withoutSolutions ? revealed : 'all' });
+  await packEdition(out, withoutSolutions ? revealed : undefined);
   const solutions = !withoutSolutions
     ? 'with the reference'
     : revealed.size === 0

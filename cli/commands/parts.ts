@@ -4,10 +4,12 @@ import type { Command } from 'commander';
 import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { checkoutOption } from '#cli/options';
 import type * as CheckParts from '#cli/parts/check-parts';
 import { loadSuite } from '#cli/parts/load-suite';
 import { printError } from '#cli/print';
 import { requireCheckout } from '#cli/require-checkout';
+import { IS_INSTALLED } from '#grader/root';
 
 interface PartsFlags {
   readonly json?: boolean;
@@ -17,7 +19,7 @@ interface PartsFlags {
 export function define(command: Command): Action {
   command
     .option('--json', 'print the folders of the parts as a JSON array')
-    .option('--check', 'report everything that a part lacks: files, tests, points, page, mutants');
+    .addOption(checkoutOption('--check', 'report everything that a part lacks: files, tests, points, page, mutants'));
   return ({ json, check }: PartsFlags) => (check === true ? reportFindings() : list(json === true));
 }
 
@@ -41,7 +43,7 @@ function row({ name, title, folder, page, optional }: Part): string[] {
     name,
     optional === true ? `${title} (optional)` : title,
     folder,
-    `docs/${page}.md`,
+    IS_INSTALLED ? page : `docs/${page}.md`,
     String(points),
     String(tests.length),
     String(seeds),

@@ -12,7 +12,7 @@ import { styleFor } from '#grader/output/terminal';
 import { checkWritable, writeResults } from '#grader/output/write-results';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { assumeOption, integer, solutionOption, workersOption } from '#cli/options';
+import { assumeOption, checkoutOption, integer, solutionOption, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { requireCheckout } from '#cli/require-checkout';
 import type * as QueuedRoundsFile from '#cli/soak/queued-rounds';
@@ -40,10 +40,10 @@ export function define(command: Command): Action {
     .option('--minutes <n>', 'how long', Number.parseFloat, 20)
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
-    .option('--later-stubs', 'take every file of a later part from the stubs')
+    .addOption(checkoutOption('--later-stubs', 'take every file of a later part from the stubs'))
     .option('--seed-base <n>', 'the first seed', integer, 1_000_000)
     .addOption(workersOption())
-    .option('--queue <url>', 'run the seeds on the workers of this Redis or Valkey server: redis://host:6379')
+    .addOption(checkoutOption('--queue <url>', 'run the seeds on the workers of this Redis or Valkey server: redis://host:6379'))
     .option('--json <file>', 'write the sums of all rounds as data');
   return soak;
 }

@@ -9,6 +9,7 @@ import { storeProgram } from '#cli/store-program';
 import { FAULT_KINDS, type FaultKind } from '#cli/torture/fault-plan';
 import { percentile } from '#cli/torture/recovery';
 import { Torture, type TortureResult } from '#cli/torture/torture';
+import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { UsageError } from '#grader/usage-error';
 
 interface TortureFlags {
@@ -44,7 +45,10 @@ function faultKinds(text: string): FaultKind[] {
 
 async function torture({ faults, solution, assume, keep = false, ...flags }: TortureFlags): Promise<ExitCode> {
   const program = storeProgram(solution, { assume });
-  if (!program.changesRegions) throw new UsageError(`the code of ${solution} has no lab3, or has stubs in it. Add --solution reference.`);
+  if (!program.changesRegions) {
+    const advice = hasReferenceOf(CLUSTER_LABS) ? 'Add --solution reference.' : 'Write labs 1 to 4 first.';
+    throw new UsageError(`the code of ${solution} has no lab3, or has stubs in it. ${advice}`);
+  }
   const run = new Torture({ ...flags, keep, kinds: faults, program, print });
   try {
     const result = await unlessInterrupted(run.run(), () => run.cleanUp());

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 
@@ -8,15 +9,14 @@ import { structuredPatch } from 'diff';
 
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { installPackages, runNpm } from '#cli/package-manager';
 import { print, printError } from '#cli/print';
-import { installPackages } from '#cli/project/install-packages';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import type { Conflict } from '#cli/project/merge/merge-result';
 import { addOwnPackage, withOwnPackage } from '#cli/project/own-package';
 import { projectFiles } from '#cli/project/project-files';
 import { OWN_FOLDER, readBase, saveBase, withoutDeclined } from '#cli/project/saved-base';
 import { type UnmergedFile, noSuchFile, placesIn, summary } from '#cli/project/update-messages';
-import { runNpm } from '#cli/run-npm';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -29,24 +29,27 @@ export function define(command: Command): Action {
   command
     .argument('[file]', 'a newer TypeKV: typekv.tgz (default: the TypeKV that runs)')
     .option('--no-install', 'do not install the packages');
-  return (file: string | undefined, { install }: UpdateFlags) => (file === undefined ? update(install) : updateTo(file));
+  return (file: string | undefined, { install }: UpdateFlags) => (file === undefined ? update(install) : updateTo(file, install));
 }
 
-/** Installs a newer TypeKV, and lets it update the project: only it knows its files. */
-function updateTo(file: string): ExitCode {
-  const project = resolve('.');
-  readBase(project);
+/**
+ * Lets a newer TypeKV update the project: only it knows its files. It is installed in a temporary folder first, so a damaged file changes nothing,
+ * and the packages of the project stay with its own package manager.
+ */
+function updateTo(file: string, install: boolean): ExitCode {
+  readBase(resolve('.'));
   if (!existsSync(file)) throw new UsageError(noSuchFile(file, existsSync(join('..', basename(file)))));
-  const copy = join(OWN_FOLDER, 'newer.tgz');
-  copyFileSync(file, copy);
+  const folder = mkdtempSync(join(tmpdir(), 'typekv-update-'));
   try {
-    printError(`Installing ${file} …`);
-    runNpm(project, ['install', '--no-save', `./${OWN_FOLDER}/newer.tgz`], { prefer_offline: 'true', audit: 'false', fund: 'false' });
+    copyFileSync(file, join(folder, 'typekv.tgz'));
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: { typekv: 'file:typekv.tgz' } }));
+    printError(`Unpacking ${file} …`);
+    runNpm(folder, ['install', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts']);
+    const words = [join(folder, 'node_modules', 'typekv', 'typekv'), 'update', ...(install ? [] : ['--no-install'])];
+    return (spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
   } finally {
-    rmSync(copy);
+    rmSync(folder, { recursive: true, force: true });
   }
-  const program = join('node_modules', 'typekv', 'typekv');
-  return (spawnSync(process.execPath, [program, 'update'], { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
 }
 
 /** Brings the files of this TypeKV into the project in the current folder. */

@@ -46,7 +46,7 @@ async function packedEdition(reference: ReadonlySet<string>): Promise<Uint8Array
   const folder = mkdtempSync(join(tmpdir(), 'typekv-autograder-'));
   try {
     const file = join(folder, 'typekv.tgz');
-    await packEdition(file, { reference });
+    await packEdition(file, reference);
     return readFileSync(file);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -1,12 +1,14 @@
 import { pagePaths } from '#grader/output/page-path';
+import { IS_INSTALLED } from '#grader/root';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 
 import type { NextTest } from './print-next';
 
 /** @param number of the hint, from 1 on; 0 if the page has none about this failure */
-export function printHint({ test, page, section, hints, command, columns }: NextTest, number: number): string {
-  const read = section === undefined ? pagePaths(page) : `"${section.heading}", ${pagePaths(page)}:${section.line}`;
+export function printHint({ test, page, docs, section, hints, command, columns }: NextTest, number: number): string {
+  const read =
+    section === undefined ? pagePaths(page) : `"${section.heading}", ${IS_INSTALLED ? pagePaths(docs) : `${page}:${section.line}`}`;
   const title = wrap(`${test.name}  (${test.id})`, columns);
   if (number === 0) return [...title, '', `The page has no hint about this failure. Read: ${read}`, ''].join('\n');
   const next = number < hints.length ? `Next hint: ${hintCommand(test.id, command)}` : `This is the last hint. Read: ${read}`;

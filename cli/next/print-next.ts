@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import type { NextStep } from '#grader/next/next-step';
 import type { PageSection } from '#grader/next/page-section';
 import { pagePaths } from '#grader/output/page-path';
+import { IS_INSTALLED } from '#grader/root';
 import type { TestResult } from '#grader/run/results';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
@@ -47,7 +48,7 @@ function about(page: string, docs: string, section: PageSection | undefined, col
   const { heading, line, hint, beginning } = section;
   const help = hint === undefined ? beginning : `Hint: ${hint}`;
   return [
-    `Read: "${heading}", ${pagePaths(page)}:${line} (${docs})`,
+    `Read: "${heading}", ${IS_INSTALLED ? pagePaths(docs) : `${page}:${line} (${docs})`}`,
     ...help.split('\n').flatMap((text) => wrap(`  ${text}`, columns)),
     '',
   ];

@@ -2,31 +2,33 @@ import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
-import { runNpm } from '#cli/run-npm';
+import { runNpm } from '#cli/package-manager';
+import { pageFor } from '#docs/site/edition-page';
+import { type Edition, thisEdition } from '#grader/edition';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 
+import type * as BuildDist from './build-dist';
 import { stubTexts } from './stub-texts';
-
-export interface Edition {
-  /** The folders of the parts whose reference is in the package: `lab1`, `lab2a`. `all`: the ordinary package. */
-  readonly reference: 'all' | ReadonlySet<string>;
-}
 
 /**
  * Writes an npm package of this TypeKV. Its `labs/` has the stubs, also if somebody works in the `labs/` of this checkout.
  *
+ * @param reference the folders of the parts whose reference is in the package. Default: all that this TypeKV has
  * @throws UsageError if npm fails
  */
-export async function packEdition(file: string, edition: Edition): Promise<void> {
+export async function packEdition(file: string, reference = thisEdition().reference): Promise<void> {
+  const edition = { isCheckout: false, reference };
   const stubs = await stubTexts();
-  // The ordinary package is built by its script `prepack`.
-  if (!IS_INSTALLED) runNpm(PROJECT_ROOT, ['run', 'prepack']);
   const folder = mkdtempSync(join(tmpdir(), 'typekv-pack-'));
   try {
-    for (const path of packedFiles().filter((name) => isIncluded(name, edition))) copy(path, folder);
-    for (const [path, text] of stubs) writeFileSync(join(folder, path), text);
+    const files = IS_INSTALLED ? installedFiles() : checkoutFiles();
+    for (const path of files.filter((name) => isIncluded(name, edition))) copy(path, folder, edition);
+    // The package cannot build: it has these files already.
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    if (!IS_INSTALLED) await (require('./build-dist') as typeof BuildDist).buildDist(join(folder, 'dist'), edition);
+    for (const [path, text] of stubs) write(join(folder, path), text);
     writeFileSync(join(folder, 'package.json'), packageFile());
     makeFolder(dirname(resolve(file)));
     copyFileSync(packFolder(folder), file);
@@ -35,37 +37,61 @@ export async function packEdition(file: string, edition: Edition): Promise<void>
   }
 }
 
-/** The files of the package. If this is one, they are all its files, except those that it has written. */
-function packedFiles(): readonly string[] {
-  if (IS_INSTALLED) {
-    const entries = readdirSync(PROJECT_ROOT, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-    const names = entries.map((entry) => relative(PROJECT_ROOT, join(entry.parentPath, entry.name)).split(sep).join('/'));
-    return names.filter((name) => !/^(?:\.cache|node_modules)\//.test(name));
-  }
+/** All files of this package, except those that it has written. */
+function installedFiles(): readonly string[] {
+  const entries = readdirSync(PROJECT_ROOT, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const names = entries.map((entry) => relative(PROJECT_ROOT, join(entry.parentPath, entry.name)).split(sep).join('/'));
+  return names.filter((name) => !/^(?:\.cache|node_modules)\//.test(name));
+}
+
+/** What `files` of `package.json` selects. An earlier build in `dist/` is of another edition, and `labs/` may have somebody's work. */
+function checkoutFiles(): readonly string[] {
   const output = runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']);
-  const [{ files }] = JSON.parse(output) as [{ files: readonly { path: string }[] }];
-  return files.map(({ path }) => path);
+  return listedFiles(output).filter((name) => !/^(?:dist|labs)\//.test(name));
+}
+
+/** @param output of `npm pack --json`: an array of packages until npm 11, and an object with the packages by their names since npm 12 */
+export function listedFiles(output: string): readonly string[] {
+  // npm 10 runs `prepare` in spite of `--ignore-scripts`, and prints its name first.
+  const packages = JSON.parse(output.slice(output.search(/^[[{]/m))) as Record<string, { files: readonly { path: string }[] }>;
+  return Object.values(packages).flatMap(({ files }) => files.map(({ path }) => path));
 }
 
 /** The package has no command that needs this dependency, and its installation downloads a program. */
 const ONLY_IN_A_CHECKOUT = 'grpc-tools';
 
+/** Without the scripts, which need a checkout. */
 function packageFile(): string {
-  const file = JSON.parse(decodeText(readFileSync(join(PROJECT_ROOT, 'package.json')))) as {
-    readonly optionalDependencies: Readonly<Record<string, string>>;
-  };
+  const file = JSON.parse(textOf('package.json')) as { readonly optionalDependencies: Readonly<Record<string, string>> };
   const optional = Object.entries(file.optionalDependencies).filter(([name]) => name !== ONLY_IN_A_CHECKOUT);
-  return `${JSON.stringify({ ...file, optionalDependencies: Object.fromEntries(optional) }, null, 2)}\n`;
+  return `${JSON.stringify({ ...file, scripts: undefined, optionalDependencies: Object.fromEntries(optional) }, null, 2)}\n`;
 }
 
 function isIncluded(path: string, { reference }: Edition): boolean {
   const [, part] = /^reference\/([^/]+)\//.exec(path) ?? [];
-  return part === undefined || reference === 'all' || reference.has(part);
+  return part === undefined || reference.has(part);
 }
 
-function copy(path: string, folder: string): void {
-  makeFolder(dirname(join(folder, path)));
-  copyFileSync(join(PROJECT_ROOT, path), join(folder, path));
+function copy(path: string, folder: string, edition: Edition): void {
+  const target = join(folder, path);
+  if (path === 'README.md') return write(target, textOf('cli/pack/package-readme.md'));
+  if (/^docs\/.*\.md$/.test(path)) return write(target, withLinksToProject(pageFor(edition, textOf(path))));
+  makeFolder(dirname(target));
+  copyFileSync(join(PROJECT_ROOT, path), target);
+}
+
+/** The pages are in `node_modules/typekv/docs/` of a project, and the student's files in its `labs/`. */
+function withLinksToProject(page: string): string {
+  return page.replaceAll('](../labs/', '](../../../labs/');
+}
+
+function textOf(path: string): string {
+  return decodeText(readFileSync(join(PROJECT_ROOT, path)));
+}
+
+function write(file: string, text: string): void {
+  makeFolder(dirname(file));
+  writeFileSync(file, text);
 }
 
 /** Returns the archive, which is in the folder itself. */

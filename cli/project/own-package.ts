@@ -15,7 +15,7 @@ import { OWN_FOLDER } from './saved-base';
  */
 export async function addOwnPackage(project: string): Promise<string> {
   const unnamed = join(project, OWN_FOLDER, 'typekv.tgz');
-  await packEdition(unnamed, { reference: 'all' });
+  await packEdition(unnamed);
   // npm takes another file with the same name for the one that it knows.
   const hash = createHash('sha256').update(readFileSync(unnamed)).digest('hex').slice(0, 8);
   const name = `typekv-${VERSION}-${hash}.tgz`;

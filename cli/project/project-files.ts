@@ -30,6 +30,7 @@ export async function projectFiles(name: string, dependency: string): Promise<Re
     ...(await stubTexts()),
     ...copied,
     ['package.json', json(packageFile(name, dependency))],
+    ['pnpm-workspace.yaml', PNPM_SETTINGS],
     ['tsconfig.json', json(compilerSettings())],
     ['.vscode/launch.json', json(debuggerSettings())],
     ['.vscode/settings.json', json(EDITOR_SETTINGS)],
@@ -44,11 +45,22 @@ function json(value: object): string {
   return `${JSON.stringify(value, null, 2)}\n`;
 }
 
-/** What `npx jest` and its types need. A program that only uses the database does not need it, so it is no dependency of TypeKV. */
-const FOR_JEST = ['@swc/jest', '@types/jest', 'jest'];
+/** For the student's own tests and scripts. A program that only uses the database does not need them, so they are no dependencies of TypeKV. */
+const TOOLS = ['@swc/jest', '@types/jest', 'jest', 'ts-node'];
 
-/** jest needs them, too, in any version. With the versions of TypeKV, npm installs each only once: another copy of the compiler has 13 MB. */
-const SHARED_WITH_JEST = ['@swc/core', '@types/node'];
+/** The tools need them, too, in any version. With the versions of TypeKV, npm installs each only once: another copy of the compiler has 13 MB. */
+const SHARED_WITH_TOOLS = ['@swc/core', '@types/node', 'typescript'];
+
+/** Packages that have a script for their installation. None needs it: they come compiled for all usual systems. */
+const WITH_INSTALL_SCRIPT = ['@parcel/watcher', '@swc/core', 'classic-level', 'protobufjs', 'unrs-resolver'];
+
+/** pnpm ends with an error if nobody has decided about an installation script. */
+const PNPM_SETTINGS = `# Settings for pnpm. npm does not read this file.
+# No package needs its installation script.
+strictDepBuilds: false
+allowBuilds:
+${WITH_INSTALL_SCRIPT.map((name) => `  '${name}': false`).join('\n')}
+`;
 
 function packageFile(name: string, dependency: string): object {
   const { dependencies, devDependencies } = JSON.parse(textOf('package.json')) as PackageFile;
@@ -56,22 +68,27 @@ function packageFile(name: string, dependency: string): object {
   return {
     name,
     private: true,
+    scripts: { grade: 'typekv grade', test: 'jest', docs: 'typekv docs' },
     imports: { '#kit/*': 'typekv/kit/*', '#cluster/*': 'typekv/cluster/*', '#labs/*': './labs/*.ts' },
     jest: { preset: 'typekv' },
     dependencies: { typekv: dependency },
-    devDependencies: Object.fromEntries([...FOR_JEST, ...SHARED_WITH_JEST].sort().map((each) => [each, versions[each]])),
+    devDependencies: Object.fromEntries([...TOOLS, ...SHARED_WITH_TOOLS].sort().map((each) => [each, versions[each]])),
   };
 }
 
 /** Settings of the compiler that are about the folders of TypeKV itself. */
 const OF_TYPEKV = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
 
+/** The paths of all packages except TypeKV, which has TypeScript files. pnpm puts it into `node_modules/.pnpm/…/node_modules/typekv/`. */
+const OTHER_PACKAGES = '(?:^|/)node_modules/(?!\\.pnpm/|typekv/)';
+
 /** The compiler is as strict as in a grade. */
 function compilerSettings(): object {
-  const { compilerOptions } = JSON.parse(textOf('tsconfig.json')) as { compilerOptions: object };
+  const { compilerOptions, 'ts-node': tsNode } = JSON.parse(textOf('tsconfig.json')) as { compilerOptions: object; 'ts-node': object };
   return {
     compilerOptions: Object.fromEntries(Object.entries(compilerOptions).filter(([name]) => !OF_TYPEKV.includes(name))),
-    include: ['labs'],
+    include: ['labs', 'scripts'],
+    'ts-node': { ...tsNode, require: ['typekv/ts-node'], ignore: [OTHER_PACKAGES] },
   };
 }
 
@@ -91,5 +108,5 @@ function debuggerSettings(): object {
 const EDITOR_SETTINGS = {
   'typescript.tsdk': 'node_modules/typescript/lib',
   'files.exclude': { '.typekv': true },
-  'search.exclude': { reports: true, 'package-lock.json': true },
+  'search.exclude': { reports: true, site: true, 'package-lock.json': true },
 };

@@ -42,7 +42,8 @@ export function ended(child: ChildProcess): Promise<Ended> {
   return new Promise((resolve) => child.on('close', (status) => resolve({ status, stdout, stderr })));
 }
 
-/** The tests may themselves run under npm. */
-function withoutNpm(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));
+/** The tests may themselves run under npm. Only its way to the registry stays. */
+export function withoutNpm(): NodeJS.ProcessEnv {
+  const ofNpm = /^npm_(?!config_(?:registry|cafile|cache|(?:https_)?proxy)$)/;
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofNpm.test(name)));
 }

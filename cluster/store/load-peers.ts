@@ -60,7 +60,7 @@ export async function loadPeers(engine: Engine): Promise<LoadedPeer[]> {
 export function checkNoRoles({ region, applyState, storage }: LoadedPeer): void {
   const isNext = ({ index, entryType }: Entry): boolean => index > applyState.appliedIndex && entryType === EntryType.EntryConfChangeV2;
   if (areVoters(region.peers) && !storage.entries().some(isNext)) return;
-  const message = `region ${region.id} has a learner, or is changing several peers at once: this needs the code of lab5c. Start the cluster with a solution that has it, for example --solution reference, until the region has moved`;
+  const message = `region ${region.id} has a learner, or is changing several peers at once: this needs the code of lab5c. Start the cluster with a solution that has it, until the region has moved`;
   throw new TypeKVError('InvalidArgument', message);
 }
 

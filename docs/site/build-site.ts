@@ -1,14 +1,17 @@
+import { type Edition, thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
+import { PART_FOLDERS } from '#kit/parts';
 
 import { BrokenDocs } from './broken-docs';
-import { HAS_REFERENCE, figureAssets, hasFigure } from './figures';
+import { figureAssets, hasFigure } from './figures';
 import { type Highlighter, shikiHighlighter } from './markdown';
-import { NAVIGATION, type NavigationGroup } from './navigation';
+import { NAVIGATION, type NavigationGroup, PACKAGE_NAVIGATION } from './navigation';
 import { readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
 import { renderPages } from './render-pages';
 import { PLAYGROUND_PAGE, sidebarOf } from './sidebar';
-import { checkWritable, siteAssets, writeSite } from './write-site';
+import { siteAssets } from './site-assets';
+import { checkWritable, writeSite } from './write-site';
 
 export interface BuildOptions {
   /** The folder of the site. `undefined`: check only. */
@@ -18,8 +21,8 @@ export interface BuildOptions {
   readonly navigation?: readonly NavigationGroup[];
   /** Default: shiki, for pages that are written. */
   readonly highlight?: Highlighter;
-  /** The site contains no code of the reference: figures play recorded runs. */
-  readonly withoutSolutions?: boolean;
+  /** The pages say what works in this edition. Without the whole reference, figures play recorded runs. Default: the edition that runs. */
+  readonly edition?: Edition;
   /** Makes the files that the page of the playground loads, by their paths in the site. Default: the site has no playground. */
   readonly playground?: () => Promise<ReadonlyMap<string, string>>;
 }
@@ -32,17 +35,18 @@ export interface BuildOptions {
  *   missing in the navigation. Nothing is written then.
  */
 export async function buildSite(options: BuildOptions): Promise<number> {
-  const { output, root = PROJECT_ROOT, navigation = NAVIGATION, playground } = options;
+  const { output, root = PROJECT_ROOT, edition = thisEdition(), playground } = options;
+  const { navigation = edition.isCheckout ? NAVIGATION : PACKAGE_NAVIGATION } = options;
   if (output !== undefined) checkWritable(output);
   // Colors take most of the time, and a check shows none.
   const highlight = options.highlight ?? (output === undefined ? () => undefined : await shikiHighlighter());
-  const library = await readDocuments({ root, navigation, highlight });
+  const library = await readDocuments({ root, navigation, highlight, edition });
   if (library.problems.length > 0) throw new BrokenDocs(library.problems);
   const sidebar = sidebarOf(library.published, navigation, playground !== undefined);
-  const pages = renderPages(library, sidebar, root);
+  const pages = renderPages(library, sidebar, root, edition);
   if (playground !== undefined) pages.set(PLAYGROUND_PAGE, playgroundPage(sidebar));
   if (output === undefined) return pages.size;
-  const isLive = HAS_REFERENCE && options.withoutSolutions !== true;
+  const isLive = edition.reference.size === PART_FOLDERS.length;
   const figures = [...pages.values()].some(hasFigure) ? await figureAssets(isLive ? 'live' : 'recorded') : [];
   const loaded = (await playground?.()) ?? [];
   writeSite(output, new Map([...pages, ...siteAssets(library.published), ...figures, ...loaded]));

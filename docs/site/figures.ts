@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { bundle } from '#browser/build/bundle';
@@ -27,9 +27,6 @@ export function figureStart(name: string): string {
   const picture = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'figures', `${name}.svg`)));
   return `<figure data-simulation="${name}" data-span-ms="${spanMs}"><div class="picture">${picture}</div><figcaption>\n`;
 }
-
-/** An edition of the course may have no reference. */
-export const HAS_REFERENCE = existsSync(join(PROJECT_ROOT, 'reference'));
 
 /** `live`: figures run the reference in the browser. `recorded`: they play recorded runs, and the site contains no code of the reference. */
 export type FigureKind = 'live' | 'recorded';

@@ -20,7 +20,10 @@ const CHEAT_SHEETS = pagesOf(PARTS).map((page) => page.replace('docs/', 'docs/ch
 
 /** The pages of the site in their order. The sidebar shows this order, and "Next" follows it. */
 export const NAVIGATION: readonly NavigationGroup[] = [
-  { title: 'The course', files: ['docs/index.md', 'docs/start.md', ...LAB_PAGES, 'docs/kit.md', 'docs/debugging.md', 'docs/cluster.md', 'docs/sql.md'] },
+  {
+    title: 'The course',
+    files: ['docs/index.md', 'docs/start.md', ...LAB_PAGES, 'docs/kit.md', 'docs/debugging.md', 'docs/cluster.md', 'docs/sql.md'],
+  },
   { title: 'Optional labs', files: OPTIONAL_PAGES },
   { title: 'Cheat sheets', files: CHEAT_SHEETS },
   { title: 'How it works', files: ['docs/architecture.md', 'docs/performance.md'] },
@@ -43,6 +46,14 @@ export const NAVIGATION: readonly NavigationGroup[] = [
     ],
   },
 ];
+
+const FOR_CHECKOUTS = /^(?:docs\/(?:architecture|instructors|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+
+/** The pages of the npm package: those for students. */
+export const PACKAGE_NAVIGATION: readonly NavigationGroup[] = NAVIGATION.map(({ title, files }) => ({
+  title,
+  files: files.filter((file) => !FOR_CHECKOUTS.test(file)),
+})).filter(({ files }) => files.length > 0);
 
 /** Files whose links are checked, but which have no page: people read them in the repository. */
 export const CHECKED_ONLY: readonly string[] = ['README.md'];

@@ -11,6 +11,11 @@ export function sourcePath(file: string): string {
   return `source/${file}.html`;
 }
 
+/** The inverse of `sourcePath`. */
+export function fileOfSourcePage(page: string): string {
+  return page.slice('source/'.length, -'.html'.length);
+}
+
 /** The address of one page, relative to another. It works without a server. */
 export function relativeAddress(from: string, to: string): string {
   return posix.relative(posix.dirname(from), to);

@@ -1,12 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import type { Edition } from '#grader/edition';
 import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
 
 import type { Problem } from './broken-docs';
 import { checkBlocks } from './check-blocks';
 import { type Document, parseDocument } from './document';
+import { pageFor } from './edition-page';
 import type { Markdown } from './markdown-types';
 import { resolveLinks } from './links';
 import { type Highlighter, makeMarkdown } from './markdown';
@@ -26,13 +28,14 @@ export interface ReadOptions {
   readonly root: string;
   readonly navigation: readonly NavigationGroup[];
   readonly highlight: Highlighter;
+  readonly edition: Edition;
 }
 
-export async function readDocuments({ root, navigation, highlight }: ReadOptions): Promise<Library> {
+export async function readDocuments({ root, navigation, highlight, edition }: ReadOptions): Promise<Library> {
   const markdown = await makeMarkdown(highlight);
-  const found = findDocuments(root, navigation);
-  const alsoChecked = CHECKED_ONLY.filter((file) => existsSync(join(root, file)));
-  const read = (file: string): Document => parseDocument(markdown, file, decodeText(readFileSync(join(root, file))));
+  const found = findDocuments(root, navigation, edition);
+  const alsoChecked = CHECKED_ONLY.filter((file) => edition.isCheckout && existsSync(join(root, file)));
+  const read = (file: string): Document => parseDocument(markdown, file, pageFor(edition, decodeText(readFileSync(join(root, file)))));
   const published = found.published.map(read);
   const all = [...published, ...alsoChecked.map(read)];
   const documents = new Map(all.map((document) => [document.file, document]));
@@ -51,11 +54,11 @@ interface FoundDocuments {
   readonly problems: readonly Problem[];
 }
 
-/** The files of the navigation. A missing file, and a page that is not in the navigation, are problems. */
-function findDocuments(root: string, navigation: readonly NavigationGroup[]): FoundDocuments {
+/** The files of the navigation. A missing file, and a page of a checkout that is not in the navigation, are problems. */
+function findDocuments(root: string, navigation: readonly NavigationGroup[], { isCheckout }: Edition): FoundDocuments {
   const named = navigation.flatMap(({ files }) => files);
   const missing = named.filter((file) => !existsSync(join(root, file)));
-  const forgotten = filesBelow(root, 'docs').filter((file) => file.endsWith('.md') && !named.includes(file));
+  const forgotten = filesBelow(root, 'docs').filter((file) => isCheckout && file.endsWith('.md') && !named.includes(file));
   const problem = (file: string, message: string): Problem => ({ file, line: 1, message });
   return {
     published: named.filter((file) => !missing.includes(file)),

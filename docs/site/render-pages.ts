@@ -1,18 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 
+import type { Edition } from '#grader/edition';
 import { decodeText } from '#kit/decode-text';
 import { escapeMarkup } from '#harness/report/html/escape';
 import { PARTS } from '#kit/parts';
 import type { Markdown } from './markdown-types';
 import { LANGUAGES } from './markdown';
 import { outputPath, sourcePath } from './output-path';
+import { OWN_FILE } from './project-site';
 import { pageTemplate, type SidebarGroup } from './page-template';
 import type { Library } from './read-documents';
 import { PLAYGROUND_PAGE, linkTo } from './sidebar';
 
 /** The pages, by their paths in the site. */
-export function renderPages(library: Library, sidebar: readonly SidebarGroup[], root: string): Map<string, string> {
+export function renderPages(library: Library, sidebar: readonly SidebarGroup[], root: string, edition: Edition): Map<string, string> {
   const { markdown, published, sources } = library;
   const links = published.map(linkTo);
   const hasPlayground = sidebar.some((group) => group.links.some(({ page }) => page === PLAYGROUND_PAGE));
@@ -23,7 +25,13 @@ export function renderPages(library: Library, sidebar: readonly SidebarGroup[], 
     const body = hasPlayground ? withPlaygroundLink(html, page) : html;
     return [page, pageTemplate({ page, title, body, headings, sidebar, previous: links[i - 1], next: links[i + 1] })] as const;
   });
-  return new Map([...pages, ...sources.map((file) => renderSource(markdown, sidebar, root, file))]);
+  const sourcePages = sources.map((file) => {
+    // In a project, a file of labs/ is the student's. `npx typekv docs` shows it there.
+    const code = !edition.isCheckout && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
+    const [page, body] = [sourcePath(file), `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`];
+    return [page, pageTemplate({ page, title: file, body, headings: [], sidebar, wide: true })] as const;
+  });
+  return new Map([...pages, ...sourcePages]);
 }
 
 /** The page of a part links to the playground, below its title. */
@@ -34,14 +42,11 @@ function withPlaygroundLink(body: string, page: string): string {
   return body.replace('</h1>\n', (end) => `${end}${link}\n`);
 }
 
-/** A source file as a page, so that links to it work without the repository. */
-function renderSource(markdown: Markdown, sidebar: readonly SidebarGroup[], root: string, file: string): readonly [string, string] {
+/** A source file has a page, so that links to it work without the repository. */
+function highlighted(markdown: Markdown, root: string, file: string): string {
   const text = decodeText(readFileSync(join(root, file)));
   const language = extname(file).slice(1);
   const known = (LANGUAGES as readonly string[]).includes(language) ? language : 'text';
   const fence = '`'.repeat(10);
-  const code = markdown.render(`${fence}${known}\n${text.trimEnd()}\n${fence}\n`);
-  const page = sourcePath(file);
-  const body = `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`;
-  return [page, pageTemplate({ page, title: file, body, headings: [], sidebar, wide: true })];
+  return markdown.render(`${fence}${known}\n${text.trimEnd()}\n${fence}\n`);
 }

@@ -4,9 +4,6 @@ import { dirname, join, resolve } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 
-import type { Document } from './document';
-import { searchEntries, searchIndexScript } from './search';
-
 /** Lists the written files, so that the next build can remove outdated pages and nothing else. */
 const MANIFEST = 'typekv-site.json';
 
@@ -25,7 +22,7 @@ export function checkWritable(folder: string): void {
 
 /** Writes the site's files into `folder`. Removes outdated files of an earlier build, and does not touch any other file. */
 export function writeSite(folder: string, files: ReadonlyMap<string, string>): void {
-  for (const path of writtenBefore(folder)) if (!files.has(path)) rmSync(join(folder, path), { force: true });
+  for (const path of filesOfSite(folder)) if (!files.has(path)) rmSync(join(folder, path), { force: true });
   const manifest = `${JSON.stringify([...files.keys()].sort(), null, 2)}\n`;
   for (const [path, text] of [...files, [MANIFEST, manifest] as const]) {
     makeFolder(dirname(resolve(folder, path)));
@@ -33,26 +30,8 @@ export function writeSite(folder: string, files: ReadonlyMap<string, string>): v
   }
 }
 
-function writtenBefore(folder: string): string[] {
+/** The paths of the files of the site in `folder`. Empty if it has no site. */
+export function filesOfSite(folder: string): string[] {
   const manifest = join(folder, MANIFEST);
   return existsSync(manifest) ? (JSON.parse(decodeText(readFileSync(manifest))) as string[]) : [];
-}
-
-/** Our own assets, from `assets/`. */
-const OWN_ASSETS = ['style.css', 'theme.js', 'site.js'];
-
-/** All files of the site except the pages, by their paths in the site. */
-export function siteAssets(documents: readonly Document[]): Map<string, string> {
-  const own = OWN_ASSETS.map((name) => [`assets/${name}`, decodeText(readFileSync(join(__dirname, 'assets', name)))] as const);
-  return new Map([...own, ...miniSearch(), ['assets/search-index.js', searchIndexScript(searchEntries(documents))]]);
-}
-
-/** The search library as a plain script, with its licence. */
-function miniSearch(): (readonly [string, string])[] {
-  const home = join(dirname(require.resolve('minisearch')), '..', '..');
-  const script = decodeText(readFileSync(join(home, 'dist', 'umd', 'index.js'))).replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n');
-  return [
-    ['assets/minisearch.js', script],
-    ['assets/minisearch.LICENSE.txt', decodeText(readFileSync(join(home, 'LICENSE.txt')))],
-  ];
 }

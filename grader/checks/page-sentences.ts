@@ -19,7 +19,8 @@ const END_OF_REQUIREMENTS = '## The graded tests';
 const ITEM = /^\s*(?:[-*]|\d+\.)\s+/;
 
 export function pageSentences(page: string): readonly PageSentence[] {
-  return paragraphs(page)
+  // Comments mark the passages that some editions leave out.
+  return paragraphs(page.replaceAll(/<!--.*?-->/g, ''))
     .filter(({ lines }) => !EXPLANATION.test(lines[0]!))
     .flatMap(sentencesOf);
 }

@@ -1,3 +1,4 @@
+import { pagePaths } from '#grader/output/page-path';
 import { docsOf } from '#grader/run/docs-of';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainedFailure } from '#grader/worker/task';
@@ -19,7 +20,7 @@ export function reportData({ test, smallestFailure }: TestRun, explained: Explai
     property,
     message,
     references: test.references,
-    docs: docsOf(test, property),
+    docs: pagePaths(docsOf(test, property)),
     replay,
     // The debugger shows only stores that run by themselves. Its command names the same run.
     debug: isScripted || part.at(-1)!.at === 0 ? undefined : replay.replace('typekv grade', 'typekv debug'),

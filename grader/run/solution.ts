@@ -1,6 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 
+import { thisEdition } from '#grader/edition';
 import { findFile } from '#harness/workers/loader/find-file';
 import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
 import { UsageError } from '#grader/usage-error';
@@ -30,9 +31,9 @@ export function findSolution(name: string): Solution {
   if (!existsSync(path)) {
     if (name === 'labs')
       throw new UsageError(
-        `There is no folder labs/ here. Begin with a copy of the stubs: cp -r ${relative('', join(PROJECT_ROOT, 'labs'))} .`,
+        'There is no folder labs/ here. Run the command in the folder of your project, or make one: npx typekv init my-kv',
       );
-    const usage = "Use 'labs', 'reference', or a folder that contains lab1/ and so on.";
+    const usage = `Use 'labs', ${thisEdition().reference.size > 0 ? "'reference', " : ''}or a folder that contains lab1/ and so on.`;
     throw new UsageError(`--solution ${name}: there is no such folder. ${usage}`);
   }
   if (!statSync(path).isDirectory())

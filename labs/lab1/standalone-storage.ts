@@ -1,4 +1,4 @@
-// Part lab1: write what throws NotImplemented, then run `npx typekv grade lab1`. What to do is in docs/lab1.md.
+// Part lab1: write what throws NotImplemented, then run `npx typekv grade lab1`. `npx typekv docs lab1` opens the page.
 
 import type { Engine, WriteBatch } from '#kit/engine';
 import { NotImplemented } from '#kit/errors';

@@ -1,4 +1,4 @@
-// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. What to do is in docs/lab2a.md.
+// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the page.
 /**
  * The log: functions on `LogState` (kit/raft/state). A log can be compacted: its first entries were discarded, and only the
  * index and term of the last discarded entry are known (`snapshotIndex`, `snapshotTerm`).

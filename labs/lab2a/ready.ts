@@ -1,4 +1,4 @@
-// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. What to do is in docs/lab2a.md.
+// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the page.
 /**
  * Part 2ac: the interface between Raft and its host (`Ready`, kit/raft/ready), as in etcd's raft.
  *

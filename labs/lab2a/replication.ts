@@ -1,4 +1,4 @@
-// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. What to do is in docs/lab2a.md.
+// Part lab2a: write what throws NotImplemented, then run `npx typekv grade lab2a`. `npx typekv docs lab2a` opens the page.
 /**
  * Part 2ab: log replication (Raft, section 5.3) and commitment (sections 5.3 and 5.4.2).
  *

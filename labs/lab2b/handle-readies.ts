@@ -1,4 +1,4 @@
-// Part lab2b: write what throws NotImplemented, then run `npx typekv grade lab2b`. What to do is in docs/lab2b.md.
+// Part lab2b: write what throws NotImplemented, then run `npx typekv grade lab2b`. `npx typekv docs lab2b` opens the page.
 /** Part 2b: processes the pending work of Raft for all peers of a store together. */
 
 import type { Engine } from '#kit/engine';

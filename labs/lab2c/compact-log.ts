@@ -1,4 +1,4 @@
-// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. What to do is in docs/lab2c.md.
+// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. `npx typekv docs lab2c` opens the page.
 /** Part 2c: the command that compacts the log. It is replicated, so all peers of a region discard the same entries. */
 
 import type { WriteOperation } from '#kit/engine';

@@ -1,4 +1,4 @@
-// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. What to do is in docs/lab2c.md.
+// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. `npx typekv docs lab2c` opens the page.
 /** Part 2c, in the store: installs a snapshot, which replaces a peer's data and log. */
 
 import type { Engine, WriteOperation } from '#kit/engine';

@@ -1,4 +1,4 @@
-// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. What to do is in docs/lab2c.md.
+// Part lab2c: write what throws NotImplemented, then run `npx typekv grade lab2c`. `npx typekv docs lab2c` opens the page.
 /**
  * Part 2c, in Raft: snapshots (Raft, section 7). If a follower needs entries that the leader has discarded, the leader sends a
  * snapshot, and the follower replaces its state by the snapshot's.

@@ -1,4 +1,4 @@
-// Part lab3a: write what throws NotImplemented, then run `npx typekv grade lab3a`. What to do is in docs/lab3a.md.
+// Part lab3a: write what throws NotImplemented, then run `npx typekv grade lab3a`. `npx typekv docs lab3a` opens the page.
 /**
  * Part 3a: leader transfer (Raft thesis, section 3.10). The leader brings another member up to date, and tells it to start an election
  * at once. That member wins: its log is complete, and no other member campaigns.

@@ -1,4 +1,4 @@
-// Part lab3a: write what throws NotImplemented, then run `npx typekv grade lab3a`. What to do is in docs/lab3a.md.
+// Part lab3a: write what throws NotImplemented, then run `npx typekv grade lab3a`. `npx typekv docs lab3a` opens the page.
 /**
  * Part 3a: membership changes (Raft, section 6; Raft thesis, chapter 4). Members are added and removed one at a time.
  *

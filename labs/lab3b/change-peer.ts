@@ -1,4 +1,4 @@
-// Part lab3b: write what throws NotImplemented, then run `npx typekv grade lab3b`. What to do is in docs/lab3b.md.
+// Part lab3b: write what throws NotImplemented, then run `npx typekv grade lab3b`. `npx typekv docs lab3b` opens the page.
 /** Part 3b: adds peers to a region and removes them. The region and the members of its Raft group change together. */
 
 import { NotImplemented } from '#kit/errors';

@@ -1,4 +1,4 @@
-// Part lab3b: write what throws NotImplemented, then run `npx typekv grade lab3b`. What to do is in docs/lab3b.md.
+// Part lab3b: write what throws NotImplemented, then run `npx typekv grade lab3b`. `npx typekv docs lab3b` opens the page.
 /**
  * Part 3b: which commands are still valid for a region. A region changes while commands for it are in flight: a split gives some of its
  * keys to another region, and peers are added and removed. Each change increases one number of the region's epoch.

@@ -1,4 +1,4 @@
-// Part lab3b: write what throws NotImplemented, then run `npx typekv grade lab3b`. What to do is in docs/lab3b.md.
+// Part lab3b: write what throws NotImplemented, then run `npx typekv grade lab3b`. `npx typekv docs lab3b` opens the page.
 /** Part 3b: splits a region in two. No data moves: each store already has the data of both halves. */
 
 import { NotImplemented } from '#kit/errors';

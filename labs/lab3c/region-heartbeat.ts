@@ -1,4 +1,4 @@
-// Part lab3c: write what throws NotImplemented, then run `npx typekv grade lab3c`. What to do is in docs/lab3c.md.
+// Part lab3c: write what throws NotImplemented, then run `npx typekv grade lab3c`. `npx typekv docs lab3c` opens the page.
 /**
  * Part 3c: region heartbeats. The leader of each region sends them. They are all that the scheduler knows about regions.
  *

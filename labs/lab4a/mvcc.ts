@@ -1,4 +1,4 @@
-// Part lab4a: write what throws NotImplemented, then run `npx typekv grade lab4a`. What to do is in docs/lab4a.md.
+// Part lab4a: write what throws NotImplemented, then run `npx typekv grade lab4a`. `npx typekv docs lab4a` opens the page.
 /**
  * Part 4a: multi-version concurrency control (MVCC). A transaction does not change values in place: it adds a new version of each key. The
  * functions here read the versions and locks of one key, and add operations to the batch of a request. The requests of lab4b and lab4c use

@@ -1,4 +1,4 @@
-// Part lab4b: write what throws NotImplemented, then run `npx typekv grade lab4b`. What to do is in docs/lab4b.md.
+// Part lab4b: write what throws NotImplemented, then run `npx typekv grade lab4b`. `npx typekv docs lab4b` opens the page.
 /** Part 4b: reads one key. */
 
 import { NotImplemented } from '#kit/errors';

@@ -1,4 +1,4 @@
-// Part lab4c: write what throws NotImplemented, then run `npx typekv grade lab4c`. What to do is in docs/lab4c.md.
+// Part lab4c: write what throws NotImplemented, then run `npx typekv grade lab4c`. `npx typekv docs lab4c` opens the page.
 /** Part 4c: finds the keys of a scan. */
 
 import { NotImplemented } from '#kit/errors';

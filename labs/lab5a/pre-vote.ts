@@ -1,4 +1,4 @@
-// Part lab5a: write what throws NotImplemented, then run `npx typekv grade lab5a`. What to do is in docs/lab5a.md.
+// Part lab5a: write what throws NotImplemented, then run `npx typekv grade lab5a`. `npx typekv docs lab5a` opens the page.
 /**
  * Part 5a: elections that do not disturb a leader that works: PreVote (Raft thesis, section 9.6), and vote requests that are ignored while
  * there is a leader (section 4.2.3).

@@ -1,4 +1,4 @@
-// Part lab5b: write what throws NotImplemented, then run `npx typekv grade lab5b`. What to do is in docs/lab5b.md.
+// Part lab5b: write what throws NotImplemented, then run `npx typekv grade lab5b`. `npx typekv docs lab5b` opens the page.
 /**
  * Part 5b: leases (Raft thesis, section 6.4.1). A node that answers a heartbeat **promises** to vote for no other node for some time. So after a
  * majority has answered, no other leader can be elected for that time, and the leader may read without asking anyone: it has a **lease**.

@@ -1,4 +1,4 @@
-// Part lab5b: write what throws NotImplemented, then run `npx typekv grade lab5b`. What to do is in docs/lab5b.md.
+// Part lab5b: write what throws NotImplemented, then run `npx typekv grade lab5b`. `npx typekv docs lab5b` opens the page.
 /**
  * Part 5b: reads without the log: ReadIndex (Raft thesis, section 6.4). A read must see every write that was acknowledged before it. So it needs
  * an index up to which all these writes are in the log, and a state machine that has applied it.

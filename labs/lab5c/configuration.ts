@@ -1,4 +1,4 @@
-// Part lab5c: write what throws NotImplemented, then run `npx typekv grade lab5c`. What to do is in docs/lab5c.md.
+// Part lab5c: write what throws NotImplemented, then run `npx typekv grade lab5c`. `npx typekv docs lab5c` opens the page.
 /**
  * Part 5c, configurations: who votes, and how a change leads from one configuration to the next (Raft, section 6). Everything here is a pure
  * function of a `ConfStateV2`. Each list of ids in it is ascending, and no id is twice in a list.

@@ -1,4 +1,4 @@
-// Part lab5c: write what throws NotImplemented, then run `npx typekv grade lab5c`. What to do is in docs/lab5c.md.
+// Part lab5c: write what throws NotImplemented, then run `npx typekv grade lab5c`. `npx typekv docs lab5c` opens the page.
 /**
  * Part 5c, joint consensus: changes of several members, and members that do not vote (Raft, section 6; Raft thesis, sections 4.2.1 and 4.3).
  *

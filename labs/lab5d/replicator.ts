@@ -1,4 +1,4 @@
-// Part lab5d: write what throws NotImplemented, then run `npx typekv grade lab5d`. What to do is in docs/lab5d.md.
+// Part lab5d: write what throws NotImplemented, then run `npx typekv grade lab5d`. `npx typekv docs lab5d` opens the page.
 
 import { NotImplemented } from '#kit/errors';
 import type { ReplicatorHost } from '#kit/store/replicator-host';

@@ -1,4 +1,4 @@
-// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. What to do is in docs/lab6a.md.
+// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. `npx typekv docs lab6a` opens the page.
 /** Part 6a: the entries of an index. Each row has one entry per index. It leads from the values of the indexed columns to the row. */
 
 import type { KeyValue } from '#kit/engine';

@@ -1,4 +1,4 @@
-// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. What to do is in docs/lab6a.md.
+// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. `npx typekv docs lab6a` opens the page.
 /**
  * Part 6a: values in keys. The store sorts keys by their bytes, and SQL sorts rows by their values. Here both orders become the same. So the server reads an
  * index in order, and a condition such as `a > 5` is a range of keys.

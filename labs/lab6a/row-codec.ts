@@ -1,4 +1,4 @@
-// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. What to do is in docs/lab6a.md.
+// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. `npx typekv docs lab6a` opens the page.
 /**
  * Part 6a: rows as values of the store. The row itself says which columns it has, so it can be read after columns were added to the table or dropped.
  */

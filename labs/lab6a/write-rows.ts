@@ -1,4 +1,4 @@
-// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. What to do is in docs/lab6a.md.
+// Part lab6a: write what throws NotImplemented, then run `npx typekv grade lab6a`. `npx typekv docs lab6a` opens the page.
 /** Part 6a: inserts, deletes and updates rows. A row and its index entries change in one transaction, so an index always has exactly one entry per row. */
 
 import { NotImplemented } from '#kit/errors';

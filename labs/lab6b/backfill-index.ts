@@ -1,4 +1,4 @@
-// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. What to do is in docs/lab6b.md.
+// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. `npx typekv docs lab6b` opens the page.
 /** Part 6b: writes the entries of the rows that are older than an index. */
 
 import { NotImplemented } from '#kit/errors';

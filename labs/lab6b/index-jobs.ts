@@ -1,4 +1,4 @@
-// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. What to do is in docs/lab6b.md.
+// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. `npx typekv docs lab6b` opens the page.
 /**
  * Part 6b: adds and drops indexes, step by step. The steps are in the schema, and so is the job. So any node can continue where another one has died. The
  * other one may also come back: then two nodes work on the same job.

@@ -1,4 +1,4 @@
-// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. What to do is in docs/lab6b.md.
+// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. `npx typekv docs lab6b` opens the page.
 /**
  * Part 6b: the states of an index while it is added or dropped. The nodes learn of a change at different times. The states are chosen so that nodes in
  * neighbouring states can write the same rows: Rae et al., Online, Asynchronous Schema Change in F1 (2013), section 3.

@@ -1,4 +1,4 @@
-// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. What to do is in docs/lab6b.md.
+// Part lab6b: write what throws NotImplemented, then run `npx typekv grade lab6b`. `npx typekv docs lab6b` opens the page.
 /** Part 6b: whether a table may change again. Rae et al., Online, Asynchronous Schema Change in F1 (2013), section 3. */
 
 import { NotImplemented } from '#kit/errors';

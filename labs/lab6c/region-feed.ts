@@ -1,4 +1,4 @@
-// Part lab6c: write what throws NotImplemented, then run `npx typekv grade lab6c`. What to do is in docs/lab6c.md.
+// Part lab6c: write what throws NotImplemented, then run `npx typekv grade lab6c`. `npx typekv docs lab6c` opens the page.
 /** Part 6c: the changes of one region, found on the store that leads it. */
 
 import type { RegionChanges, RegionFeedHost, RegionFeedOptions } from '#kit/changes/region-feed-host';

@@ -13,7 +13,8 @@ module.exports = {
   transform: {
     '^.+\\.ts$': ['@swc/jest', { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } }],
   },
-  transformIgnorePatterns: ['/node_modules/(?!typekv/)'],
+  // TypeKV has TypeScript files. pnpm puts it into node_modules/.pnpm/…/node_modules/typekv/.
+  transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   moduleNameMapper: {
     '^#labs/(.*)$': '<rootDir>/labs/$1.ts',

@@ -4,7 +4,7 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 
 /** The test files that take longest, the longest first. */
 const SLOW = [
-  ...['two-sided', 'package', 'cheats', 'elsewhere', 'cluster-bench', 'cluster-changes', 'cluster', 'kv', 'bad-solutions'],
+  ...['edition', 'package', 'two-sided', 'cheats', 'elsewhere', 'cluster-bench', 'cluster-changes', 'cluster', 'kv', 'bad-solutions'],
   ...['primary-backup', 'misbehaving-worker', 'next', 'released-solutions'],
 ];
 

@@ -285,7 +285,7 @@ export enum Kind {
 
 describe('the head of a file', () => {
   it('tells the command and the page', () => {
-    expect(stubFile('lab2b', '').split('\n')[0]).toMatch(/npx typekv grade lab2b.*docs\/lab2b\.md/);
+    expect(stubFile('lab2b', '').split('\n')[0]).toMatch(/npx typekv grade lab2b.*npx typekv docs lab2b/);
   });
 
   it('keeps the comment about the file, above imports and above a first declaration', () => {

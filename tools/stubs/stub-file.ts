@@ -29,7 +29,7 @@ export function stubFile(part: string, text: string): string {
 }
 
 function guide(part: string): string {
-  return `// Part ${part}: write what throws NotImplemented, then run \`npx typekv grade ${part}\`. What to do is in docs/${part}.md.`;
+  return `// Part ${part}: write what throws NotImplemented, then run \`npx typekv grade ${part}\`. \`npx typekv docs ${part}\` opens the page.`;
 }
 
 /** A file with private declarations only stays a module. */

@@ -1,4 +1,5 @@
 import { mergeDeclarations } from './merge-declarations';
+import { mergeJson } from './merge-json';
 import { mergeLines } from './merge-lines';
 import type { Merge } from './merge-result';
 
@@ -23,6 +24,8 @@ export function mergeFile(path: string, { base, own, given }: FileVersions): Mer
   const whole = { text: own, conflicts: [{ name: undefined, before: base ?? '', now: given }] };
   if (base === undefined) return whole;
   if (path.endsWith('.ts')) return mergeDeclarations({ base, own, given }) ?? whole;
+  const fields = path.endsWith('.json') ? mergeJson({ base, own, given }) : undefined;
+  if (fields !== undefined) return fields;
   const { text, conflicts } = mergeLines(base, own, given);
   return { text, conflicts: conflicts.map((each) => ({ name: undefined, ...each })) };
 }

@@ -1,6 +1,6 @@
 /** What both have changed. The student's version stays. */
 export interface Conflict {
-  /** `rawGet`, `the comment above rawGet`; `undefined` for lines of a file that is no code. */
+  /** `rawGet`, `the comment above rawGet`, `scripts.test`; `undefined` for lines of another file. */
   readonly name: string | undefined;
   /** As TypeKV gave it. */
   readonly before: string;

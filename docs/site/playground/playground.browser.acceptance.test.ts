@@ -11,7 +11,8 @@ import { type BrowserContext, type Page, chromium } from 'playwright-core';
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 
-import { siteAssets, writeSite } from '../write-site';
+import { siteAssets } from '../site-assets';
+import { writeSite } from '../write-site';
 import { assetsWithoutTypes } from './playground-assets';
 import { playgroundPage } from './playground-page';
 
@@ -164,7 +165,9 @@ describeInBrowser('the playground', () => {
   });
 
   test('code that does not fit into the storage is not lost without a warning', async () => {
-    await page.evaluate(`for (let size = 2 ** 22; size >= 1; size /= 2) try { localStorage.setItem('full' + size, 'x'.repeat(size)); } catch {}`);
+    await page.evaluate(
+      `for (let size = 2 ** 22; size >= 1; size /= 2) try { localStorage.setItem('full' + size, 'x'.repeat(size)); } catch {}`,
+    );
     await paste('raw-api.ts', `// ${'too long '.repeat(100)}`);
     await page.getByText('Not saved').waitFor();
   });

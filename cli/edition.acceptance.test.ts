@@ -1,0 +1,236 @@
+/**
+ * Goal: what a student gets works. Method: pack the edition for a class, install it outside of the checkout with real package managers, copy a
+ * complete solution into the project, and type the commands of the pages.
+ */
+import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import { chromium } from 'playwright-core';
+
+import { freePorts } from '#cluster/processes/free-ports';
+import { PROJECT_ROOT } from '#grader/root';
+import type { GradeResults } from '#grader/run/results';
+import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { LABS } from '#kit/parts';
+
+import { commandsIn } from './commands';
+import { EXIT } from './exit-codes';
+import { TYPEKV_OF_CHECKOUT, UserFolder, pageScripts } from './testing/user-folder';
+
+jest.setTimeout(900_000);
+
+const REFERENCE = join(PROJECT_ROOT, 'reference');
+
+const student = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-edition-')));
+const project = student.folder('my-kv');
+const home = join(project.path, 'node_modules', 'typekv');
+
+/** The folder with the programs of another package manager. @param version `npm@12` */
+async function installManager(version: string): Promise<string> {
+  const folder = student.folder(version);
+  folder.write('package.json', '{ "private": true }');
+  await folder.output(`npm install --prefer-offline --no-audit ${version}`);
+  return join(folder.path, 'node_modules', '.bin');
+}
+
+/** npm 12 needs Node 22.22 or later. */
+const NEWEST_NPM = Number.parseInt(process.versions.node) >= 24 ? 'npm@12' : 'npm@11';
+
+beforeAll(async () => {
+  const withNewestNpm = new UserFolder(student.path, [await installManager(NEWEST_NPM)]);
+  await withNewestNpm.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --out typekv.tgz`);
+  expect(await withNewestNpm.output('npx --yes --prefer-offline ./typekv.tgz init my-kv')).toContain('cd my-kv\n');
+});
+
+afterAll(async () => {
+  // npx keeps what it has installed.
+  const installations = join((await student.output('npm config get cache')).trim(), '_npx');
+  for (const name of existsSync(installations) ? readdirSync(installations) : []) {
+    const file = join(installations, name, 'package.json');
+    if (existsSync(file) && readFileSync(file, 'utf8').includes(basename(student.path))) rmSync(dirname(file), { recursive: true });
+  }
+  rmSync(student.path, { recursive: true });
+});
+
+function textsIn(folder: string, name: RegExp): string[] {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((each) => name.test(each));
+  return names.map((each) => readFileSync(join(folder, each), 'utf8'));
+}
+
+describe('a new project', () => {
+  test('no file has a line of the bodies of the reference', () => {
+    const given = ['labs', 'kit', 'cluster'].flatMap((folder) => textsIn(join(home, folder), /\.ts$/)).join('\n');
+    const reference = textsIn(REFERENCE, /(?<!\.test)\.ts$/).flatMap((text) => text.split('\n').map((line) => line.trim()));
+    // Shorter lines are idioms. Imports and comments are in the stubs, too.
+    const secret = [...new Set(reference)].filter((line) => line.length >= 40 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line));
+    expect(secret.length).toBeGreaterThan(300);
+    const texts = textsIn(home, /\.(?:[jt]s|json|map|md)$/).join('\n');
+    expect(texts).toContain('export async function rawPut');
+    expect(secret.filter((line) => texts.includes(line))).toEqual([]);
+    expect(readdirSync(join(home, 'dist', 'site', 'source'))).not.toContain('reference');
+  });
+
+  test('a student installs no tools of people who work on TypeKV', () => {
+    const { optionalDependencies } = JSON.parse(project.read('node_modules/typekv/package.json')) as { optionalDependencies: object };
+    expect(Object.keys(optionalDependencies).filter((name) => !name.startsWith('@typescript/typescript-'))).toEqual([]);
+  });
+
+  test('init refuses a folder that has files', async () => {
+    const again = await project.run('npx typekv init labs');
+    expect(again).toMatchObject({ status: EXIT.usage, stderr: 'labs already has files. Nothing was changed. Choose a new folder.\n' });
+  });
+
+  test('every link of the Markdown pages leads to a file, and those to labs/ lead to the files of the student', () => {
+    const docs = join(home, 'docs');
+    const pages = readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
+    const links = pages.flatMap((page) =>
+      [...readFileSync(join(docs, page), 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)].map(([, link]) => join(docs, dirname(page), link!)),
+    );
+    expect(links).toContain(join(project.path, 'labs', 'lab1', 'raw-api.ts'));
+    expect(links.filter((file) => !existsSync(file) || file.startsWith(join(home, 'labs')))).toEqual([]);
+  });
+
+  test('no help and no message recommends the reference', async () => {
+    const typekv = 'node node_modules/typekv/typekv';
+    const helps = Object.keys(commandsIn('project')).map((name) => `${typekv} ${name} --help`);
+    const failing = ['grade lab2b --test restart', 'grade --solution nowhere', 'torture', `cluster --base-port ${await freePorts(3)}`];
+    const texts = [await project.output(helps.join(' && '))];
+    for (const words of failing) {
+      const { status, stdout, stderr } = await project.run(`${typekv} ${words}`);
+      expect([words, status === EXIT.pass]).toEqual([words, false]);
+      texts.push(stdout + stderr);
+    }
+    expect(texts.join('\n').match(/.*(?:--assume|[ |']reference\b|--queue|--check).*/g)).toBeNull();
+  });
+
+  test('a failure names a command that opens its section', async () => {
+    const { stdout } = await project.run('npx typekv grade lab1 --test put-then-get --no-type-check');
+    const [, command, anchor] = /read: (npx typekv docs lab1(#[\w-]+))/.exec(stdout) ?? [];
+    expect(await project.output(command!)).toContain(`${pathToFileURL(join(project.path, 'site', 'lab1.html')).href}${anchor!}\n`);
+  });
+
+  describeInBrowser('the pages', () => {
+    test('figures play, hints are closed, and a link to a file shows the file of the student', async () => {
+      appendFileSync(join(project.path, 'labs', 'lab1', 'raw-api.ts'), '// My <b>own</b> $& line.\n');
+      const [address] = /^file:.*$/m.exec(await project.output('npm run docs')) ?? [];
+      const browser = await chromium.launchPersistentContext(join(student.path, 'profile'), CHROMIUM);
+      try {
+        const page = await browser.newPage();
+        await page.goto(address!);
+        const figure = page.locator('[data-simulation="leader-dies"]');
+        await figure.getByText('Kill the leader', { exact: true }).click();
+        await figure.getByText(/leader, term [2-9]/).waitFor({ timeout: 120_000 });
+
+        await page.locator('article').getByRole('link', { name: 'lab1 StandaloneKV' }).click();
+        await page.locator('details.hint').first().waitFor();
+        expect(await page.locator('details[open]').count()).toBe(0);
+        await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
+        await page.getByText(join(project.path, 'labs', 'lab1', 'raw-api.ts')).waitFor();
+        expect(await page.locator('pre').textContent()).toContain('// My <b>own</b> $& line.');
+      } finally {
+        await browser.close();
+      }
+    });
+  });
+});
+
+describe('a project with a complete solution', () => {
+  beforeAll(() => cpSync(REFERENCE, join(project.path, 'labs'), { recursive: true, filter: (path) => !path.endsWith('.test.ts') }));
+
+  test('npm run grade lab2b prints all its points', async () => {
+    expect(await project.output('npm run grade lab2b')).toMatch(/^35 of 35 points/m);
+  });
+
+  test('all parts in one command earn all points, without a type error', async () => {
+    expect(await project.output(`npx typekv grade ${LABS.join(' ')} --seed 1 --json all.json`)).not.toContain('type error');
+    const { earned, possible, version } = JSON.parse(project.read('all.json')) as GradeResults;
+    expect([earned, possible, `${version}\n`]).toEqual([1_100, 1_100, await project.output('npx typekv --version')]);
+  });
+
+  test('a missing file of TypeKV gives no verdict, and costs no points', async () => {
+    const file = join(home, 'cluster', 'scheduler', 'model-cluster.ts');
+    renameSync(file, `${file}.lost`);
+    const { status, stdout } = await project.run('npx typekv grade lab3c --test convergence --no-type-check');
+    renameSync(`${file}.lost`, file);
+    expect([status, stdout]).toEqual([EXIT.internalError, expect.stringContaining('1 test without a verdict')]);
+  });
+
+  test('npm test runs the tests of the student', async () => {
+    expect(await project.run('npm test')).toMatchObject({ status: 0, stderr: expect.stringMatching(/^Tests: +1 passed/m) as string });
+  });
+
+  test('the compiler of the editor knows the types of the kit', async () => {
+    project.write(
+      'labs/lab1/wrong.ts',
+      "import type { StorageReader } from '#kit/storage';\nexport const wrong: StorageReader['get'] = 1;\n",
+    );
+    const { stdout } = await project.run('npx tsc -p .');
+    rmSync(join(project.path, 'labs', 'lab1', 'wrong.ts'));
+    expect(stdout).toMatch(/^labs\/lab1\/wrong\.ts\(2,14\): error TS2322: Type 'number' is not assignable to type .*\n$/);
+  });
+
+  test('a cluster runs the solution; kv and the scripts of the pages use it', async () => {
+    await project.output(`npx typekv cluster --detach --directory .cluster --base-port ${await freePorts(3)}`);
+    try {
+      expect(pageScripts().length).toBeGreaterThan(1);
+      for (const { file, code, output } of pageScripts()) {
+        project.write(file, code);
+        expect(await project.output(`npx ts-node ${file}`)).toBe(output);
+      }
+      expect(await project.output('npx typekv kv put greeting hello && npx typekv kv get greeting')).toBe('OK\nhello\n');
+    } finally {
+      await project.output('npx typekv cluster stop');
+    }
+  });
+
+  test.each([
+    ['npm@10', 'npm install --prefer-offline', 'npm'],
+    ['pnpm@12', 'pnpm install', 'pnpm'],
+  ])('with %s, a project is installed, graded and tested', async (version, install, manager) => {
+    const other = new UserFolder(join(student.path, `with-${manager}`), [await installManager(version)]);
+    await other.output(`node "${join(home, 'typekv')}" init . --no-install --from "${project.path}"`);
+    await other.output(install);
+    expect(await other.output(`${manager} run grade lab4a`)).toMatch(/^20 of 20 points/m);
+    await other.output(`${manager} test`);
+    const { file, code, output } = pageScripts().find((script) => script.code.includes('#cluster/'))!;
+    other.write(file, code);
+    expect(await other.output(`${manager} exec ts-node ${file}`)).toBe(output);
+  });
+});
+
+describe('an update to an edition with the reference of lab1', () => {
+  let written: string;
+  let printed: string;
+
+  /** The project becomes one of an earlier release: it was given no scripts, and another signature of a function. */
+  beforeAll(async () => {
+    const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
+    const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
+    given['package.json'] = JSON.stringify(withoutScripts, null, 2);
+    given['labs/lab1/raw-api.ts'] = given['labs/lab1/raw-api.ts']!.replace('rawGet(storage: Storage,', 'rawGet(store: Storage,');
+    project.write('.typekv/given-files.json', JSON.stringify(given));
+    project.write('package.json', JSON.stringify({ ...withoutScripts, scripts: { mine: 'echo' } }, null, 2));
+    written = project.read('labs/lab1/raw-api.ts');
+    await student.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --reveal lab1 --out typekv-2.tgz`);
+    printed = await project.output('npx typekv update ../typekv-2.tgz');
+  });
+
+  test('adds the scripts, and keeps those of the student', () => {
+    const { scripts } = JSON.parse(project.read('package.json')) as { scripts: object };
+    expect(Object.keys(scripts)).toEqual(['mine', 'grade', 'test', 'docs']);
+  });
+
+  test('leaves a written function whose stub has a new signature, and writes the new stub beside it', () => {
+    expect(printed).toContain('labs/lab1/raw-api.ts: you and the newer TypeKV changed rawGet. Yours stays.');
+    expect(project.read('labs/lab1/raw-api.ts')).toBe(written);
+    expect(project.read('labs/lab1/raw-api.ts.new')).toBe(project.read('node_modules/typekv/labs/lab1/raw-api.ts'));
+  });
+
+  test('lets the student assume only the revealed part', async () => {
+    expect(await project.output('npx typekv grade lab2b --assume lab1 --test restart --seed 1 --no-type-check')).toContain('pass');
+    const message = '--assume lab2a: this edition of the course has no reference solution of lab2a. The part must be in your solution.\n';
+    expect(await project.run('npx typekv grade lab2b --assume lab2a')).toMatchObject({ status: EXIT.usage, stderr: message });
+  });
+});

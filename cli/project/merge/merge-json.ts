@@ -1,0 +1,60 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import type { Conflict, Merge } from './merge-result';
+
+interface Versions<Value> {
+  readonly base: Value;
+  readonly own: Value;
+  readonly given: Value;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Merges a JSON file field by field. A merge of lines could add a second field `scripts` to a `package.json`, and only one of them would count.
+ *
+ * @returns `undefined` if a version is no plain JSON, for example a `tsconfig.json` with comments
+ */
+export function mergeJson(texts: Versions<string>): Merge | undefined {
+  const [base, own, given] = [texts.base, texts.own, texts.given].map(parse);
+  if (!isObject(base) || !isObject(own) || !isObject(given)) return undefined;
+  const conflicts: Conflict[] = [];
+  const merged = mergeFields({ base, own, given }, [], conflicts);
+  if (isDeepStrictEqual(merged, own)) return { text: texts.own, conflicts };
+  const [indent = '  '] = /^[ \t]+(?=")/m.exec(texts.own) ?? [];
+  return { text: `${JSON.stringify(merged, null, indent)}\n`, conflicts };
+}
+
+/** The student's fields keep their order, and new ones follow. `undefined` stands for a field that is missing. */
+function mergeFields({ base, own, given }: Versions<Fields>, path: readonly string[], conflicts: Conflict[]): Fields {
+  const names = [...new Set([...Object.keys(own), ...Object.keys(given)])];
+  const merged = names.map((name) => [
+    name,
+    mergeValue({ base: base[name], own: own[name], given: given[name] }, [...path, name], conflicts),
+  ]);
+  return Object.fromEntries(merged.filter(([, value]) => value !== undefined)) as Fields;
+}
+
+function mergeValue({ base, own, given }: Versions<unknown>, path: readonly string[], conflicts: Conflict[]): unknown {
+  if (isDeepStrictEqual(base, given) || isDeepStrictEqual(own, given)) return own;
+  if (isDeepStrictEqual(base, own)) return given;
+  if (isObject(own) && isObject(given)) return mergeFields({ base: isObject(base) ? base : {}, own, given }, path, conflicts);
+  if (own !== undefined) conflicts.push({ name: path.join('.'), before: textOf(base), now: textOf(given) });
+  return own;
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function textOf(value: unknown): string {
+  return value === undefined ? '' : `${JSON.stringify(value, null, 2)}\n`;
+}

@@ -1,0 +1,48 @@
+/**
+ * The text of a page in one edition. The files in `docs/` have the text for a checkout. Comments mark the passages that other editions must not
+ * have, because they would refuse the command:
+ *
+ *     <!-- if CONDITION -->a passage<!-- end -->
+ *     <!-- if CONDITION -->a passage<!-- else: the text for other editions -->
+ *     | a row of a table, or an item of a list <!-- only if CONDITION --> |
+ *
+ * The conditions are `checkout`, `reference` (of any part), and `reference lab1,lab2a` (of all these parts).
+ */
+import { CLUSTER_LABS, type Edition, hasReferenceOf } from '#grader/edition';
+
+const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
+/** The innermost passage: passages can be nested. */
+const PASSAGE = /<!-- if ([^>]*?) -->((?:(?!<!-- if )[^])*?)<!-- (?:end|else: ([^>]*?)) -->/g;
+
+/** In a checkout, each line keeps its number. A comment with a mistake stays in the text. */
+export function pageFor(edition: Edition, page: string): string {
+  const lines = page.replace(
+    MARKED_LINE,
+    (line, before: string, condition: string, after: string) => choose(edition, condition, before + after, '') ?? line,
+  );
+  const text = withPassagesOf(edition, lines);
+  return hasReferenceOf(CLUSTER_LABS, edition) ? text : withOwnSolution(text);
+}
+
+function withPassagesOf(edition: Edition, page: string): string {
+  const text = page.replace(
+    PASSAGE,
+    (passage, condition: string, body: string, otherwise: string = '') => choose(edition, condition, body, otherwise) ?? passage,
+  );
+  return text === page ? text : withPassagesOf(edition, text);
+}
+
+/** `undefined` for an unknown condition. */
+function choose(edition: Edition, condition: string, ifTrue: string, ifFalse: string): string | undefined {
+  const [name, parts] = condition.split(' ');
+  if (name === 'checkout') return edition.isCheckout ? ifTrue : ifFalse;
+  if (name !== 'reference') return undefined;
+  return (parts === undefined ? edition.reference.size > 0 : hasReferenceOf(parts.split(','), edition)) ? ifTrue : ifFalse;
+}
+
+/** The examples of commands run the reference if they can, and otherwise the code of the student. */
+function withOwnSolution(page: string): string {
+  return page
+    .replaceAll(/(npx typekv [^`\n]*?) --solution reference/g, '$1')
+    .replaceAll('with the code of reference', 'with the code of labs');
+}

@@ -1,0 +1,36 @@
+/** The site in the project of a student: the rendered pages of the package, in which the files of `labs/` are those of the project. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import { escapeMarkup } from '#harness/report/html/escape';
+import { decodeText } from '#kit/decode-text';
+
+import { fileOfSourcePage } from './output-path';
+import { filesOfSite } from './write-site';
+
+/** In a page of the package, this comment stands for a file of the student. */
+export const OWN_FILE = '<!-- the file in your project -->';
+
+/**
+ * @param rendered the folder of the package's site
+ * @returns the files of the site, by their paths in it
+ */
+export function projectSite(rendered: string, project: string): ReadonlyMap<string, string> {
+  const files = filesOfSite(rendered).map((path) => {
+    const text = decodeText(readFileSync(join(rendered, path)));
+    return [path, text.replace(OWN_FILE, () => ownFile(resolve(project, fileOfSourcePage(path))))] as const;
+  });
+  return new Map(files);
+}
+
+/** A link to the file itself would not show it: browsers take `.ts` for a video, and download a copy. */
+function ownFile(file: string): string {
+  const path = `<code>${escapeMarkup(file)}</code>`;
+  if (!existsSync(file)) return `<p>Your project has no file ${path}.</p>\n`;
+  const editor = escapeMarkup(`vscode://file${pathToFileURL(file).pathname}`);
+  return `<p>Your file is ${path}. <a href="${editor}">Open it in VS Code</a>, or in another editor.</p>
+<p>This was its text when you last ran <code>npx typekv docs</code>:</p>
+<pre tabindex="0"><code>${escapeMarkup(decodeText(readFileSync(file)))}</code></pre>
+`;
+}
