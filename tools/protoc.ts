@@ -2,6 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { THIS_SYSTEM } from '#cluster/processes/system/system';
+
 /** One run of protoc. */
 export interface Generation {
   /** The folder that contains `gen`. */
@@ -77,5 +79,5 @@ function run(protoc: string, { sources, imports }: Generation, outputOptions: re
 function pluginPath(): string {
   const folder = packageFolder('ts-proto');
   if (folder === undefined) throw new Error('ts-proto is not installed: run npm ci');
-  return process.platform === 'win32' ? join(folder, '../.bin/protoc-gen-ts_proto.cmd') : join(folder, 'protoc-gen-ts_proto');
+  return THIS_SYSTEM.isWindows ? join(folder, '../.bin/protoc-gen-ts_proto.cmd') : join(folder, 'protoc-gen-ts_proto');
 }

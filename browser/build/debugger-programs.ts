@@ -1,7 +1,8 @@
-import { readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
+import { replaceFile } from '#cluster/processes/system/files';
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
@@ -34,7 +35,7 @@ export async function debuggerPrograms(): Promise<DebuggerPrograms> {
     // Under another name first, so that another process never reads an incomplete file.
     const unfinished = join(folder, unfinishedName('programs.json'));
     writeFileSync(unfinished, JSON.stringify({ page, worker }));
-    renameSync(unfinished, file);
+    replaceFile(unfinished, file);
     return { page, worker };
   }
 }

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
+import { replaceFile } from '#cluster/processes/system/files';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 
@@ -18,6 +19,6 @@ export class PositionFile {
   /** Replaces the file at once, so that a crash leaves the old one or the new one. */
   write(position: bigint): void {
     writeFileSync(`${this.path}.new`, `${position}\n`);
-    renameSync(`${this.path}.new`, this.path);
+    replaceFile(`${this.path}.new`, this.path);
   }
 }

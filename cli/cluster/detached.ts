@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import type { ClusterStatus } from '#cluster/processes/cluster-status';
 import { callCluster } from '#cluster/processes/control-client';
+import { NO_WINDOW } from '#cluster/processes/system/system';
 import { makeFolder } from '#kit/engines/make-folder';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
@@ -24,7 +25,11 @@ export async function startDetached(flags: ClusterFlags, action: readonly string
   const output = openOutput(flags.directory, file);
   const begin = statSync(file).size;
   const words = [join(PROJECT_ROOT, 'typekv'), 'cluster', ...action, ...wordsOf(flags)];
-  const cluster = spawn(process.execPath, [...process.execArgv, ...words], { detached: true, stdio: ['ignore', output, output] });
+  const cluster = spawn(process.execPath, [...process.execArgv, ...words], {
+    detached: true,
+    stdio: ['ignore', output, output],
+    ...NO_WINDOW,
+  });
   closeSync(output);
   const ended = new Promise<number>((resolve) => cluster.on('close', (code) => resolve(code ?? EXIT.internalError)));
   const status = await Promise.race([ended, untilUp(flags.directory, cluster)]);

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 
 import { ClassFolder } from '#grader/class/class-folder';
 import { gradeClass } from '#grader/class/grade-class';
-import { DEFAULT_LIMITS } from '#grader/class/jobs/grade-process';
+import { DEFAULT_LIMITS, missingLimits } from '#grader/class/jobs/grade-process';
 import { LocalQueue } from '#grader/class/jobs/local-queue';
 import type { JobQueue } from '#grader/class/jobs/job';
 import { type Sandbox, findSandbox, withoutSandbox } from '#grader/class/jobs/sandbox';
@@ -84,6 +84,8 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
 }
 
 function localQueue({ workers = availableParallelism(), minutes }: ClassFlags, sandbox: Sandbox | undefined): JobQueue {
+  const missing = missingLimits();
+  if (missing !== undefined) print(missing);
   return new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
 }
 

@@ -7,6 +7,7 @@ import { assumeOption, integer, positiveInteger, workingSolutionOption } from '#
 import { print } from '#cli/print';
 import { storeProgram } from '#cli/store-program';
 import { FAULT_KINDS, type FaultKind } from '#cli/torture/fault-plan';
+import { possibleFaults } from '#cli/torture/possible-faults';
 import { percentile } from '#cli/torture/recovery';
 import { Torture, type TortureResult } from '#cli/torture/torture';
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
@@ -49,10 +50,12 @@ async function torture({ faults, solution, assume, keep = false, ...flags }: Tor
     const advice = hasReferenceOf(CLUSTER_LABS) ? 'Add --solution reference.' : 'Write labs 1 to 4 first.';
     throw new UsageError(`the code of ${solution} has no lab3, or has stubs in it. ${advice}`);
   }
-  const run = new Torture({ ...flags, keep, kinds: faults, program, print });
+  const { kinds, leftOut } = possibleFaults(faults);
+  for (const line of leftOut) print(`left out    ${line}`);
+  const run = new Torture({ ...flags, keep, kinds, program, print });
   try {
     const result = await unlessInterrupted(run.run(), () => run.cleanUp());
-    summarize(keep || result.findings.length > 0, result);
+    summarize(keep || result.findings.length > 0, leftOut, result);
     return result.findings.length === 0 ? EXIT.pass : EXIT.failed;
   } catch (error) {
     if (error instanceof Interrupted) return EXIT.interrupted;
@@ -62,10 +65,12 @@ async function torture({ faults, solution, assume, keep = false, ...flags }: Tor
 
 function summarize(
   isKept: boolean,
+  leftOut: readonly string[],
   { findings, directory, counts, changes, operations, transactions, longestGapMs, recoveries, memory }: TortureResult,
 ): void {
   const { kills, pauses, cuts, slow, disks } = counts;
   print(`\nfaults      ${kills} kills, ${pauses} pauses, ${cuts} cuts, ${slow} slow links, ${disks} full disks`);
+  for (const line of leftOut) print(`left out    ${line}`);
   print(`regions     ${changes.regions}: ${changes.splits} splits, ${changes.moves} moves`);
   print(`operations  ${operations}`);
   print(`committed   ${transactions} transactions; the longest time between two was ${(longestGapMs / 1000).toFixed(1)} s`);

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 
 import type { Command } from 'commander';
 
-import { DEFAULT_LIMITS } from '#grader/class/jobs/grade-process';
+import { DEFAULT_LIMITS, missingLimits } from '#grader/class/jobs/grade-process';
 import { LocalQueue } from '#grader/class/jobs/local-queue';
 import { QueueWorker } from '#grader/class/jobs/queue-worker';
 import { findSandbox, withoutSandbox } from '#grader/class/jobs/sandbox';
@@ -30,6 +30,8 @@ export function define(command: Command): Action {
 async function work({ queue, minutes, workers = availableParallelism() }: WorkerFlags): Promise<ExitCode> {
   const { sandbox, problem } = findSandbox();
   if (problem !== undefined) print(withoutSandbox(problem));
+  const missing = missingLimits();
+  if (missing !== undefined) print(missing);
   const local = new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
   let done = 0;
   const worker = await QueueWorker.start(queue, { local, size: workers, finished: () => print(`${quantity(++done, 'job')} done`) });

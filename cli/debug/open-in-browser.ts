@@ -1,14 +1,11 @@
 import { spawn } from 'node:child_process';
 
-const OPENERS: Partial<Record<NodeJS.Platform, readonly string[]>> = {
-  darwin: ['open'],
-  win32: ['cmd', '/c', 'start', ''],
-};
+import { THIS_SYSTEM } from '#cluster/processes/system/system';
 
 /** Opens a file with the program that the user has for it. If there is none, nothing happens: the command has printed the path. */
 export function openInBrowser(file: string): void {
-  const [program, ...words] = OPENERS[process.platform] ?? ['xdg-open'];
-  spawn(program!, [...words, file], { detached: true, stdio: 'ignore' })
+  const [program, ...words] = THIS_SYSTEM.openCommand(file);
+  spawn(program, words, { detached: true, stdio: 'ignore' })
     .on('error', () => undefined)
     .unref();
 }

@@ -2,10 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { LocalCluster } from '#cluster/processes/local-cluster';
 import type { StoreEnd } from '#cluster/processes/store-process';
+import { THIS_SYSTEM } from '#cluster/processes/system/system';
 
 import type { Fault } from './fault-plan';
 import type { Findings } from './findings';
-import { fillDisk } from './full-disk';
 import type { Network } from './network';
 import type { Absence } from './recovery';
 
@@ -122,7 +122,7 @@ export class FaultInjector {
 
   private async fill(storeId: number, lastsMs: number, what: string): Promise<void> {
     const { cluster, report } = this.options;
-    if (!fillDisk(cluster.pid(storeId))) return report('no full disk: this system has no prlimit');
+    if (!THIS_SYSTEM.fillDisk(cluster.pid(storeId))) return report(`no full disk: prlimit failed for store ${storeId}`);
     report(what);
     this.counts.disks++;
     this.full.add(storeId);

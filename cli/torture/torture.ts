@@ -1,5 +1,5 @@
 /** Runs a cluster of processes under load and faults, and checks what its clients have seen. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,6 +9,8 @@ import { freePorts } from '#cluster/processes/free-ports';
 import { LocalCluster } from '#cluster/processes/local-cluster';
 import { SchedulerAccess } from '#cluster/processes/scheduler-access';
 import type { StoreProgram } from '#cluster/processes/store-process';
+import { removeFolder } from '#cluster/processes/system/files';
+import { THIS_SYSTEM } from '#cluster/processes/system/system';
 import { EMPTY_BYTES } from '#kit/bytes';
 
 import { Evidence } from './evidence';
@@ -17,7 +19,6 @@ import { type FaultKind, FaultPlan } from './fault-plan';
 import { Findings } from './findings';
 import { Load } from './load';
 import { Network } from './network';
-import { peakMemory } from './peak-memory';
 import { Probes } from './probes';
 import { recoveries, type Recovery } from './recovery';
 import { RegionChanges } from './region-changes';
@@ -162,7 +163,7 @@ export class Torture {
     const isKept = this.options.keep || this.findings.messages.length > 0;
     this.isCleaning = true;
     for (const close of this.closing.reverse()) await close();
-    if (!isKept) rmSync(this.directory, { recursive: true, force: true });
+    if (!isKept) removeFolder(this.directory);
   }
 
   private async recovers(probes: Probes): Promise<void> {
@@ -172,7 +173,7 @@ export class Torture {
 
   private async watch(cluster: LocalCluster, { scheduler }: ClusterClient): Promise<void> {
     while (!this.isOver) {
-      const used = [...cluster.addresses.keys()].map((storeId) => peakMemory(cluster.pid(storeId)) ?? 0);
+      const used = [...cluster.addresses.keys()].map((storeId) => (THIS_SYSTEM.peakBytes(cluster.pid(storeId)) ?? 0) / 2 ** 20);
       this.memory = Math.max(this.memory ?? 0, ...used) || undefined;
       const known = await scheduler!.client.scanRegions({ startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, limit: 10_000 }).catch(() => []);
       this.changes.see(known.map(({ region }) => region));

@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseListenAddress } from '#cluster/grpc/listen-address';
 import { DATA_FORMAT, formatProblem } from '#kit/data-format';
@@ -7,6 +7,7 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { ClusterError } from './cluster-error';
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
 import { networkIn, networkJson } from './network-record';
+import { replaceFile, syncFolder } from './system/files';
 
 const NAME = 'cluster.json';
 
@@ -77,9 +78,8 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
   try {
     makeFolder(directory);
     writeFileSync(`${file}.new`, `${JSON.stringify(content, undefined, 2)}\n`, { flush: true });
-    // Atomic: a concurrent reader finds the old file or the new one.
-    renameSync(`${file}.new`, file);
-    sync(directory);
+    replaceFile(`${file}.new`, file);
+    syncFolder(directory);
   } catch (error) {
     throw new ClusterError(`${directory} cannot be written to: ${(error as Error).message}. Use another directory with --directory.`);
   }
@@ -92,19 +92,4 @@ function storeList({ addresses, removed = new Set() }: ClusterFile): (string | n
 
 function sorted(ids: ReadonlySet<number>): number[] {
   return [...ids].sort((left, right) => left - right);
-}
-
-/** The errors with which Windows and some network file systems refuse to sync a directory: they do not support it. */
-const NO_DIRECTORY_SYNC = ['EPERM', 'EISDIR', 'EINVAL'];
-
-/** Makes the rename durable, where the file system has a way to do it. */
-function sync(directory: string): void {
-  const descriptor = openSync(directory, 'r');
-  try {
-    fsyncSync(descriptor);
-  } catch (error) {
-    if (!NO_DIRECTORY_SYNC.includes((error as NodeJS.ErrnoException).code!)) throw error;
-  } finally {
-    closeSync(descriptor);
-  }
 }

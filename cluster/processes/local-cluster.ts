@@ -1,4 +1,3 @@
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterError } from './cluster-error';
 import { concernsOneStore, explainStart, type StartFailed, StoreUnusable } from './start-failures';
@@ -15,6 +14,7 @@ import { schedulerRecord } from './scheduler-record';
 import type { PeerInspection, StoreInspection } from './store-inspection';
 import type { SchedulerMemberOptions } from './store-messages';
 import { type StoreEnd, StoreProcess, type StoreProgram } from './store-process';
+import { removeFolder } from './system/files';
 
 /** The directory is created if it does not exist. */
 export interface LocalClusterOptions extends PlaceOptions {
@@ -162,7 +162,7 @@ export class LocalCluster {
   /** Deletes the data of a store that was removed from the cluster and does not run. */
   deleteStore(storeId: number): void {
     this.forgetStore(storeId);
-    for (const kind of ['store', 'scheduler']) rmSync(join(this.options.directory, `${kind}-${storeId}`), { recursive: true, force: true });
+    for (const kind of ['store', 'scheduler']) removeFolder(join(this.options.directory, `${kind}-${storeId}`));
   }
 
   /** No store ever gets this id again. Its folder stays. */
@@ -211,13 +211,13 @@ export class LocalCluster {
     await this.processes.get(storeId)?.kill();
   }
 
-  /** Stops the process of a store where it is, and lets it continue later. It does not notice. */
+  /** Stops the process of a store where it is, and lets it continue later. It does not notice. @throws ClusterError on Windows */
   pause(storeId: number): void {
-    this.processes.get(storeId)?.signal('SIGSTOP');
+    this.processes.get(storeId)?.pause();
   }
 
   resume(storeId: number): void {
-    this.processes.get(storeId)?.signal('SIGCONT');
+    this.processes.get(storeId)?.resume();
   }
 
   /** Stops all running stores. */

@@ -1,7 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { ClusterError } from './cluster-error';
 import type { PeerInspection, StoreInspection } from './store-inspection';
 import { failureOf, type FromStore, type StoreFailure, type StoreProcessOptions, type ToStore } from './store-messages';
+import { type Exit, NO_WINDOW, type System, THIS_SYSTEM } from './system/system';
 
 /** The program of a store's process. */
 export interface StoreProgram {
@@ -45,20 +47,27 @@ export class StoreProcess {
   readonly ended: Promise<StoreEnd>;
   private readonly child: ChildProcess;
   private readonly started: Promise<void>;
+  private hasStarted = false;
   private failure: StoreFailure | undefined;
   /** The calls of `inspect` without an answer. The answers come in their order. */
   private readonly inspecting: ((inspection: StoreInspection) => void)[] = [];
 
-  constructor(options: StoreProcessOptions, { script, words, execArgv, env }: StoreProgram, events: StoreProcessEvents) {
+  constructor(
+    options: StoreProcessOptions,
+    { script, words, execArgv, env }: StoreProgram,
+    events: StoreProcessEvents,
+    private readonly system: System = THIS_SYSTEM,
+  ) {
     this.child = fork(script, [JSON.stringify(options), ...words], {
       execArgv: [...execArgv],
       env,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      ...NO_WINDOW,
     });
     this.started = new Promise((resolve) => this.child.on('message', (message: FromStore) => this.hear(message, resolve, events)));
     for (const stream of [this.child.stdout!, this.child.stderr!]) createInterface({ input: stream }).on('line', events.output);
     // `close` comes after all messages and output of the process.
-    this.ended = new Promise((resolve) => this.child.on('close', (code, signal) => resolve({ failure: this.failure, code, signal })));
+    this.ended = new Promise((resolve) => this.child.on('close', (code, signal) => resolve(this.endOf({ code, signal }))));
     this.child.on('error', () => undefined);
   }
 
@@ -88,7 +97,7 @@ export class StoreProcess {
   /** Stops the store. Completes when it has closed its disk and its process has ended. */
   async stop(): Promise<void> {
     // A paused process would never read the message.
-    this.signal('SIGCONT');
+    this.resume();
     if (this.child.connected) this.child.send({ kind: 'stop' } satisfies ToStore, () => undefined);
     await this.ended;
   }
@@ -99,12 +108,26 @@ export class StoreProcess {
     await this.ended;
   }
 
-  /** Does nothing if the process has ended. */
-  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
-    this.child.kill(signal);
+  /** Does nothing if the process has ended. @throws ClusterError if this system cannot pause a process */
+  pause(): void {
+    const reason = this.system.whyNot('pause');
+    if (reason !== undefined) throw new ClusterError(`A store cannot be paused here: ${reason}. Kill and restart it instead.`);
+    this.system.pause(this.child);
+  }
+
+  /** Does nothing if the process is not paused. */
+  resume(): void {
+    this.system.resume(this.child);
+  }
+
+  /** A store that has started reports every error in a message. Before that, Node may print the error instead. */
+  private endOf(exit: Exit): StoreEnd {
+    const { failure, hasStarted } = this;
+    return { failure, code: exit.code, signal: this.system.signalOf(exit, failure !== undefined || !hasStarted) };
   }
 
   private hear(message: FromStore, started: () => void, events: StoreProcessEvents): void {
+    this.hasStarted ||= message.kind === 'started';
     if (message.kind === 'initialized') this.record(events);
     else if (message.kind === 'started') started();
     else if (message.kind === 'leads') events.leads(message.region);

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { replaceFile } from '#cluster/processes/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { ReportSource } from '#grader/output/report-source';
 import { writeReport } from '#grader/output/write-report';
@@ -79,7 +80,7 @@ function withoutTime({ execution_time: _, ...results }: ReturnType<typeof grades
 /** Under another name first: a run that is interrupted leaves no half of a file. */
 function writeWhole(file: string, text: string): void {
   writeFileSync(`${file}.new`, text);
-  renameSync(`${file}.new`, file);
+  replaceFile(`${file}.new`, file);
 }
 
 function readJson(file: string): Readonly<Record<string, unknown>> | undefined {

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type * as Esbuild from 'esbuild';
 
+import { replaceFile } from '#cluster/processes/system/files';
 import { decodeText } from '#kit/decode-text';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
@@ -58,7 +59,7 @@ function build({ entryPoint }: PageScript, folder: string, name: string): string
   // Under another name first, so that another process never reads an incomplete file.
   const unfinished = join(folder, unfinishedName(name));
   writeFileSync(unfinished, bundle);
-  renameSync(unfinished, join(folder, name));
+  replaceFile(unfinished, join(folder, name));
   return bundle;
 }
 

@@ -18,7 +18,7 @@ export class StoreFaults {
     this.happened('killed', storeId);
   }
 
-  /** @throws ClusterError if it does not run */
+  /** @throws ClusterError if it does not run, or if this system cannot pause a process */
   pause(storeId: number): void {
     this.requireProcess(storeId);
     this.cluster.pause(storeId);

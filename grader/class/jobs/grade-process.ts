@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 
+import { type Exit, type System, THIS_SYSTEM } from '#cluster/processes/system/system';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { PARTS } from '#kit/parts';
 import { quantity } from '#kit/quantity';
@@ -17,6 +18,13 @@ export interface GradeLimits {
 }
 
 export const DEFAULT_LIMITS: GradeLimits = { bytes: 3 * 1024 ** 3, processes: 100, minutes: 60 };
+
+/** What the user should know if this machine cannot enforce some of the `GradeLimits`; otherwise `undefined`. */
+export function missingLimits(system: System = THIS_SYSTEM): string | undefined {
+  const reason = system.whyNot('process table');
+  if (reason === undefined) return undefined;
+  return `${reason}. So the total memory and the number of processes of a submission are not limited. Its time and the memory of each test still are.`;
+}
 
 /** How the process of a grade ended. */
 export type ProcessEnd =
@@ -48,6 +56,7 @@ export class GradeProcess {
     settings: JobSettings,
     private readonly limits: GradeLimits,
     sandbox: Sandbox | undefined,
+    private readonly system: System = THIS_SYSTEM,
   ) {
     const [endWithParent, program] = ['harness/workers/pool/end-with-parent.js', 'grader/class/jobs/grade-program.ts'].map((path) =>
       join(PROJECT_ROOT, path),
@@ -57,27 +66,24 @@ export class GradeProcess {
     const command = [process.execPath, ...ending, '-r', TYPESCRIPT_HOOK, program!, resultsFile, JSON.stringify(settings)];
     const [name, ...rest] = sandbox?.wrap(folder, command, foldersOf(settings.options.assumed)) ?? command;
     const env = { PATH: process.env['PATH'], HOME: folder, LANG: 'C.UTF-8', TYPEKV_PARENT: String(process.pid) };
-    this.child = spawn(name!, rest, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'], detached: true });
+    this.child = spawn(name!, rest, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'], ...system.treeOptions });
     this.child.stderr!.on('data', (piece: Buffer) => (this.stderr = (this.stderr + piece.toString()).slice(-KEPT_CHARACTERS)));
     const checks = setInterval(() => this.checkLimits(), CHECK_MS);
     this.end = new Promise<ProcessEnd>((resolve) => {
       this.child.on('error', (error) => resolve({ kind: 'failed', reason: `It cannot be started: ${error.message}.` }));
-      this.child.on('exit', (code, signal) => resolve(this.describe(code, signal)));
+      this.child.on('exit', (code, signal) => resolve(this.describe({ code, signal })));
     }).finally(() => clearInterval(checks));
   }
 
   /** Ends the program and the processes that it has started. */
   kill(): void {
-    try {
-      if (this.child.pid !== undefined) process.kill(-this.child.pid, 'SIGKILL');
-    } catch {
-      // It has ended.
-    }
+    this.system.killTree(this.child);
   }
 
   private checkLimits(): void {
     const { bytes, processes, minutes } = this.limits;
-    const use = treeUse(this.child.pid!);
+    // Without a table, only the time is limited. See `missingLimits`.
+    const use = treeUse(this.child.pid!, this.system.processes() ?? []);
     if (use.bytes > bytes) this.stop(`used more than ${Math.round(bytes / 1024 ** 2)} MB of memory`);
     else if (use.processes > processes) this.stop(`had more than ${quantity(processes, 'process', 'processes')}`);
     else if (performance.now() - this.startedMs > minutes * 60_000) this.stop(`took more than ${quantity(minutes, 'minute')}`);
@@ -88,7 +94,9 @@ export class GradeProcess {
     this.kill();
   }
 
-  private describe(code: number | null, signal: string | null): ProcessEnd {
+  private describe(exit: Exit): ProcessEnd {
+    const { code } = exit;
+    const signal = this.system.signalOf(exit, this.stderr.trim() !== '');
     // What it has started must not outlive it.
     this.kill();
     if (this.limit !== undefined) return { kind: 'failed', reason: `The grade ${this.limit}.` };

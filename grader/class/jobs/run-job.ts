@@ -1,7 +1,7 @@
-import { lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
+import { makeTemporaryFolder, removeFolder } from '#cluster/processes/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { assert } from '#kit/assert';
@@ -23,7 +23,7 @@ const RESULTS_BYTES_MAX = 500_000_000;
 /** A job that runs on this machine. */
 export class RunningJob {
   readonly end: Promise<JobEnd | typeof KILLED>;
-  private readonly folder = mkdtempSync(join(tmpdir(), 'typekv-grade-'));
+  private readonly folder = makeTemporaryFolder('typekv-grade-');
   private readonly process: GradeProcess;
 
   constructor({ files, ...settings }: GradeJob, limits: GradeLimits, sandbox: Sandbox | undefined) {
@@ -35,7 +35,7 @@ export class RunningJob {
       writeFileSync(file, Buffer.from(bytes, 'base64'));
     }
     this.process = new GradeProcess(this.folder, RESULTS_FILE, settings, limits, sandbox);
-    this.end = this.finish().finally(() => rmSync(this.folder, { recursive: true, force: true }));
+    this.end = this.finish().finally(() => removeFolder(this.folder));
   }
 
   kill(): void {

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { type System, THIS_SYSTEM } from '#cluster/processes/system/system';
 import { PROJECT_ROOT } from '#grader/root';
 
 /** How a program is started so that it reaches nothing but its own folder. */
@@ -62,7 +63,9 @@ export function withoutSandbox(problem: string): string {
 }
 
 /** Runs a program in the sandbox: it may be installed but forbidden, as in many containers. */
-export function findSandbox(): FoundSandbox {
+export function findSandbox(system: System = THIS_SYSTEM): FoundSandbox {
+  const reason = system.whyNot('sandbox');
+  if (reason !== undefined) return { problem: `${reason}.` };
   const folder = mkdtempSync(join(tmpdir(), 'typekv-sandbox-'));
   mkdirSync(join(folder, 'labs'));
   const sandbox = bubblewrap();

@@ -1,3 +1,4 @@
+import { WINDOWS } from '#cluster/processes/system/testing/fake-systems';
 import { deathOf, type ProcessExit } from '#harness/workers/pool/death-of';
 
 const KILLED: ProcessExit = { code: null, signal: 'SIGKILL', stderr: '', ranTask: true, residentBytes: 300, maxBytes: 500 };
@@ -13,4 +14,15 @@ test.each<[string, Partial<ProcessExit>, string]>([
   ['aborted because the heap was full', { signal: 'SIGABRT', stderr: 'FATAL ERROR: JavaScript heap out of memory' }, 'memory'],
 ])('a process that was %s', (_, exit, kind) => {
   expect(deathOf({ ...KILLED, ...exit }).kind).toBe(kind);
+});
+
+test.each<[string, Partial<ProcessExit>, string]>([
+  ['killed by taskkill', { code: 1 }, 'killed'],
+  ['killed by Stop-Process', { code: 0xffffffff }, 'killed'],
+  ['killed while it held more than it may', { code: 1, residentBytes: 501 }, 'memory'],
+  ['ended by an uncaught error', { code: 1, stderr: 'TypeError: x is not a function' }, 'exit'],
+  ['ended by a fault in memory', { code: 0xc0000005 }, 'exit'],
+  ['aborted because the heap was full', { code: 134, stderr: 'FATAL ERROR: JavaScript heap out of memory' }, 'memory'],
+])('on Windows, which reports no signals, a process that was %s', (_, exit, kind) => {
+  expect(deathOf({ ...KILLED, signal: null, ...exit }, WINDOWS).kind).toBe(kind);
 });

@@ -1,9 +1,8 @@
+import { type Exit, type System, THIS_SYSTEM } from '#cluster/processes/system/system';
 import type { Death } from '#harness/workers/pool/protocol';
 
 /** How a process has ended that the pool did not end itself. */
-export interface ProcessExit {
-  readonly code: number | null;
-  readonly signal: string | null;
+export interface ProcessExit extends Exit {
   /** Its last words. */
   readonly stderr: string;
   /** Whether it ran a task. If not, no code of a solution was running. */
@@ -19,7 +18,9 @@ const OWN_SIGNALS: readonly string[] = ['SIGABRT', 'SIGBUS', 'SIGFPE', 'SIGILL',
 const OUT_OF_MEMORY = ['heap out of memory', 'Array buffer allocation failed'];
 
 /** Decides whether a process has ended because of its task. If it was killed from outside, the task must not pay for it. */
-export function deathOf({ code, signal, stderr, ranTask, residentBytes, maxBytes }: ProcessExit): Death {
+export function deathOf(exit: ProcessExit, system: System = THIS_SYSTEM): Death {
+  const { code, stderr, ranTask, residentBytes, maxBytes } = exit;
+  const signal = system.signalOf(exit, stderr.trim() !== '');
   if (!ranTask) return { kind: 'killed', how: `${signal ?? `exit code ${code}`}, before the test began\n${stderr}`.trim() };
   if (OUT_OF_MEMORY.some((words) => stderr.includes(words))) return { kind: 'memory' };
   if (signal === null || OWN_SIGNALS.includes(signal)) return { kind: 'exit', code, signal, stderr };

@@ -13,6 +13,8 @@ const { writeSync } = require('node:fs');
 const inspector = require('node:inspector');
 const { workerData } = require('node:worker_threads');
 
+const { parentIsGone } = require('../../../cluster/processes/system/parent-is-gone.js');
+
 /** @type {{ beats: SharedArrayBuffer, blockedSeconds: number, maxHeapMegabytes?: number, maxBytes: number, descriptor: number, parent?: number }} */
 const { beats, blockedSeconds, maxHeapMegabytes, maxBytes, descriptor } = workerData;
 /** [0]: raised with every event; [1]: while a task runs, the seconds of CPU time after which it is taken to spin; otherwise 0. */
@@ -49,7 +51,7 @@ let reported = false;
 let pauseUntil = Infinity;
 
 const timer = setInterval(() => {
-  if (process.ppid !== parent) process.kill(process.pid, 'SIGKILL');
+  if (parentIsGone(parent)) process.kill(process.pid, 'SIGKILL');
   if (reported) return;
   const cpu = cpuMicroseconds();
   if (cpu > pauseUntil) return report(isResidentHeapFull() ? { kind: 'memory' } : { kind: 'spinning', stack: [] });
@@ -90,8 +92,8 @@ function write(line) {
   try {
     writeSync(descriptor, `${JSON.stringify(line)}\n`);
   } catch (error) {
-    // The parent is gone. An exception would end only this thread, and a main thread that spins would stay.
-    if (error.code === 'EPIPE') process.kill(process.pid, 'SIGKILL');
+    // The parent is gone; Windows says EOF. An exception would end only this thread, and a main thread that spins would stay.
+    if (error.code === 'EPIPE' || error.code === 'EOF') process.kill(process.pid, 'SIGKILL');
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
+import { NO_WINDOW } from '#cluster/processes/system/system';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { deathOf } from '#harness/workers/pool/death-of';
 import { type PoolWorker, type TaskEnd, overBudget } from '#harness/workers/pool/pool-worker';
@@ -78,6 +79,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
       // Traces carry bytes.
       serialization: 'advanced',
+      ...NO_WINDOW,
     });
     let becomeReady!: () => void;
     this.ready = new Promise((resolve) => (becomeReady = resolve));

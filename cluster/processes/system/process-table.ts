@@ -1,0 +1,43 @@
+/** Reads the list of processes: from `/proc` on Linux, and from `ps` on macOS, which has no `/proc`. */
+import type { SystemCalls } from './system-calls';
+
+export interface ProcessEntry {
+  readonly id: number;
+  readonly parent: number;
+  readonly residentBytes: number;
+}
+
+const KIBIBYTE = 1_024;
+
+/** `undefined` if `/proc` is not mounted. */
+export function processesInProc(calls: SystemCalls): readonly ProcessEntry[] | undefined {
+  const ids = (calls.list('/proc') ?? []).filter((name) => /^\d+$/.test(name));
+  if (ids.length === 0) return undefined;
+  return ids.flatMap((id) => {
+    const status = calls.read(`/proc/${id}/status`) ?? '';
+    const parent = field(status, 'PPid');
+    // A process that has ended has no file. A zombie and a thread of the kernel have no memory.
+    return parent === undefined ? [] : [{ id: Number(id), parent, residentBytes: (field(status, 'VmRSS') ?? 0) * KIBIBYTE }];
+  });
+}
+
+export function peakBytesInProc(calls: SystemCalls, pid: number): number | undefined {
+  const kibibytes = field(calls.read(`/proc/${pid}/status`) ?? '', 'VmHWM');
+  return kibibytes === undefined ? undefined : kibibytes * KIBIBYTE;
+}
+
+function field(status: string, name: string): number | undefined {
+  const digits = new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(status)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/** `undefined` if `ps` fails. Each column has an option of its own: POSIX takes all text after `=` as the heading. */
+export function processesOfPs(calls: SystemCalls): readonly ProcessEntry[] | undefined {
+  const output = calls.run('ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'rss=']) ?? '';
+  const entries = Array.from(output.matchAll(/^ *(\d+) +(\d+) +(\d+) *$/gm), ([, id, parent, kibibytes]) => ({
+    id: Number(id),
+    parent: Number(parent),
+    residentBytes: Number(kibibytes) * KIBIBYTE,
+  }));
+  return entries.length === 0 ? undefined : entries;
+}

@@ -1,0 +1,137 @@
+/**
+ * What differs between Linux, macOS and Windows about processes. `docs/systems.md` says what users see of it.
+ *
+ * Windows has no signals and no process groups. Node ends a process there for every signal that it knows, and throws for the others.
+ */
+import type { ChildProcess } from 'node:child_process';
+
+import { peakBytesInProc, type ProcessEntry, processesInProc, processesOfPs } from './process-table';
+import { SYSTEM_CALLS, type SystemCalls } from './system-calls';
+
+/** What only some systems can do. Ask `whyNot` before you use one, and tell the user the answer. */
+export type Feature = 'pause' | 'full disk' | 'process table' | 'sandbox';
+
+/** How a process has ended, as Node reports it. */
+export interface Exit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+/**
+ * Options for every child that has no terminal. If its parent has no console either, Windows would open a console window for the child.
+ * Other systems ignore the option.
+ */
+export const NO_WINDOW = { windowsHide: true } as const;
+
+/** The exit codes of a process that was ended from outside on Windows, with the signal that has the same meaning. */
+const WINDOWS_KILLS = new Map<number | null, NodeJS.Signals>([
+  // `taskkill /f`, the Task Manager, and `process.kill` of Node.
+  [1, 'SIGKILL'],
+  // `Stop-Process` of PowerShell.
+  [0xffffffff, 'SIGKILL'],
+  // STATUS_CONTROL_C_EXIT: Ctrl-C, or the console was closed.
+  [0xc000013a, 'SIGINT'],
+]);
+
+const NAMES: Partial<Record<NodeJS.Platform, string>> = { linux: 'Linux', darwin: 'macOS', win32: 'Windows' };
+
+/** An operating system. Tests make one for another platform, with fake calls. */
+export class System {
+  readonly name: string;
+  readonly isWindows: boolean;
+
+  constructor(
+    private readonly platform: NodeJS.Platform,
+    private readonly calls: SystemCalls = SYSTEM_CALLS,
+  ) {
+    this.name = NAMES[platform] ?? platform;
+    this.isWindows = platform === 'win32';
+  }
+
+  /** Why this machine lacks the feature, as a clause without a full stop; `undefined` if it has it. */
+  whyNot(feature: Feature): string | undefined {
+    switch (feature) {
+      case 'pause':
+        return this.isWindows ? 'Windows has no signal that pauses a process' : undefined;
+      case 'full disk':
+        if (this.platform !== 'linux') return `${this.name} has no prlimit`;
+        return this.calls.run('prlimit', ['--version']) === undefined ? 'prlimit is not installed' : undefined;
+      case 'process table':
+        return this.processes() === undefined ? `TypeKV cannot list the processes of this ${this.name} machine` : undefined;
+      case 'sandbox':
+        return this.platform === 'linux' ? undefined : `${this.name} has no bubblewrap`;
+    }
+  }
+
+  /** Needs the feature `pause`. Does nothing if the process has ended. */
+  pause(child: ChildProcess): void {
+    child.kill('SIGSTOP');
+  }
+
+  /** Does nothing if the process is not paused. A system that does not know the signal has no paused processes. */
+  resume(child: ChildProcess): void {
+    try {
+      child.kill('SIGCONT');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_UNKNOWN_SIGNAL') throw error;
+    }
+  }
+
+  /**
+   * Options for a child that `killTree` can end. A detached child leads a new process group. On Windows, Node puts the children that are
+   * not detached into a job object, which ends them with their parent.
+   */
+  get treeOptions(): { readonly detached: boolean; readonly windowsHide: boolean } {
+    return { detached: !this.isWindows, ...NO_WINDOW };
+  }
+
+  /** Kills a child that was started with `treeOptions`, and the processes that it has started. Does nothing if all have ended. */
+  killTree(child: ChildProcess): void {
+    if (this.isWindows) child.kill('SIGKILL');
+    else if (child.pid !== undefined) this.calls.kill(-child.pid);
+  }
+
+  /**
+   * The signal that has ended a process; `null` if it ended by itself. If another program kills a process on Windows, Node reports only an
+   * exit code, and the most common one is also that of an uncaught error.
+   *
+   * @param hasReportedError whether the process has given a reason for its end
+   */
+  signalOf({ code, signal }: Exit, hasReportedError: boolean): NodeJS.Signals | null {
+    if (signal !== null || !this.isWindows || hasReportedError) return signal;
+    return WINDOWS_KILLS.get(code) ?? null;
+  }
+
+  /** All processes of the machine; `undefined` without the feature `process table`. */
+  processes(): readonly ProcessEntry[] | undefined {
+    if (this.isWindows) return undefined;
+    return this.platform === 'linux' ? processesInProc(this.calls) : processesOfPs(this.calls);
+  }
+
+  /**
+   * The most memory that a process has held so far. Only Linux records it; macOS gives the current value, so ask repeatedly.
+   * `undefined` if the process has ended, or without the feature `process table`.
+   */
+  peakBytes(pid: number): number | undefined {
+    if (this.platform === 'linux') return peakBytesInProc(this.calls, pid);
+    return this.processes()?.find(({ id }) => id === pid)?.residentBytes;
+  }
+
+  /**
+   * Lets every later write of a process to a file fail, as on a full disk. It sets the maximum size of its files to 0, which needs no special
+   * rights. Needs the feature `full disk`.
+   *
+   * @returns false if the limit was not set, for example because the process has ended
+   */
+  fillDisk(pid: number): boolean {
+    return this.calls.run('prlimit', ['--pid', String(pid), '--fsize=0:']) !== undefined;
+  }
+
+  /** The command that opens a file or an address with the user's program for it. It needs no shell, which would interpret `&` in a name. */
+  openCommand(target: string): readonly [program: string, ...words: string[]] {
+    if (this.isWindows) return ['rundll32', 'url.dll,FileProtocolHandler', target];
+    return [this.platform === 'darwin' ? 'open' : 'xdg-open', target];
+  }
+}
+
+export const THIS_SYSTEM = new System(process.platform);
