@@ -40,7 +40,11 @@ const browserHost: Plugin = {
       if (file === 'grader/worker/shared-modules') return { contents: sharedModules(PROJECT_ROOT), loader: 'js', resolveDir: PROJECT_ROOT };
       const counterpart = HOST_FILES[file];
       if (counterpart === undefined) return undefined;
-      return { contents: `export * from '${join(PROJECT_ROOT, counterpart)}.ts';`, loader: 'ts', resolveDir: PROJECT_ROOT };
+      return {
+        contents: `export * from ${JSON.stringify(`${join(PROJECT_ROOT, counterpart)}.ts`)};`,
+        loader: 'ts',
+        resolveDir: PROJECT_ROOT,
+      };
     });
   },
 };

@@ -1,6 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { withSlashes } from '#cluster/processes/system/files';
+
 /** Files of kit that need a process. */
 const OF_PROCESSES = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.ts$)/;
 
@@ -9,7 +11,9 @@ const OF_PROCESSES = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.t
  * modules that stores share.
  */
 export function sharedModules(root: string): string {
-  const files = readdirSync(join(root, 'kit'), { recursive: true, encoding: 'utf8' }).sort();
+  const files = readdirSync(join(root, 'kit'), { recursive: true, encoding: 'utf8' })
+    .map((file) => withSlashes(file))
+    .sort();
   const kit = files.filter((file) => file.endsWith('.ts') && !OF_PROCESSES.test(file)).map((file) => `#kit/${file.slice(0, -3)}`);
   const rows = [...kit, '@bufbuild/protobuf/wire'].map((name) => `  '${name}': () => require('${name}'),`);
   return [

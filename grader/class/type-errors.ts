@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
+import { makeTemporaryFolder, removeFolder, withSlashes } from '#cluster/processes/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan';
 import { errorsIn, optionsForSolutions } from '#grader/run/type-check';
@@ -64,7 +64,7 @@ async function check(group: Group, options: TypeCheckOptions): Promise<readonly 
 }
 
 async function checkTogether(group: Group, options: TypeCheckOptions): Promise<(readonly [string, readonly string[]])[] | undefined> {
-  const home = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-types-')));
+  const home = makeTemporaryFolder('typekv-types-');
   try {
     // Nobody knows the name of the folder of another student, so nobody can import from it.
     const folders = group.map(([, files]) => writeSubmission(join(home, 'labs', randomBytes(8).toString('hex')), files, options.selection));
@@ -75,10 +75,12 @@ async function checkTogether(group: Group, options: TypeCheckOptions): Promise<(
     return group.map(([key], i) => {
       const folder = folders[i]! + sep;
       const own = errors.filter(({ path }) => path.startsWith(folder));
-      return [key, own.map(({ path, text }) => `labs/${path.slice(folder.length)}${text.replaceAll(folder, 'labs/')}`)] as const;
+      // The compiler writes paths with `/` on every system.
+      const lines = own.map(({ path, text }) => `${withSlashes(path)}${text}`.replaceAll(withSlashes(folder), 'labs/'));
+      return [key, lines] as const;
     });
   } finally {
-    rmSync(home, { recursive: true, force: true });
+    removeFolder(home);
   }
 }
 

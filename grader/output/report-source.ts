@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 
+import { withSlashes } from '#cluster/processes/system/files';
 import type { FailureReport } from '#harness/report/report-data';
 import { type GradedCode, replayCommand } from '#grader/run/replay-command';
 import type { ReplayFile } from '#grader/run/replay-file';
@@ -9,7 +10,7 @@ import { reportData } from './report-data';
 
 /** What the files of a report are made of: plain JSON. */
 export interface ReportSource {
-  /** The path of its files, without their endings. */
+  /** The path of its files, without their endings. It has `/` on every system, because pages link to it. */
   readonly base: string;
   readonly replay: ReplayFile;
   readonly report: FailureReport;
@@ -19,7 +20,7 @@ export interface ReportSource {
 export function reportSource(folder: string, run: TestRun, code: GradedCode): ReportSource | undefined {
   if (run.explanation === undefined) return undefined;
   const { seed, variation } = run.explanation;
-  const base = join(folder, `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`);
+  const base = withSlashes(join(folder, `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`));
   const command = replayCommand({ kind: 'file', testId: run.test.id, file: `${base}.replay.json` }, code);
   return { base, replay: { schema: 1, test: run.test.id, seed, variation }, report: reportData(run, run.explanation, command) };
 }

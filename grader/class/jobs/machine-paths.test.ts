@@ -1,3 +1,5 @@
+import { win32 } from 'node:path';
+
 import { withoutMachinePaths } from './machine-paths';
 
 test('the results name files of the submission and of TypeKV in the same way on every machine', () => {
@@ -8,4 +10,10 @@ test('the results name files of the submission and of TypeKV in the same way on 
   expect(withoutMachinePaths(one, '/tmp/grade-1', '/home/ada/typekv')).toBe(expected);
   const other = messages('/tmp/grade-2', '/tmp/kv', '../kv');
   expect(withoutMachinePaths(other, '/tmp/grade-2', '/tmp/kv')).toBe(expected);
+});
+
+test('the results of Windows name files as those of other systems do, and keep other backslashes', () => {
+  const json = JSON.stringify(['Error\nC:\\Temp\\g\\labs\\lab1\\raw-api.ts:1:1', 'at D:\\kv\\cluster\\store.ts:2', 'key a\\xff']);
+  const expected = ['Error\nlabs/lab1/raw-api.ts:1:1', 'at cluster/store.ts:2', 'key a\\xff'];
+  expect(JSON.parse(withoutMachinePaths(json, 'C:\\Temp\\g', 'D:\\kv', win32))).toEqual(expected);
 });

@@ -1,4 +1,7 @@
-import { relative, sep } from 'node:path';
+import path, { type PlatformPath } from 'node:path';
+
+/** A path of a source file on Windows, in JSON. */
+const WINDOWS_SOURCE = /(?<![\w.-])(?:[\w.-]+\\\\)+[\w.-]+\.[jt]s\b/g;
 
 /**
  * Removes the places of two folders from the results of a grade, so that they are equal on every machine. Stacks and the messages of compilers name
@@ -8,8 +11,9 @@ import { relative, sep } from 'node:path';
  * @param folder the working directory of the grade
  * @param root the folder of TypeKV
  */
-export function withoutMachinePaths(json: string, folder: string, root: string): string {
+export function withoutMachinePaths(json: string, folder: string, root: string, { relative, sep }: PlatformPath = path): string {
   // The relative path may end with the whole one.
   const places = [relative(folder, root), root, folder];
-  return places.reduce((text, place) => text.replaceAll(JSON.stringify(place + sep).slice(1, -1), ''), json);
+  const shortened = places.reduce((text, place) => text.replaceAll(JSON.stringify(place + sep).slice(1, -1), ''), json);
+  return sep === '/' ? shortened : shortened.replaceAll(WINDOWS_SOURCE, (source) => source.replaceAll('\\\\', '/'));
 }

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 import { Unreadable } from './unreadable';
 
@@ -24,7 +25,7 @@ export function isBareRepository(folder: string): boolean {
  * @throws Unreadable with what git says
  */
 export async function cloneRepository(from: string, folder: string): Promise<void> {
-  const address = isRepositoryAddress(from) ? from : `file://${from}`;
+  const address = isRepositoryAddress(from) ? from : pathToFileURL(from).href;
   const git = spawn('git', ['clone', '--quiet', '--depth=1', '--no-tags', '--single-branch', '--', address, folder], {
     stdio: ['ignore', 'ignore', 'pipe'],
     timeout: CLONE_MINUTES_MAX * 60_000,

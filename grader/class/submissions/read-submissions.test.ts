@@ -106,6 +106,13 @@ test('an archive writes only inside of its folder, and links lead nowhere', asyn
   ]);
 });
 
+test('a path that leads out of an archive on Windows is refused', async () => {
+  write('files/a\\..\\..\\evil.ts');
+  write(`files/${API}`);
+  execFileSync('tar', ['-czf', join(folder, 'ada.tgz'), '-C', join(folder, 'files'), '.']);
+  expect(await summary(join(folder, 'ada.tgz'))).toEqual([['ada', expect.stringMatching(/leads out of it/)]]);
+});
+
 test('what was guessed or is missing becomes a note', async () => {
   write('ada/lab1 (1)/raw-api.ts');
   write('ben/raw-api.ts');

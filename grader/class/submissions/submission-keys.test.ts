@@ -18,3 +18,8 @@ test('keys are unique, and do not depend on other submissions or their order', (
   expect(submissionKeys([{ name: 'Eva', source: 'e.zip' }, ben, ada]).slice(1)).toEqual([...keys].reverse());
   expect(new Set(submissionKeys([ada, ada, ada])).size).toBe(3);
 });
+
+test('no key is the name of a device of Windows', () => {
+  for (const key of keysOf('Con', 'AUX', 'com1')) expect(key).toMatch(/^(con|aux|com1)-[0-9a-f]{6}$/);
+  expect(keysOf('Connie')).toEqual(['connie']);
+});

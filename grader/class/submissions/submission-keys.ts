@@ -3,6 +3,9 @@ import { createHash } from 'node:crypto';
 /** Longer keys are cut, so that paths stay short enough for every system. */
 const KEY_LENGTH_MAX = 40;
 
+/** Windows reserves these names for devices, so no folder can have one. */
+const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)$/;
+
 /**
  * A key for each submission: its name in lower-case ASCII letters, digits and `-`. Equal names get a suffix that depends on the source, so that the
  * keys are the same in the next run, whatever else is in it.
@@ -29,7 +32,7 @@ function plainName(name: string): string {
     .slice(0, KEY_LENGTH_MAX)
     .replace(/^-+|-+$/g, '');
   const isComplete = !/[^\p{ASCII}]/u.test(latin) && latin.length <= KEY_LENGTH_MAX;
-  return isComplete && plain !== '' ? plain : [plain || 'submission', digest(name)].join('-');
+  return isComplete && plain !== '' && !DEVICE.test(plain) ? plain : [plain || 'submission', digest(name)].join('-');
 }
 
 function digest(text: string): string {

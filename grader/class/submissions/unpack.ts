@@ -85,7 +85,8 @@ class Target {
 
   /** Begins a file. Headers can lie about sizes, so its pieces are counted. */
   begin(path: string): UnpackedFile {
-    if (path.split('/').includes('..')) throw new Error(`the path ${path} leads out of it`);
+    // On Windows, a backslash separates names, too.
+    if (path.split(/[/\\]/).includes('..')) throw new Error(`the path ${path} leads out of it`);
     if (++this.files > this.limits.files) throw new Unreadable(`The archive has more than ${this.limits.files} files.`);
     return new UnpackedFile(join(this.folder, path), isArchive(path) ? ARCHIVE_BYTES_MAX : FILE_BYTES_MAX, (bytes) => this.count(bytes));
   }
