@@ -61,3 +61,47 @@ jobs:
           name: reports-node-${{ matrix.node }}
           path: reports/
           if-no-files-found: ignore
+
+  # Each step has one command, because PowerShell reports only the exit code of the last one.
+  student:
+    name: A student's project, ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    env:
+      # Outside of the checkout, so that the project finds none of its packages.
+      PROJECT: ${{ github.workspace }}/../my-kv
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          cache: npm
+      - run: npm ci
+      - run: npx typekv pack --without-solutions --out ../typekv.tgz
+      - name: Make a project with a complete solution
+        working-directory: ${{ github.workspace }}/..
+        run: npx --yes ./typekv.tgz init my-kv --from "${{ github.workspace }}/reference"
+      - run: npm run grade lab1
+        working-directory: ${{ env.PROJECT }}
+      - run: npm run grade lab2b
+        working-directory: ${{ env.PROJECT }}
+      - run: npx typekv cluster --detach
+        working-directory: ${{ env.PROJECT }}
+      - run: npx typekv kv put greeting hello
+        working-directory: ${{ env.PROJECT }}
+      - run: test "$(npx typekv kv get greeting)" = hello
+        shell: bash
+        working-directory: ${{ env.PROJECT }}
+      - run: npx typekv cluster stop
+        working-directory: ${{ env.PROJECT }}
+      - name: Grade it as an instructor does
+        run: npx typekv class ../my-kv --parts lab1 --seeds 1 --out ../class
+      - name: Print the output of the cluster
+        if: failure()
+        run: cat ../my-kv/.cluster/output.txt
