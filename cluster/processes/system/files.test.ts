@@ -1,19 +1,22 @@
 import { mkdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { makeTemporaryFolder, removeFolder, type RenameCalls, replaceFile, withSlashes } from './files';
+import { type FileCalls, makeTemporaryFolder, removeFolder, replaceFile, withSlashes } from './files';
 
-/** A system on which the first renames fail. */
-function refusing(platform: NodeJS.Platform, code: string, refusals: number): RenameCalls & { tries: number } {
-  return {
-    platform,
-    tries: 0,
-    sleep: () => undefined,
-    rename() {
-      if (++this.tries <= refusals) throw Object.assign(new Error(code), { code });
-    },
+/** A system on which the first changes fail. */
+function refusing(platform: NodeJS.Platform, code: string, refusals: number): FileCalls & { tries: number } {
+  const change = (): void => {
+    if (++calls.tries <= refusals) throw Object.assign(new Error(code), { code });
   };
+  const calls = { platform, tries: 0, sleep: () => undefined, rename: change, remove: change };
+  return calls;
 }
+
+test('on Windows, a folder is removed when the process in it has ended', () => {
+  const calls = refusing('win32', 'EBUSY', 3);
+  removeFolder('a', calls);
+  expect(calls.tries).toBe(4);
+});
 
 test('on Windows, a file is replaced when its reader has closed it', () => {
   const calls = refusing('win32', 'EPERM', 3);

@@ -5,42 +5,51 @@ import { join, sep } from 'node:path';
 
 /** Windows refuses to replace or remove a file while a reader or a virus scanner has it open. We try again for about two seconds. */
 const RETRY_MS = 50;
-const REPLACE_RETRIES_MAX = 40;
-/** Node waits `RETRY_MS` longer before each try. */
-const REMOVE_RETRIES_MAX = 8;
-const IN_USE = ['EPERM', 'EACCES', 'EBUSY'];
+const RETRIES_MAX = 40;
+const IN_USE = ['EPERM', 'EACCES', 'EBUSY', 'ENOTEMPTY'];
 
 /** The errors with which Windows and some network file systems refuse to sync a directory: they do not support it. */
 const NO_DIRECTORY_SYNC = ['EPERM', 'EISDIR', 'EINVAL'];
 
-/** What `replaceFile` asks of the operating system. */
-export interface RenameCalls {
+/** What `replaceFile` and `removeFolder` ask of the operating system. */
+export interface FileCalls {
   readonly platform: NodeJS.Platform;
   rename(from: string, to: string): void;
+  remove(folder: string): void;
   sleep(durationMs: number): void;
 }
 
-const RENAME_CALLS: RenameCalls = {
+const FILE_CALLS: FileCalls = {
   platform: process.platform,
   rename: (from, to) => renameSync(from, to),
+  remove: (folder) => rmSync(folder, { recursive: true, force: true }),
   sleep: (durationMs) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs),
 };
 
 /** Renames a file over another one. A concurrent reader finds the old file or the new one. @throws Error of the file system */
-export function replaceFile(from: string, to: string, calls: RenameCalls = RENAME_CALLS): void {
+export function replaceFile(from: string, to: string, calls: FileCalls = FILE_CALLS): void {
+  retryWhileInUse(() => calls.rename(from, to), calls);
+}
+
+/**
+ * Removes a folder with its content, if it exists. On Windows, a process that was just killed still holds its working directory. The option
+ * `maxRetries` of Node 20 does not cover this case.
+ *
+ * @throws Error of the file system
+ */
+export function removeFolder(folder: string, calls: FileCalls = FILE_CALLS): void {
+  retryWhileInUse(() => calls.remove(folder), calls);
+}
+
+function retryWhileInUse(change: () => void, calls: FileCalls): void {
   for (let retries = 0; ; retries++) {
     try {
-      return calls.rename(from, to);
+      return change();
     } catch (error) {
-      if (calls.platform !== 'win32' || !IN_USE.includes(codeOf(error)) || retries === REPLACE_RETRIES_MAX) throw error;
+      if (calls.platform !== 'win32' || !IN_USE.includes(codeOf(error)) || retries === RETRIES_MAX) throw error;
       calls.sleep(RETRY_MS);
     }
   }
-}
-
-/** Removes a folder with its content, if it exists. On Windows, a process that was just killed still holds its working directory. */
-export function removeFolder(folder: string): void {
-  rmSync(folder, { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX, retryDelay: RETRY_MS });
 }
 
 /** Makes a rename in the folder durable, if the file system has a way to do it. */

@@ -35,11 +35,19 @@ export class RunningJob {
       writeFileSync(file, Buffer.from(bytes, 'base64'));
     }
     this.process = new GradeProcess(this.folder, RESULTS_FILE, settings, limits, sandbox);
-    this.end = this.finish().finally(() => removeFolder(this.folder));
+    this.end = this.finish().finally(() => this.tidy());
   }
 
   kill(): void {
     this.process.kill();
+  }
+
+  private tidy(): void {
+    try {
+      removeFolder(this.folder);
+    } catch {
+      // A temporary folder that stays in use must not end the grade of the class.
+    }
   }
 
   private async finish(): Promise<JobEnd | typeof KILLED> {
