@@ -1,51 +1,100 @@
 import type { GradeTask } from '#grader/worker/task';
 import type { TaskEnd } from '#harness/workers/pool/pool-worker';
 
-import { WebWorker, type WorkerThread } from './web-worker';
+import type { WorkerThread } from './grading-thread';
+import { WebWorker } from './web-worker';
 
 afterEach(() => jest.restoreAllMocks());
 
-const STACK = [{ name: 'scan', file: '/labs/lab1/raw-api.ts', line: 3, column: 5 }];
-const RESULT = { kind: 'seeds', runs: [] };
+const SPINNING = { kind: 'spinning', stack: [{ name: 'scan', file: '/labs/lab1/raw-api.ts', line: 3, column: 5 }] };
+const DONE = { kind: 'done', result: { kind: 'seeds', runs: [] } };
 
-/** How a task ends whose code does not pause. */
-async function endOfSilence({ spinSeconds, second }: { spinSeconds?: number; second?: object } = {}): Promise<TaskEnd<unknown>> {
-  let check!: () => void;
-  jest.spyOn(globalThis, 'setInterval').mockImplementation(((run: () => void) => void (check = run)) as never);
-  const threads: (WorkerThread & { readonly got: { readonly kind: string }[] })[] = [];
-  const startThread = (): WorkerThread => {
-    const got: { readonly kind: string }[] = [];
-    threads.push({
-      got,
-      onmessage: null,
-      onerror: null,
-      postMessage: (message: { kind: string }) => got.push(message),
-      terminate: () => undefined,
-    });
-    return threads.at(-1)!;
-  };
-  const worker = new WebWorker(startThread, {});
-  const say = (data: object): void => threads.at(-1)!.onmessage!({ data } as MessageEvent);
-  say({ kind: 'alive' });
-  const end = worker.run({} as GradeTask, () => undefined, undefined, spinSeconds);
-  for (let tick = 1; threads.length < 2; tick++) check();
-  expect(threads[1]!.got.map(({ kind }) => kind)).toEqual(['files', 'watch loops', 'task']);
-  say({ kind: 'alive' });
-  if (second !== undefined) say(second);
-  else for (let tick = 1; tick <= 60; tick++) check();
-  return end;
+class FakeThread implements WorkerThread {
+  onmessage: WorkerThread['onmessage'] = null;
+  onerror: WorkerThread['onerror'] = null;
+  readonly got: string[] = [];
+  isTerminated = false;
+
+  postMessage({ kind }: { readonly kind: string }): void {
+    this.got.push(kind);
+  }
+
+  terminate(): void {
+    this.isTerminated = true;
+  }
+
+  say(data: object): void {
+    this.onmessage?.({ data } as MessageEvent);
+  }
 }
 
-test('code that does not pause is ended after 10 s, and after 3 s if the grade has already found such code', async () => {
-  expect(await endOfSilence()).toEqual({ kind: 'died', death: { kind: 'silent', seconds: 10 } });
-  expect(await endOfSilence({ spinSeconds: 1 })).toEqual({ kind: 'died', death: { kind: 'silent', seconds: 3 } });
+interface SilentTask {
+  readonly worker: WebWorker;
+  readonly threads: readonly FakeThread[];
+  readonly end: Promise<TaskEnd<unknown>>;
+  /** Lets seconds pass in which the threads only finish loading. */
+  readonly wait: (seconds: number) => void;
+}
+
+function startTask(spinSeconds?: number): SilentTask {
+  let check!: () => void;
+  jest.spyOn(globalThis, 'setInterval').mockImplementation(((run: () => void) => void (check = run)) as never);
+  const threads: FakeThread[] = [];
+  const worker = new WebWorker(() => threads[threads.push(new FakeThread()) - 1]!, {});
+  let loaded = 0;
+  const wait = (seconds: number): void => {
+    for (let second = 0; second < seconds; second++) {
+      while (loaded < threads.length) threads[loaded++]!.say({ kind: 'alive' });
+      check();
+    }
+  };
+  return { worker, threads, wait, end: worker.run({} as GradeTask, () => undefined, undefined, spinSeconds) };
+}
+
+test('code that does not pause is ended after 10 s, and after 6 s if the grade has already found such code', async () => {
+  for (const [spinSeconds, seconds] of [[undefined, 10] as const, [1, 6] as const]) {
+    const { worker, wait, end } = startTask(spinSeconds);
+    wait(seconds);
+    expect(worker.gone).toBe(false);
+    wait(1);
+    expect(await end).toEqual({ kind: 'died', death: { kind: 'silent', seconds } });
+  }
 });
 
-test('a second thread runs the task again, and says where the code does not pause', async () => {
-  const second = { kind: 'spinning', stack: STACK };
-  expect(await endOfSilence({ second })).toEqual({ kind: 'died', death: second });
+test('a probe says early where the code does not pause, and the task still has its 10 s', async () => {
+  const { worker, threads, wait, end } = startTask();
+  worker.onLoop = jest.fn();
+  wait(4);
+  expect(threads[1]!.got).toEqual(['files', 'watch loops', 'task']);
+  threads[1]!.say(SPINNING);
+  expect(worker.onLoop).toHaveBeenCalledWith(SPINNING.stack);
+  wait(6);
+  expect(worker.gone).toBe(false);
+  wait(1);
+  expect(await end).toEqual({ kind: 'died', death: SPINNING });
+  expect(threads.map(({ isTerminated }) => isTerminated)).toEqual([true, true]);
 });
 
-test('if the task ends in the second thread, the machine was busy, and the result counts', async () => {
-  expect(await endOfSilence({ second: { kind: 'done', result: RESULT } })).toEqual({ kind: 'done', result: RESULT });
+test('a long loop that ends within the limit is no failure', async () => {
+  const { threads, wait, end } = startTask();
+  wait(4);
+  threads[1]!.say(SPINNING);
+  wait(5);
+  threads[0]!.say(DONE);
+  expect(await end).toEqual(DONE);
+});
+
+test('if the task ends in the probe, the machine was busy, and the result counts', async () => {
+  const { threads, wait, end } = startTask();
+  wait(4);
+  threads[1]!.say(DONE);
+  expect(await end).toEqual(DONE);
+  expect(threads[0]!.isTerminated).toBe(true);
+});
+
+test('after the first endless loop, a task watches its loops from the start', async () => {
+  const { threads, end } = startTask(1);
+  expect(threads[0]!.got).toEqual(['files', 'watch loops', 'task']);
+  threads[0]!.say(SPINNING);
+  expect(await end).toEqual({ kind: 'died', death: SPINNING });
 });

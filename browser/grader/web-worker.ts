@@ -1,44 +1,37 @@
 import type { GradeTask, TaskResult } from '#grader/worker/task';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import type { PoolWorker, TaskEnd } from '#harness/workers/pool/pool-worker';
-import { type Death, SPIN_CPU_SECONDS } from '#harness/workers/pool/protocol';
+import { type Death, SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protocol';
 
-import type { FromWorker, ToWorker } from '#browser/worker/messages';
+import type { FromWorker } from '#browser/worker/messages';
 
-/** A thread of the page, or of a frame. */
-export interface WorkerThread extends Pick<Worker, 'postMessage' | 'terminate'> {
-  onmessage: ((event: MessageEvent) => void) | null;
-  onerror: ((event: ErrorEvent) => void) | null;
-}
+import { GradingThread, type WorkerThread } from './grading-thread';
 
-/** A worker says once per second that it is alive. If it is silent for longer than its limit, it is ended: its code does not pause. */
+/** A thread says once per second that it is alive. If it is silent, its code does not pause, or the machine is busy. */
 const CHECK_MS = 1_000;
-/** The shortest limit. A busy machine can delay some messages. */
-const SILENT_SECONDS_MIN = 3;
-/** A worker that has said nothing yet is still loading its program. */
-const LOADING_SECONDS_MAX = 30;
-
-/** A second thread, which watches its loops, says after two seconds where its code does not pause. */
+/** After this silence, a second thread looks for the loop. */
+const SUSPECT_SECONDS = 2;
+/** A thread that watches its loops says after two seconds where its code does not pause. */
 const WATCHED_SECONDS_MAX = 6;
 
 /**
  * One worker of the page. It has no CPU budget, because a page cannot measure CPU time.
  *
- * A thread that does not pause cannot be asked where it is. So it is ended, and another one runs the same task, with code that watches its loops. Most
- * tasks pause, and their code is not slowed down.
+ * A thread that does not pause cannot be asked where it is. So a second thread, the probe, runs the same task with code that watches its
+ * loops. The first thread continues meanwhile, and has its whole time limit. Most tasks pause, and their code is not slowed down.
  */
 export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   gone = false;
+  /** Called as soon as the probe has found a loop. The task may still end within its limit. */
+  onLoop: (stack: readonly StackFrame[]) => void = () => undefined;
   private finish: ((end: TaskEnd<TaskResult>) => void) | undefined;
   private onProgress: (progress: number) => void = () => undefined;
-  private silentChecks = 0;
-  private hasLoaded = false;
-  private silentSecondsMax = SPIN_CPU_SECONDS;
   private readonly checks: ReturnType<typeof setInterval>;
-  private thread: WorkerThread;
+  private thread: GradingThread;
+  private probe: GradingThread | undefined;
+  /** Where the probe has found a loop. */
+  private loop: readonly StackFrame[] | undefined;
   private task: GradeTask | undefined;
-  /** How long the first thread did not pause, while the second one runs. */
-  private silentBefore: number | undefined;
 
   /** @param startThread starts the program of `browser/worker/worker.ts` */
   constructor(
@@ -49,22 +42,21 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
     this.checks = setInterval(() => this.checkAlive(), CHECK_MS);
   }
 
-  private connect(): WorkerThread {
-    const thread = this.startThread();
-    thread.onmessage = ({ data }: MessageEvent<FromWorker<TaskResult>>) => this.receive(data);
-    thread.onerror = ({ message }) => this.end({ kind: 'broken', message });
-    this.hasLoaded = false;
-    this.silentChecks = 0;
-    thread.postMessage({ kind: 'files', files: this.files } satisfies ToWorker<GradeTask>);
+  private connect(): GradingThread {
+    const thread: GradingThread = new GradingThread(this.startThread(), (message) =>
+      thread === this.probe ? this.receiveFromProbe(message) : this.receive(message),
+    );
+    thread.send({ kind: 'files', files: this.files });
     return thread;
   }
 
   /** Adds files, or replaces their contents. The next task sees them. */
   write(files: Readonly<Record<string, string>>): void {
     this.files = { ...this.files, ...files };
-    this.send({ kind: 'files', files });
+    this.thread.send({ kind: 'files', files });
   }
 
+  /** @param spinSeconds below the default if the grade has already found an endless loop. Then the task watches its loops from the start */
   run(
     task: GradeTask,
     onProgress: (progress: number) => void,
@@ -72,16 +64,11 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
     spinSeconds = SPIN_CPU_SECONDS,
   ): Promise<TaskEnd<TaskResult>> {
     void budget;
-    if (this.silentBefore !== undefined) {
-      this.thread.terminate();
-      this.thread = this.connect();
-      this.silentBefore = undefined;
-    }
-    this.silentSecondsMax = Math.max(spinSeconds, SILENT_SECONDS_MIN);
+    const watchesLoops = spinSeconds < SPIN_CPU_SECONDS;
+    if (!this.thread.canRun({ watchesLoops })) this.replaceThread(this.connect());
     this.onProgress = onProgress;
-    this.silentChecks = 0;
     this.task = task;
-    this.send({ kind: 'task', task });
+    this.thread.run(task, { watchesLoops });
     return new Promise((resolve) => (this.finish = resolve));
   }
 
@@ -96,25 +83,46 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   }
 
   abandon(): void {
-    this.send({ kind: 'abandon' });
+    for (const thread of [this.thread, this.probe]) thread?.send({ kind: 'abandon' });
   }
 
   kill(): void {
     this.gone = true;
     clearInterval(this.checks);
     this.thread.terminate();
-  }
-
-  private send(message: ToWorker<GradeTask>): void {
-    this.thread.postMessage(message);
+    this.endProbe();
   }
 
   private receive(message: FromWorker<TaskResult>): void {
-    this.silentChecks = 0;
-    this.hasLoaded = true;
+    // The code has paused.
+    this.endProbe();
     if (message.kind === 'spinning') this.die(message);
     else if (message.kind === 'progress') this.onProgress(message.progress);
     else if (message.kind === 'done' || message.kind === 'broken') this.end(message);
+  }
+
+  /** If the task ends in the probe, the machine was busy, and the result counts. */
+  private receiveFromProbe(message: FromWorker<TaskResult>): void {
+    if (message.kind === 'spinning') {
+      this.endProbe();
+      this.loop = message.stack;
+      this.onLoop(message.stack);
+    } else if (message.kind === 'done' || message.kind === 'broken') {
+      this.replaceThread(this.probe!);
+      this.probe = undefined;
+      this.end(message);
+    }
+  }
+
+  private replaceThread(thread: GradingThread): void {
+    this.thread.terminate();
+    this.thread = thread;
+  }
+
+  private endProbe(): void {
+    this.probe?.terminate();
+    this.probe = undefined;
+    this.loop = undefined;
   }
 
   private end(end: TaskEnd<TaskResult>): void {
@@ -122,21 +130,22 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
     this.finish = undefined;
   }
 
-  /** Counts checks instead of time: a page in the background has few turns. */
   private checkAlive(): void {
-    const seconds = this.hasLoaded ? this.silentSecondsMax : LOADING_SECONDS_MAX;
-    if (this.finish === undefined || ++this.silentChecks <= seconds) return;
-    if (this.hasLoaded && this.silentBefore === undefined) this.watchLoops(seconds);
-    else this.die({ kind: 'silent', seconds: this.silentBefore ?? seconds });
+    if (this.finish === undefined) return;
+    const { thread, probe, loop } = this;
+    for (const each of [thread, probe]) each?.countSecond();
+    if (thread.watchesLoops || !thread.hasLoaded) {
+      if (thread.isSilentFor(WATCHED_SECONDS_MAX)) this.die({ kind: 'silent', seconds: thread.silentSeconds - 1 });
+    } else if (probe === undefined && loop === undefined) {
+      if (thread.isSilentFor(SUSPECT_SECONDS)) this.startProbe();
+    } else if (thread.isSilentFor(SPIN_CPU_SECONDS)) {
+      if (loop !== undefined) this.die({ kind: 'spinning', stack: loop });
+      else if (probe!.isSilentFor(WATCHED_SECONDS_MAX)) this.die({ kind: 'silent', seconds: SPIN_CPU_SECONDS });
+    }
   }
 
-  /** If the task ends in the second thread, the machine was busy, and the result counts. */
-  private watchLoops(silentSeconds: number): void {
-    this.silentBefore = silentSeconds;
-    this.silentSecondsMax = WATCHED_SECONDS_MAX;
-    this.thread.terminate();
-    this.thread = this.connect();
-    this.send({ kind: 'watch loops' });
-    this.send({ kind: 'task', task: this.task! });
+  private startProbe(): void {
+    this.probe = this.connect();
+    this.probe.run(this.task!, { watchesLoops: true });
   }
 }

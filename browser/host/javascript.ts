@@ -47,7 +47,12 @@ function compile(file: string, source: string): string {
     });
     return withPlainCalls(code);
   } catch (error) {
-    throw new SolutionError(`${showPath(file)} does not compile:\n${(error as Error).message}`);
+    // The compiler writes the place as `(12:5)` at the end. The page makes a link of a place that has the usual form.
+    const message = (error as Error).message.replace(
+      /^(.*) \((\d+:\d+)\)$/s,
+      (_, what: string, at: string) => `${showPath(file)}:${at}: ${what}`,
+    );
+    throw new SolutionError(`${showPath(file)} does not compile:\n${message}`);
   }
 }
 

@@ -32,9 +32,13 @@ export class AssumedParts {
     this.choice.hidden = !TYPEKV_HAS_REFERENCE || before(part).length === 0;
   }
 
+  get isChosen(): boolean {
+    return !this.choice.hidden && this.box.checked;
+  }
+
   async of(part: Part): Promise<Assumed> {
     const parts = before(part);
-    if (this.choice.hidden || !this.box.checked || parts.length === 0) return NOTHING;
+    if (!this.isChosen || parts.length === 0) return NOTHING;
     if (!('TYPEKV_REFERENCE' in globalThis)) await loadScript('assets/playground/reference.js');
     const bytes = Uint8Array.from(atob(TYPEKV_REFERENCE), (character) => character.charCodeAt(0));
     return { parts: parts.map(({ name }) => name), files: JSON.parse(strFromU8(unzlibSync(bytes))) as Files };

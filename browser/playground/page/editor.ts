@@ -1,19 +1,28 @@
 import { indentWithTab } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
-import { EditorState, type Extension, type StateEffect } from '@codemirror/state';
+import { Annotation, EditorState, type Extension, type StateEffect, Transaction } from '@codemirror/state';
 import { EditorView, keymap } from '@codemirror/view';
-import { forceLinting } from '@codemirror/lint';
 import { basicSetup } from 'codemirror';
 
 import { EDITOR_THEME } from './editor-theme';
 import { textDifference } from './text-difference';
 import type { TypeChecker } from './type-checker';
-import { typeSupport } from './type-support';
+import { CHECK_AGAIN, typeSupport } from './type-support';
+
+/** Marks a change that the user did not make in this editor. It is not reported as an edit, so it is not saved a second time. */
+const FROM_OUTSIDE = Annotation.define<true>();
 
 export interface EditorOptions {
   /** Called after each edit of the user. */
   readonly edited: (path: string, text: string) => void;
   readonly run: () => void;
+}
+
+interface OutsideChange {
+  /** The text, if the file was not open before. */
+  readonly before: string;
+  readonly after: string;
+  readonly canUndo: boolean;
 }
 
 /** An editor for several files. Each keeps its own history and selection. */
@@ -36,8 +45,9 @@ export class Editor {
       typeSupport({ checker: () => this.types, path: () => this.path }),
       EditorState.tabSize.of(2),
       EditorView.contentAttributes.of({ 'aria-label': 'Code', 'aria-description': 'To leave the editor, press Escape, then Tab.' }),
-      EditorView.updateListener.of(({ docChanged, state }) => {
-        if (docChanged) edited(this.path, state.doc.toString());
+      EditorView.updateListener.of(({ transactions, state }) => {
+        const isEdit = transactions.some((each) => each.docChanged && each.annotation(FROM_OUTSIDE) === undefined);
+        if (isEdit) edited(this.path, state.doc.toString());
       }),
       EDITOR_THEME,
     ];
@@ -60,10 +70,20 @@ export class Editor {
 
   /** Changes a text from outside of the editor. The user can undo it. @param before the text, if the file was not open before */
   replace(path: string, before: string, after: string): void {
+    this.change(path, { before, after, canUndo: true });
+  }
+
+  /** Shows the text that another tab has saved. Undo takes back only the edits of this tab. */
+  follow(path: string, text: string): void {
+    this.change(path, { before: text, after: text, canUndo: false });
+  }
+
+  private change(path: string, { before, after, canUndo }: OutsideChange): void {
     const state = path === this.path ? this.view.state : (this.states.get(path) ?? this.stateOf(before));
     const changes = textDifference(state.doc.toString(), after);
-    if (path === this.path) this.view.dispatch({ changes });
-    else this.states.set(path, state.update({ changes }).state);
+    const transaction = state.update({ changes, annotations: [FROM_OUTSIDE.of(true), Transaction.addToHistory.of(canUndo)] });
+    if (path === this.path) this.view.dispatch(transaction);
+    else this.states.set(path, transaction.state);
   }
 
   private stateOf(text: string): EditorState {
@@ -73,7 +93,12 @@ export class Editor {
   /** From now on, the editor shows type errors. */
   useTypes(types: TypeChecker): void {
     this.types = types;
-    forceLinting(this.view);
+    this.checkTypes();
+  }
+
+  /** The type errors of the open file also depend on the other files. */
+  checkTypes(): void {
+    this.view.dispatch({ effects: CHECK_AGAIN.of(null) });
   }
 
   /** @param line from 1 on @param column from 1 on */

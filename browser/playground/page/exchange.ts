@@ -1,11 +1,12 @@
 import { strToU8, unzipSync, zipSync } from 'fflate';
 
-import { decodeText } from '#kit/decode-text';
+import { NotText, decodeText } from '#kit/decode-text';
 
 import type { Files } from '../program/interface';
+import type { Destination } from './replace-files';
 import { inCheckout, solutionFiles } from './solution-paths';
 
-/** Lets the user save all files as an archive, which can be unpacked in a checkout. */
+/** Lets the user save files as an archive, which can be unpacked in a project. */
 export function downloadZip(files: Files): void {
   const entries = Object.entries(inCheckout(files)).map(([path, text]) => [path, strToU8(text)] as const);
   const archive = new Blob([zipSync(Object.fromEntries(entries)) as Uint8Array<ArrayBuffer>], { type: 'application/zip' });
@@ -37,17 +38,31 @@ declare global {
   var showDirectoryPicker: undefined | ((options: { mode: 'readwrite' }) => Promise<FileSystemDirectoryHandle>);
 }
 
-/** Writes all files into a folder that the user selects: `labs/`, or the folder that contains it. */
-export async function saveInFolder(files: Files): Promise<void> {
+/** Lets the user select a folder: `labs/`, or the folder that contains it. */
+export async function pickFolder(): Promise<Destination> {
   const selected = await showDirectoryPicker!({ mode: 'readwrite' });
-  const labs = selected.name === 'labs' ? selected : await selected.getDirectoryHandle('labs', { create: true });
-  for (const [path, text] of Object.entries(files)) {
-    const names = path.split('/');
-    let folder = labs;
-    for (const name of names.slice(0, -1)) folder = await folder.getDirectoryHandle(name, { create: true });
-    const file = await folder.getFileHandle(names.at(-1)!, { create: true });
-    const writer = await file.createWritable();
-    await writer.write(text);
-    await writer.close();
+  async function fileAt(path: string, options: { readonly create: boolean }): Promise<FileSystemFileHandle> {
+    const names = (selected.name === 'labs' ? path : `labs/${path}`).split('/');
+    let folder = selected;
+    for (const name of names.slice(0, -1)) folder = await folder.getDirectoryHandle(name, options);
+    return folder.getFileHandle(names.at(-1)!, options);
   }
+  return {
+    where: 'in the folder',
+    async read(path) {
+      try {
+        const file = await (await fileAt(path, { create: false })).getFile();
+        return decodeText(new Uint8Array(await file.arrayBuffer()));
+      } catch (error) {
+        if (error instanceof NotText) throw new Error(`labs/${path} cannot be read: ${error.message}.`, { cause: error });
+        if ((error as Error).name === 'NotFoundError') return undefined;
+        throw error;
+      }
+    },
+    async write(path, text) {
+      const writer = await (await fileAt(path, { create: true })).createWritable();
+      await writer.write(text);
+      await writer.close();
+    },
+  };
 }

@@ -1,3 +1,4 @@
+import { aboutFailure } from '#grader/output/about-failure';
 import type { TestResult } from '#grader/run/results';
 import { button, element } from '#harness/report/html/client/element';
 import { visibleText } from '#kit/visible-text';
@@ -18,20 +19,36 @@ export interface FailureActions {
   run(id: string): void;
 }
 
-/** The result of one test. @param details `undefined` if the test passed */
+/** The result of one test. @param details `undefined` if the test passed, or if the grade still runs */
 export function failureCard(test: TestResult, details: FailureDetails | undefined, actions: FailureActions): HTMLElement {
-  const { id, name, verdict, failure } = test;
+  const { id, verdict, failure } = test;
   const { report, run } = details ?? {};
   return element(
     'section',
     { class: `card ${verdict === 'pass' ? 'passed' : 'failed'}`, 'aria-label': 'Test' },
-    element('h2', {}, details?.title ?? name),
+    element('h2', {}, titleOf(test)),
     element('p', { class: 'verdict' }, failure === undefined ? verdict : `${verdict}: ${failure.rule}`),
     ...(failure === undefined ? [] : [message(failure.message, actions)]),
     ...(details === undefined ? [] : [help(details.help, actions)]),
     report && button('Show the run', { class: 'main' }, () => actions.showReport(report)),
     run && button('Debug the run', { title: 'Go through it step by step, and decide what happens next' }, () => actions.debug(run)),
     button('Run only this test', { title: id }, () => actions.run(id)),
+  );
+}
+
+/** Code that does not load says nothing about the property of the test. */
+function titleOf(test: TestResult): string {
+  if (test.failure === undefined) return test.name;
+  return test.failure.rule === 'does not load' ? 'The code does not load' : aboutFailure(test).title;
+}
+
+/** The grader waits some more seconds before it calls a loop endless. @param place `labs/lab1/raw-api.ts:33` */
+export function loopCard(place: string, { show }: FailureActions): HTMLElement {
+  return element(
+    'section',
+    { class: 'card warning', 'aria-label': 'Loop' },
+    element('h2', {}, 'The code may be in an endless loop'),
+    element('p', {}, 'A test has run for seconds without a pause, at ', ...linkedText(place, show), '.'),
   );
 }
 

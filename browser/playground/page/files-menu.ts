@@ -2,17 +2,22 @@ import { button, element } from '#harness/report/html/client/element';
 import { quantity } from '#kit/quantity';
 
 import type { Files } from '../program/interface';
-import { downloadZip, readFolder, readZip, saveInFolder } from './exchange';
+import { downloadZip, pickFolder, readFolder, readZip } from './exchange';
+import { type Copied, replaceFiles } from './replace-files';
+
+const NOTHING_EDITED = 'You have not edited a file yet, so there is nothing to save.';
 
 export interface FilesMenuOptions {
-  readonly files: () => Files;
-  /** Replaces the texts of these files. */
-  readonly replace: (files: Files) => void;
+  readonly stubs: Files;
+  /** The files that differ from their stubs. Only these are exported: a stub would replace the code that a project has in its place. */
+  readonly edited: () => Files;
+  /** Replaces the text of a file. */
+  readonly replace: (path: string, text: string) => void;
   readonly say: (text: string) => void;
 }
 
 /** The menu that exchanges the solution with the command line. */
-export function filesMenu({ files, replace, say }: FilesMenuOptions): HTMLElement {
+export function filesMenu({ stubs, edited, replace, say }: FilesMenuOptions): HTMLElement {
   const menu = element('details', { class: 'menu-of-files' });
 
   /** Closes the menu, and says how the action ended. */
@@ -21,18 +26,21 @@ export function filesMenu({ files, replace, say }: FilesMenuOptions): HTMLElemen
     try {
       say(await action());
     } catch (error) {
-      // The user has closed the dialog.
-      if ((error as Error).name !== 'AbortError') say(`This did not work: ${(error as Error).message}`);
+      const { name, message } = error as Error;
+      say(name === 'AbortError' ? 'Cancelled. Nothing was changed.' : `This did not work: ${message}`);
     }
   }
 
   const open = async (read: Promise<Files>): Promise<string> => {
     const opened = await read;
-    const current = files();
-    const changed = Object.entries(opened).filter(([path, text]) => text !== current[path]);
-    replace(Object.fromEntries(changed));
     if (Object.keys(opened).length === 0) return 'No files of a part were found there. Select labs/, or an archive of it.';
-    return `${quantity(changed.length, 'file')} replaced. To undo this in a file, press Ctrl+Z in it.`;
+    const copied = await replaceFiles(opened, stubs, {
+      where: 'in the playground',
+      read: async (path) => edited()[path],
+      write: async (path, text) => replace(path, text),
+    });
+    const undo = copied.written.length === 0 ? '' : ' To undo this in a file, press Ctrl+Z in it.';
+    return `${quantity(copied.written.length, 'file')} replaced.${undo}${notReplaced(copied)}`;
   };
   const picker = (
     label: string,
@@ -50,12 +58,17 @@ export function filesMenu({ files, replace, say }: FilesMenuOptions): HTMLElemen
     return element('span', {}, pick, input);
   };
   const download = async (): Promise<string> => {
-    downloadZip(files());
-    return 'Unpack the archive in the folder of TypeKV. Then run npx typekv grade.';
+    const paths = Object.keys(edited());
+    if (paths.length === 0) return NOTHING_EDITED;
+    downloadZip(edited());
+    const replaces = 'If you unpack it in your project, it replaces these files there. Compare first if you have edited them there, too.';
+    return `The archive has only what you edited: ${listed(paths)}. ${replaces}`;
   };
   const save = async (): Promise<string> => {
-    await saveInFolder(files());
-    return 'Saved in labs/. You can run npx typekv grade there.';
+    if (Object.keys(edited()).length === 0) return NOTHING_EDITED;
+    const folder = await pickFolder();
+    const copied = await replaceFiles(edited(), stubs, folder);
+    return `Saved in labs/: ${quantity(copied.written.length, 'file')}.${notReplaced(copied)} You can run npx typekv grade there.`;
   };
   menu.addEventListener('keydown', ({ key }) => {
     if (key === 'Escape') menu.open = false;
@@ -72,4 +85,12 @@ export function filesMenu({ files, replace, say }: FilesMenuOptions): HTMLElemen
     ),
   );
   return menu;
+}
+
+function notReplaced({ kept }: Copied): string {
+  return kept.length === 0 ? '' : ` Not replaced: ${listed(kept)}.`;
+}
+
+function listed(paths: readonly string[]): string {
+  return paths.map((path) => `labs/${path}`).join(', ');
 }

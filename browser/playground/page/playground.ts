@@ -1,70 +1,100 @@
 import { button, byId } from '#harness/report/html/client/element';
-import type { FailureReport } from '#harness/report/report-data';
 import { PARTS, type Part } from '#kit/parts';
 
-import type { FailedRun, Files, PlaygroundGrader, RunningGrade } from '../program/interface';
-import { Editor } from './editor';
-import type { Place } from './linked-text';
+import type { Files } from '../program/interface';
+import type { TypeError } from '../types/messages';
 import { AssumedParts } from './assumed-parts';
+import { Editor } from './editor';
 import { filesMenu } from './files-menu';
+import { Grading } from './grading';
+import type { Place } from './linked-text';
 import { loadGrader } from './load-grader';
-import { openDebugger } from './open-debugger';
-import { reportFrame } from './report-frame';
-import { ResultView } from './result-view';
-import { SavedFiles, openStorage } from './saved-files';
+import { SavedFiles } from './saved-files';
+import { StorageWarnings } from './storage-warnings';
 import { TypeChecker } from './type-checker';
+import { VersionStorage, openStorage, pathOf } from './version-storage';
 
 declare global {
   /** Set by `files.js`: `lab1/raw-api.ts` → text. */
   var TYPEKV_STUBS: Files;
 }
 
-const NOT_SAVED = 'Not saved: this browser has no storage left. Save your code with Files, Download as zip, before you close the page.';
-const IN_OTHER_TAB = 'This part is open in another tab, too. Both tabs show the same code.';
+const IN_OTHER_TAB = 'The playground is open in another tab, too. This tab shows the edits that you make there.';
+const MERGED = 'The lines that differ are between <<<<<<< and >>>>>>>. Keep the ones that you want, and delete these markers.';
 
-/** Connects the files, the editor, the grader and the results. */
+/** Connects the files, the editor and the grades. */
 export class Playground {
   private part = PARTS[0]!;
-  private readonly files = new SavedFiles(TYPEKV_STUBS, openStorage());
+  private readonly storage = new VersionStorage(openStorage(), Math.random().toString(36).slice(2));
+  private readonly files = new SavedFiles(TYPEKV_STUBS, this.storage);
+  private readonly warnings = new StorageWarnings(byId('warnings'), (path) => this.merge(path));
   private readonly assumed = new AssumedParts();
   private readonly editor: Editor;
-  private readonly results = new ResultView(byId('outcome'), {
-    show: (place) => this.showPlace(place),
-    run: (test) => this.start(test),
-    showReport: (report) => this.showReport(report),
-    debug: (run) => this.debug(run),
-  });
-  private readonly grader: Promise<PlaygroundGrader>;
-  private running: RunningGrade | undefined;
-  private types: TypeChecker | undefined;
+  private readonly grading: Grading;
+  private readonly types: Promise<TypeChecker | undefined>;
+  private loadedTypes: TypeChecker | undefined;
 
   constructor() {
-    const run = (): void => this.start(undefined);
+    const grader = loadGrader();
+    this.types = this.loadTypes(grader);
+    this.grading = new Grading({
+      grader,
+      assumed: this.assumed,
+      files: () => this.files.all(),
+      typeErrors: (part) => this.typeErrors(part),
+      show: (place) => this.showPlace(place),
+    });
+    const run = (): void => this.grading.start(undefined);
     this.editor = new Editor(byId('editor'), { run, edited: (path, text) => this.edited(path, text) });
     byId('run').addEventListener('click', run);
-    const replace = (files: Files): void => this.replace(files);
-    byId('tools').append(this.assumed.choice);
-    byId('tools').append(filesMenu({ files: () => this.files.all(), replace, say: (text) => this.say(text) }));
-    addEventListener('storage', (event) => this.changedElsewhere(event));
-    addEventListener('beforeunload', (event) => {
-      if (!this.files.complete) event.preventDefault();
-    });
-    byId('stop').addEventListener('click', () => this.running?.stop());
-    this.grader = loadGrader();
-    this.loadTypes().catch((error: Error) => this.say(`Type errors are not shown: ${error.message}`));
-  }
-
-  private async loadTypes(): Promise<void> {
-    await this.grader;
-    this.types = await TypeChecker.load(() => this.files.all());
-    this.editor.useTypes(this.types);
+    this.assumed.choice.addEventListener('change', () => this.grading.markOutdated());
+    byId('tools').append(this.assumed.choice, this.makeFilesMenu());
+    this.watchStorage();
   }
 
   showPart(part: Part): void {
     this.part = part;
     this.assumed.showPart(part);
-    this.results.showPart(part);
+    this.grading.showPart(part);
     this.openFile(this.pathsOf(part)[0]!);
+  }
+
+  private makeFilesMenu(): HTMLElement {
+    return filesMenu({
+      stubs: TYPEKV_STUBS,
+      edited: () => this.files.edited(),
+      replace: (path, text) => this.replace(path, text),
+      say: (text) => this.say(text),
+    });
+  }
+
+  private watchStorage(): void {
+    addEventListener('storage', ({ key }) => {
+      const path = key === null ? undefined : pathOf(key);
+      if (key === null || path !== undefined) this.refresh(path === undefined ? undefined : [path]);
+    });
+    // A page gets no events while the browser keeps it for the Back button, or has frozen it.
+    document.addEventListener('visibilitychange', () => this.refresh(undefined));
+    addEventListener('beforeunload', (event) => {
+      if (!this.files.complete) event.preventDefault();
+    });
+    this.warn();
+  }
+
+  private async loadTypes(grader: Promise<unknown>): Promise<TypeChecker | undefined> {
+    try {
+      await grader;
+      this.loadedTypes = await TypeChecker.load(() => this.files.all());
+      this.editor.useTypes(this.loadedTypes);
+    } catch (error) {
+      this.say(`Type errors are not shown: ${(error as Error).message}`);
+    }
+    return this.loadedTypes;
+  }
+
+  private async typeErrors(part: Part): Promise<readonly TypeError[]> {
+    const types = await this.types;
+    return types === undefined ? [] : (await Promise.all(this.pathsOf(part).map((path) => types.ask('errors', path)))).flat();
   }
 
   private pathsOf({ folder, files }: Part): readonly string[] {
@@ -88,94 +118,53 @@ export class Playground {
     this.editor.goTo(line, column);
   }
 
-  /** In the place of the results. */
-  private showReport(report: FailureReport): void {
-    const pane = byId('report');
-    const close = (): void => {
-      pane.replaceChildren();
-      pane.hidden = true;
-      byId('outcome').hidden = false;
-    };
-    pane.replaceChildren(button('Back to the results', {}, close), reportFrame(report));
-    pane.hidden = false;
-    byId('outcome').hidden = true;
-    pane.querySelector('button')!.focus();
-  }
-
-  private debug(run: FailedRun): void {
-    const assumed = this.assumed.of(partOf(run.testId));
-    openDebugger(run, this.files.all(), assumed).catch((error: Error) => this.results.say(error.message));
-  }
-
   private say(text: string): void {
     byId('saved').textContent = text;
   }
 
-  private replace(files: Files): void {
-    for (const [path, text] of Object.entries(files)) {
-      this.editor.replace(path, this.files.read(path), text);
-      this.edited(path, text);
-    }
+  private edited(path: string, text: string): void {
+    this.files.write(path, text);
+    this.changed(path);
+    this.say(this.files.complete ? 'Saved in this browser' : '');
+  }
+
+  private replace(path: string, text: string): void {
+    this.editor.replace(path, this.files.read(path), text);
+    this.edited(path, text);
+    // The file may be new.
     this.openFile(this.editor.path);
   }
 
-  private changedElsewhere(event: StorageEvent): void {
-    const path = this.files.changedElsewhere(event);
-    if (path === undefined) return;
-    const text = this.files.read(path);
-    this.editor.replace(path, text, text);
-    this.types?.edited(path, text);
-    this.say(IN_OTHER_TAB);
+  private merge(path: string): void {
+    const before = this.files.read(path);
+    this.files.merge(path);
+    const after = this.files.read(path);
+    this.editor.replace(path, before, after);
+    this.changed(path);
+    this.showPlace({ path, line: after.split('\n').findIndex((line) => line.startsWith('<<<<<<<')) + 1, column: 1 });
+    this.say(MERGED);
   }
 
-  private edited(path: string, text: string): void {
-    this.types?.edited(path, text);
-    this.files.write(path, text);
-    this.say(this.files.complete ? 'Saved in this browser' : NOT_SAVED);
+  /** Shows what other tabs have saved. @param paths `undefined` for all files */
+  private refresh(paths: readonly string[] | undefined): void {
+    for (const path of this.files.refresh(paths)) {
+      this.editor.follow(path, this.files.read(path));
+      this.changed(path);
+      this.say(IN_OTHER_TAB);
+    }
+    this.warn();
   }
 
-  private async checkTypes(): Promise<void> {
-    const { types } = this;
-    if (types === undefined) return;
-    const errors = await Promise.all(this.pathsOf(this.part).map((path) => types.ask('errors', path)));
-    this.results.showTypeErrors(errors.flat());
+  /** Updates everything that depends on the text of a file. */
+  private changed(path: string): void {
+    this.loadedTypes?.edited(path, this.files.read(path));
+    if (path !== this.editor.path) this.editor.checkTypes();
+    this.grading.markOutdated();
+    this.warn();
   }
 
-  /** @param test its id, or `undefined` for all tests of the part */
-  private start(test: string | undefined): void {
-    this.run(test).catch((error: Error) => this.results.say(`The tests cannot run: ${error.message}`));
+  private warn(): void {
+    const { complete, conflicts } = this.files;
+    this.warnings.show({ isAvailable: this.storage.isAvailable, complete, conflicts });
   }
-
-  /** Grades the code as it is now. A grade that is running is stopped. @param test its id, or `undefined` for all tests of the part */
-  private async run(test: string | undefined): Promise<void> {
-    const { results } = this;
-    // The results can be those of another part than the editor shows.
-    const part = test === undefined ? this.part : partOf(test);
-    const [grader, assumed] = await Promise.all([this.grader, this.assumed.of(part)]);
-    this.running?.stop();
-    results.begin(test);
-    const request = { part: part.name, test, solution: this.files.all(), reference: assumed.files, assumed: assumed.parts };
-    let finished = 0;
-    const running = grader.grade(request, {
-      progressed: (share) => results.advance(share),
-      finished: (result) => {
-        results.finished(result);
-        // Later, so that the first result need not wait.
-        if (++finished === 1) void this.checkTypes();
-      },
-      shrinking: (left) => results.say(`Searching for the shortest failing runs: ${left} left …`),
-    });
-    this.running = running;
-    byId('stop').hidden = false;
-    const outcome = await running.outcome;
-    if (this.running !== running) return;
-    this.running = undefined;
-    byId('stop').hidden = true;
-    results.end(outcome);
-  }
-}
-
-/** @param test `lab1/scan-bounds` */
-function partOf(test: string): Part {
-  return PARTS.find(({ name }) => test.startsWith(`${name}/`))!;
 }

@@ -1,3 +1,4 @@
+import { isEndless } from '#grader/output/about-failure';
 import type { TestResult } from '#grader/run/results';
 import { button, element } from '#harness/report/html/client/element';
 import { PARTS, type Part } from '#kit/parts';
@@ -5,7 +6,7 @@ import { quantity } from '#kit/quantity';
 
 import type { ElsewhereTest, GradeOutcome } from '../program/interface';
 import type { TypeError } from '../types/messages';
-import { type FailureActions, failureCard } from './failure-card';
+import { type FailureActions, failureCard, loopCard } from './failure-card';
 import { introduction } from './introduction';
 import { nextTest, withNewResults } from './shown-results';
 import { typeErrorList } from './type-error-list';
@@ -16,12 +17,18 @@ export class ResultView {
   private readonly elsewhere = element('p');
   private readonly progress = element('progress', { max: '1', 'aria-label': 'Progress of the tests' });
   private readonly typeErrors = element('div');
+  private readonly loop = element('div');
   private readonly next = element('p');
   private readonly details = element('div');
   private readonly results = new Map<string, TestResult>();
   private readonly items = new Map<string, HTMLElement>();
-  /** That of all tests that have run. */
+  /** That of the last grade of all tests, and of the tests that ran alone after it with the same code. */
   private outcome: GradeOutcome | undefined;
+  private failures: GradeOutcome['failures'] = {};
+  /** Whether the last run was that of one test. */
+  private isAlone = false;
+  /** The failure that is shown while the grade runs, until the user selects a test. */
+  private firstFailure: TestResult | undefined;
   /** The id of the test that the user has selected. */
   private selected: string | undefined;
   private readonly tests = element('ul', { class: 'tests', 'aria-label': 'Tests' });
@@ -31,16 +38,16 @@ export class ResultView {
     private readonly actions: FailureActions,
   ) {
     this.progress.hidden = true;
-    host.append(this.status, this.elsewhere, this.progress, this.next, this.typeErrors, this.details, this.tests);
+    host.append(this.status, this.elsewhere, this.progress, this.loop, this.next, this.typeErrors, this.details, this.tests);
   }
 
   say(text: string): void {
     this.status.textContent = text;
   }
 
-  /** Results of another part are replaced by what to do in this one. */
+  /** Replaces the results by what to do in this part. */
   showPart(part: Part): void {
-    if (!this.progress.hidden || this.outcome?.result.part === part.name) return;
+    this.progress.hidden = true;
     this.clear();
     this.say('');
     this.details.replaceChildren(...introduction(part));
@@ -48,13 +55,17 @@ export class ResultView {
 
   private clear(): void {
     this.outcome = undefined;
+    this.failures = {};
     this.results.clear();
     this.items.clear();
-    for (const shown of [this.elsewhere, this.next, this.typeErrors, this.details, this.tests]) shown.replaceChildren();
+    for (const shown of [this.elsewhere, this.loop, this.next, this.typeErrors, this.details, this.tests]) shown.replaceChildren();
   }
 
-  /** @param test the id of the only test that runs; `undefined` for all. Then the others keep their results */
-  begin(test?: string): void {
+  /**
+   * @param test the id of the only test that runs; `undefined` for all
+   * @param isSameCode whether the shown results are about the code that runs now. Only then the other tests keep their results
+   */
+  begin(test: string | undefined, { isSameCode }: { readonly isSameCode: boolean }): void {
     this.say(test === undefined ? 'Running the tests …' : 'Running the test …');
     // The focused button may disappear.
     if (this.host.contains(document.activeElement)) this.host.focus();
@@ -63,15 +74,33 @@ export class ResultView {
     this.progress.value = 0;
     this.progress.hidden = false;
     this.selected = test;
-    if (test === undefined || this.outcome === undefined) this.clear();
-    this.typeErrors.replaceChildren();
+    this.isAlone = test !== undefined;
+    this.firstFailure = undefined;
+    if (test === undefined || this.outcome === undefined || !isSameCode) this.clear();
+    for (const shown of [this.loop, this.typeErrors, this.details]) shown.replaceChildren();
   }
 
   advance(share: number): void {
     this.progress.value = share;
   }
 
+  /** @param place `labs/lab1/raw-api.ts:33` */
+  showLoop(place: string): void {
+    if (this.loop.childElementCount === 0 && !hasEndlessLoop(this.firstFailure)) this.loop.append(loopCard(place, this.actions));
+  }
+
+  /** A grade with an endless loop takes long. So the first failure is shown at once, and an endless loop takes its place. */
   finished(test: TestResult): void {
+    this.list(test);
+    if (test.failure === undefined || hasEndlessLoop(this.firstFailure)) return;
+    if (this.firstFailure !== undefined && !hasEndlessLoop(test)) return;
+    this.firstFailure = test;
+    if (this.selected !== undefined) return;
+    if (hasEndlessLoop(test)) this.loop.replaceChildren();
+    this.showTest(test.id);
+  }
+
+  private list(test: TestResult): void {
     this.results.set(test.id, test);
     const item = this.testItem(test);
     const before = this.items.get(test.id);
@@ -82,19 +111,27 @@ export class ResultView {
 
   end(outcome: GradeOutcome | undefined): void {
     this.progress.hidden = true;
-    if (outcome !== undefined) this.show(this.outcome === undefined ? outcome : withNewResults(this.outcome, outcome));
-    else if (this.outcome !== undefined) this.show(this.outcome);
+    if (outcome !== undefined) this.loop.replaceChildren();
+    if (outcome !== undefined && this.outcome === undefined && this.isAlone) return this.showAlone(outcome);
+    if (outcome !== undefined) this.outcome = this.outcome === undefined ? outcome : withNewResults(this.outcome, outcome);
+    if (this.outcome !== undefined) this.show(this.outcome);
     if (outcome === undefined) this.say('Stopped.');
+  }
+
+  /** One test says nothing about the points of the part. */
+  private showAlone(outcome: GradeOutcome): void {
+    this.show(outcome);
+    this.next.replaceChildren('Only this test ran. Press ', element('strong', {}, 'Run'), ' to grade the whole part.');
   }
 
   private show(outcome: GradeOutcome): void {
     const { result, elsewhere, seconds } = outcome;
-    this.outcome = outcome;
+    this.failures = outcome.failures;
     this.say(`${result.earned} of ${result.possible} points, in ${seconds.toFixed(1)} s`);
     this.elsewhere.replaceChildren(...pointsElsewhere(result.part, elsewhere));
     this.tests.replaceChildren();
     this.items.clear();
-    for (const test of result.tests) this.finished(test);
+    for (const test of result.tests) this.list(test);
     this.tests.append(...elsewhere.map(elsewhereItem));
     const next = nextTest(outcome);
     this.showNext(outcome, next);
@@ -102,7 +139,6 @@ export class ResultView {
     if (shown !== undefined) this.showTest(shown);
   }
 
-  /** Type errors cost no points, but may be the cause of a failure. */
   showTypeErrors(errors: readonly TypeError[]): void {
     if (errors.length > 0) this.typeErrors.replaceChildren(typeErrorList(errors, this.actions));
   }
@@ -111,7 +147,7 @@ export class ResultView {
   private showNext({ result }: GradeOutcome, next: string | undefined): void {
     if (next !== undefined) return this.next.replaceChildren(button('What to do next', {}, () => this.select(next)));
     const following = PARTS[PARTS.findIndex(({ name }) => name === result.part) + 1];
-    if (following === undefined || result.tests.length === 1) return;
+    if (following === undefined) return this.next.replaceChildren(`All tests of ${result.part} pass.`);
     const { name, title, optional } = following;
     this.next.replaceChildren(
       `All tests of ${result.part} pass. The next ${optional === true ? 'part, an optional one,' : 'part'} is `,
@@ -127,7 +163,7 @@ export class ResultView {
   }
 
   private showTest(id: string): void {
-    this.details.replaceChildren(failureCard(this.results.get(id)!, this.outcome?.failures[id], this.actions));
+    this.details.replaceChildren(failureCard(this.results.get(id)!, this.failures[id], this.actions));
   }
 
   private testItem({ id, name, verdict, earned, points }: TestResult): HTMLElement {
@@ -140,6 +176,10 @@ export class ResultView {
       element('span', { class: 'points' }, `${earned}/${points}`),
     );
   }
+}
+
+function hasEndlessLoop(test: TestResult | undefined): boolean {
+  return test?.failure !== undefined && isEndless(test.failure);
 }
 
 /** Why the sum is smaller than that on the part's page. */

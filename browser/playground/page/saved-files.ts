@@ -1,63 +1,104 @@
 import type { Files } from '../program/interface';
+import { type Version, includes, latestVersions, vectorAfter } from './file-versions';
+import { mergeTexts } from './merge-texts';
+import type { VersionStorage } from './version-storage';
 
-const PREFIX = 'typekv-playground/';
-
-/** The texts of a solution: those that the student has edited, which the browser keeps, and the stubs of the site for the others. */
+/** The texts of a solution in one tab: those that the student has edited, which the browser keeps, and the stubs of the site for the others. */
 export class SavedFiles {
-  /** Texts that could not be saved. They exist only in this tab. */
-  private readonly unsaved = new Map<string, string>();
+  /** The version of each file that this tab shows. A file that was never edited has none. */
+  private readonly shown = new Map<string, Version>();
+  /** Files whose shown version exists only in this tab. */
+  private readonly unsaved = new Set<string>();
+  /** Stored versions that are concurrent with the shown one, and have another text. */
+  private readonly concurrent = new Map<string, readonly Version[]>();
 
-  /**
-   * @param stubs `lab1/raw-api.ts` → text
-   * @param storage `undefined` if the browser keeps nothing
-   */
+  /** @param stubs `lab1/raw-api.ts` → text */
   constructor(
     private readonly stubs: Files,
-    private readonly storage: Storage | undefined,
-  ) {}
+    private readonly storage: VersionStorage,
+  ) {
+    this.refresh();
+  }
 
   /** Whether the browser has everything. */
   get complete(): boolean {
     return this.unsaved.size === 0;
   }
 
-  read(path: string): string {
-    return this.unsaved.get(path) ?? this.storage?.getItem(PREFIX + path) ?? this.stubs[path] ?? '';
+  /** The files that two tabs have changed without knowing of each other. */
+  get conflicts(): readonly string[] {
+    return [...this.concurrent.keys()].sort();
   }
 
-  /** Saves each edit at once, so that nothing is lost with the tab. */
-  write(path: string, text: string): void {
-    this.unsaved.set(path, text);
-    try {
-      if (this.storage === undefined) return;
-      if (text === this.stubs[path]) this.storage.removeItem(PREFIX + path);
-      else this.storage.setItem(PREFIX + path, text);
-      this.unsaved.delete(path);
-    } catch {
-      // The storage is full. The text stays in `unsaved`.
-    }
+  read(path: string): string {
+    return this.textOf(path, this.shown.get(path));
   }
 
   /** All files, also those that only the student has. */
   all(): Files {
-    const keys = Array.from({ length: this.storage?.length ?? 0 }, (_, i) => this.storage!.key(i)!);
-    const saved = keys.filter((key) => key.startsWith(PREFIX)).map((key) => key.slice(PREFIX.length));
-    const paths = new Set([...Object.keys(this.stubs), ...saved, ...this.unsaved.keys()]);
+    const paths = new Set([...Object.keys(this.stubs), ...this.shown.keys()]);
     return Object.fromEntries([...paths].sort().map((path) => [path, this.read(path)]));
   }
 
-  /** The file that another tab has changed; `undefined` if the event is about something else, or this tab has a text that is not saved. */
-  changedElsewhere({ key, storageArea }: Pick<StorageEvent, 'key' | 'storageArea'>): string | undefined {
-    const path = key?.startsWith(PREFIX) === true && storageArea === this.storage ? key.slice(PREFIX.length) : undefined;
-    return path === undefined || this.unsaved.has(path) ? undefined : path;
+  /** The files that differ from their stubs. */
+  edited(): Files {
+    return Object.fromEntries(Object.entries(this.all()).filter(([path, text]) => text !== this.stubs[path]));
   }
-}
 
-/** A browser can refuse to keep anything, for example from pages that were opened from disk. */
-export function openStorage(): Storage | undefined {
-  try {
-    return localStorage;
-  } catch {
-    return undefined;
+  /** Saves each edit at once, so that nothing is lost with the tab. */
+  write(path: string, text: string): void {
+    this.writeAfter(path, text, []);
+  }
+
+  /** Ends a conflict: the file gets the lines of all its versions. */
+  merge(path: string): void {
+    const others = this.concurrent.get(path) ?? [];
+    const merged = others.reduce((text, other) => mergeTexts(text, this.textOf(path, other)), this.read(path));
+    this.writeAfter(path, merged, others);
+  }
+
+  /**
+   * Takes what other tabs have saved. It writes nothing, and replaces a version only by one that includes it.
+   *
+   * @param paths default: all files
+   * @returns the files that have another text now
+   */
+  refresh(paths: readonly string[] = [...this.storage.paths(), ...this.shown.keys()]): readonly string[] {
+    return paths.filter((path) => {
+      const [before, shown] = [this.read(path), this.shown.get(path)];
+      const stored = latestVersions(this.storage.versionsOf(path));
+      const next = stored.find((version) => shown === undefined || includes(version, shown));
+      if (next !== undefined) this.shown.set(path, next);
+      this.compare(path, stored);
+      return this.read(path) !== before;
+    });
+  }
+
+  /** @param merged the versions that the text includes besides the shown one */
+  private writeAfter(path: string, text: string, merged: readonly Version[]): void {
+    const equal = this.storage.versionsOf(path).filter((version) => this.textOf(path, version) === this.read(path));
+    const shown = this.shown.get(path);
+    const vector = vectorAfter([...(shown === undefined ? [] : [shown]), ...equal, ...merged], this.storage.tab);
+    this.shown.set(path, { text: text === this.stubs[path] ? null : text, vector, writtenAtMs: Date.now() });
+    // The storage may have room again for the files that did not fit before.
+    for (const each of new Set([path, ...this.unsaved])) {
+      this.storage.add(each, this.shown.get(each)!);
+      this.compare(each, latestVersions(this.storage.versionsOf(each)));
+    }
+  }
+
+  /** Notes whether the storage has the shown version, and which other texts it has. */
+  private compare(path: string, stored: readonly Version[]): void {
+    const shown = this.shown.get(path);
+    if (shown === undefined) return;
+    if (stored.some((version) => includes(version, shown))) this.unsaved.delete(path);
+    else this.unsaved.add(path);
+    const others = stored.filter((version) => !includes(shown, version) && this.textOf(path, version) !== this.read(path));
+    if (others.length === 0) this.concurrent.delete(path);
+    else this.concurrent.set(path, others);
+  }
+
+  private textOf(path: string, version: Version | undefined): string {
+    return version?.text ?? this.stubs[path] ?? '';
   }
 }

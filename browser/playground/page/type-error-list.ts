@@ -8,15 +8,31 @@ import { linkedText } from './linked-text';
 /** The first errors usually explain the others. */
 const SHOWN_MAX = 3;
 
-export function typeErrorList(errors: readonly TypeError[], { show }: FailureActions): HTMLElement {
-  const costs = errors.length === 1 ? 'It costs' : 'They cost';
+const SYNTAX = {
+  name: 'syntax error',
+  label: 'Syntax errors',
+  style: 'failed',
+  effect: 'A file with a syntax error does not load, so each test that needs it fails. Correct this first.',
+} as const;
+
+const TYPES = {
+  name: 'type error',
+  label: 'Type errors',
+  style: 'warning',
+  effect: 'The tests do not check types, but a type error may be the cause of a failure.',
+} as const;
+
+/** A syntax error causes false type errors, so these are shown only if the syntax is correct. */
+export function typeErrorList(all: readonly TypeError[], { show }: FailureActions): HTMLElement {
+  const ofSyntax = all.filter(({ isSyntax }) => isSyntax);
+  const [errors, { name, label, style, effect }] = ofSyntax.length > 0 ? [ofSyntax, SYNTAX] : [all, TYPES];
   const shown = errors.slice(0, SHOWN_MAX).map(({ path, line, column, message }) => `${path}:${line}:${column}: ${message}`);
   const more = errors.length > SHOWN_MAX ? [`… and ${errors.length - SHOWN_MAX} more`] : [];
   return element(
     'section',
-    { class: 'card warning', 'aria-label': 'Type errors' },
-    element('h2', {}, quantity(errors.length, 'type error')),
-    element('p', {}, `${costs} no points, but may be the cause of a failure.`),
+    { class: `card ${style}`, 'aria-label': label },
+    element('h2', {}, quantity(errors.length, name)),
+    element('p', {}, effect),
     element('pre', { class: 'message', tabindex: '0' }, ...linkedText([...shown, ...more].join('\n'), show)),
   );
 }

@@ -1,7 +1,7 @@
 import { type CompletionContext, type CompletionResult, autocompletion } from '@codemirror/autocomplete';
 import { localCompletionSource } from '@codemirror/lang-javascript';
 import { type Diagnostic, linter } from '@codemirror/lint';
-import type { Extension } from '@codemirror/state';
+import { type Extension, StateEffect, type StateEffectType } from '@codemirror/state';
 import { EditorView, closeHoverTooltips, hoverTooltip, tooltips } from '@codemirror/view';
 import { element } from '#harness/report/html/client/element';
 
@@ -13,6 +13,9 @@ export interface TypeSource {
   /** The file in the editor. */
   path(): string;
 }
+
+/** Makes the editor ask for the type errors again, although its text has not changed. */
+export const CHECK_AGAIN: StateEffectType<null> = StateEffect.define();
 
 const NAME = /[\w$]*$/;
 
@@ -37,7 +40,10 @@ export function typeSupport({ checker, path }: TypeSource): Extension {
 
   return [
     autocompletion({ override: [complete] }),
-    linter(errors, { delay: 400 }),
+    linter(errors, {
+      delay: 400,
+      needsRefresh: ({ transactions }) => transactions.some(({ effects }) => effects.some((effect) => effect.is(CHECK_AGAIN))),
+    }),
     hoverTooltip(async ({ state }, position) => {
       const word = state.wordAt(position);
       const text = word && (await checker()?.ask('describe', path(), position));

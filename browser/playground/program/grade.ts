@@ -1,5 +1,4 @@
 import { nextStep } from '#grader/next/next-step';
-import { aboutFailure } from '#grader/output/about-failure';
 import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
 import { reportData } from '#grader/output/report-data';
 import { gradeBudget } from '#grader/run/budgets';
@@ -82,7 +81,7 @@ function describeFailures(tests: readonly TestResult[], runs: readonly TestRun[]
       const run = runs.find(({ test }) => test.id === failed.id)!;
       const same = group.filter((test) => test !== failed).map(({ id }) => id);
       const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedCommand(run, code)));
-      return [failed.id, { ...aboutFailure(failed), same, help: helpFor(failed, code), report, run: failedRun(run) }];
+      return [failed.id, { same, help: helpFor(failed, code), report, run: failedRun(run) }];
     }),
   );
   return Object.fromEntries(details);

@@ -29,6 +29,8 @@ export interface GradeEvents {
   progressed(share: number): void;
   /** All seeds of a test have run. A failure is not shrunk yet. */
   finished(test: TestResult): void;
+  /** A test has not paused for seconds. It has no verdict yet. @param place of its loop: `labs/lab1/raw-api.ts:33` */
+  looping(place: string): void;
   /** This number of failures is being shrunk. */
   shrinking(left: number): void;
 }
@@ -58,9 +60,6 @@ export interface ElsewhereTest {
 
 /** What the page shows about a failure besides the test's result. */
 export interface FailureDetails {
-  readonly title: string;
-  /** `docs/lab1.md#durability`; `undefined` if the message says everything. */
-  readonly read: string | undefined;
   /** Ids of the other tests that failed for the same reason. */
   readonly same: readonly string[];
   /** What to read about it. */

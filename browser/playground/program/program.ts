@@ -1,6 +1,8 @@
 /** The grader of the playground, and the program of its workers. They share nearly all of their code, so they are one script. */
+import { describeDeath } from '#grader/run/describe-death';
 import type { GradePool } from '#grader/run/make-pool';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
+import { SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protocol';
 import { WorkerPool } from '#harness/workers/pool/worker-pool';
 
 import { writeFiles } from '#browser/host/file-system';
@@ -26,6 +28,13 @@ function below(folder: string, files: Files): Files {
   return Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]));
 }
 
+/** The first place that the failure would name: the beginning of the loop. `undefined` if the stack has no code of the student. */
+function placeOfLoop(stack: readonly StackFrame[]): string | undefined {
+  const isSolution = (file: string): boolean => file.startsWith(`${HOME}/labs/`);
+  const { message } = describeDeath({ kind: 'spinning', stack }, { isSolution, spinCpuSeconds: SPIN_CPU_SECONDS });
+  return /labs\/[\w./-]+\.ts:\d+/.exec(message)?.[0];
+}
+
 class Grader implements PlaygroundGrader {
   private readonly workers: WorkerSupply;
 
@@ -37,7 +46,14 @@ class Grader implements PlaygroundGrader {
   grade(request: GradeRequest, events: GradeEvents): RunningGrade {
     const files = { ...below(`${HOME}/labs`, request.solution), ...below(`${HOME}/reference`, request.reference) };
     writeFiles(files);
-    const pool: GradePool = new WorkerPool<GradeTask, number, TaskResult>(() => this.workers.take(files), navigator.hardwareConcurrency);
+    const onLoop = (stack: readonly StackFrame[]): void => {
+      const place = placeOfLoop(stack);
+      if (place !== undefined) events.looping(place);
+    };
+    const pool: GradePool = new WorkerPool<GradeTask, number, TaskResult>(
+      () => this.workers.take(files, onLoop),
+      navigator.hardwareConcurrency,
+    );
     let stop!: () => void;
     const stopped = new Promise<undefined>((resolve) => (stop = () => resolve(undefined)));
     const outcome = Promise.race([gradePart(pool, request, events), stopped]).finally(() => {

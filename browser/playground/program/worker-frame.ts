@@ -1,4 +1,4 @@
-import type { WorkerThread } from '#browser/grader/web-worker';
+import type { WorkerThread } from '#browser/grader/grading-thread';
 
 import { FRAME_SCRIPT } from './frame-script';
 

@@ -1,3 +1,5 @@
+import type { StackFrame } from '#harness/workers/pool/protocol';
+
 import { WebWorker } from '#browser/grader/web-worker';
 
 import type { Files } from './interface';
@@ -26,10 +28,11 @@ export class WorkerSupply {
     while (this.ready.length < this.size) this.ready.push(this.start());
   }
 
-  /** A worker that has `files`, too. */
-  take(files: Files): WebWorker {
+  /** A worker that has `files`, too. @param onLoop see `WebWorker.onLoop` */
+  take(files: Files, onLoop: (stack: readonly StackFrame[]) => void): WebWorker {
     const worker = this.ready.pop() ?? this.start();
     worker.write(files);
+    worker.onLoop = onLoop;
     this.taken = [...this.taken.filter(({ gone }) => !gone), worker];
     return worker;
   }

@@ -18,6 +18,8 @@ export interface TypeError {
   readonly line: number;
   readonly column: number;
   readonly message: string;
+  /** Whether the text cannot be parsed. Code with any other error of the compiler may still run. */
+  readonly isSyntax: boolean;
 }
 
 export interface CompletionName {

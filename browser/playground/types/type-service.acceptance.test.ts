@@ -17,7 +17,9 @@ test('the reference has no type errors', () => {
 test('an error is at its place, and has the text of the compiler', () => {
   service.write({ 'labs/lab1/wrong.ts': "import type { Engine } from '#kit/engine';\nconst engine: Engine = 3;\n" });
   const message = "error TS2322: Type 'number' is not assignable to type 'Engine'.";
-  expect(service.errors('labs/lab1/wrong.ts')).toEqual([{ path: 'labs/lab1/wrong.ts', from: 49, to: 55, line: 2, column: 7, message }]);
+  expect(service.errors('labs/lab1/wrong.ts')).toEqual([
+    { path: 'labs/lab1/wrong.ts', from: 49, to: 55, line: 2, column: 7, message, isSyntax: false },
+  ]);
 });
 
 test('each name of the reference can be described, also the fields of an object whose type another file declares', () => {

@@ -56,12 +56,13 @@ export class TypeService implements TypeRequests {
   }
 
   errors(path: string): readonly TypeError[] {
-    const found = [...this.service.getSyntacticDiagnostics(path), ...this.service.getSemanticDiagnostics(path)];
-    return found.flatMap(({ file, start = 0, length = 0, messageText, code }) => {
+    const ofSyntax = this.service.getSyntacticDiagnostics(path);
+    const found = [...ofSyntax, ...this.service.getSemanticDiagnostics(path)];
+    return found.flatMap(({ file, start = 0, length = 0, messageText, code }, i) => {
       if (file === undefined) return [];
       const { line, character } = file.getLineAndCharacterOfPosition(start);
       const message = `error TS${code}: ${ts.flattenDiagnosticMessageText(messageText, '\n')}`;
-      return [{ path, from: start, to: start + length, line: line + 1, column: character + 1, message }];
+      return [{ path, from: start, to: start + length, line: line + 1, column: character + 1, message, isSyntax: i < ofSyntax.length }];
     });
   }
 

@@ -48,14 +48,18 @@ ${pagesMenu(sidebar, PLAYGROUND_PAGE)}
 <button type="button" id="run" class="main" title="Ctrl+Enter">Run</button>
 <button type="button" id="stop" hidden>Stop</button>
 </div>
+<div id="warnings" role="alert"></div>
 <p id="saved" role="status"></p>
 <div class="panes">
 <section class="code" aria-label="Code">
 <div id="files" role="tablist" aria-label="Files"></div>
 <div id="editor"></div>
 </section>
+<div class="grade">
+<p id="outdated" role="status" hidden>These results are about older code. Press <strong>Run</strong> to grade the current code.</p>
 <section id="outcome" tabindex="-1" aria-label="Results"></section>
 <section id="report" aria-label="Report" hidden></section>
+</div>
 </div>
 </main>
 </div>

@@ -1,0 +1,119 @@
+import { byId } from '#harness/report/html/client/element';
+import type { Part } from '#kit/parts';
+
+import type { FailedRun, Files, GradeEvents, PlaygroundGrader, RunningGrade } from '../program/interface';
+import type { TypeError } from '../types/messages';
+import type { AssumedParts } from './assumed-parts';
+import type { Place } from './linked-text';
+import { openDebugger } from './open-debugger';
+import { ReportPane } from './report-pane';
+import { ResultView } from './result-view';
+
+export interface GradingOptions {
+  readonly grader: Promise<PlaygroundGrader>;
+  readonly assumed: AssumedParts;
+  /** The solution as it is now. */
+  readonly files: () => Files;
+  readonly typeErrors: (part: Part) => Promise<readonly TypeError[]>;
+  /** Shows a place of the solution in the editor. */
+  readonly show: (place: Place) => void;
+}
+
+/** One press of Run: what it grades, and the grade once it has started. */
+interface Attempt {
+  readonly files: Files;
+  readonly assumes: boolean;
+  running?: RunningGrade;
+}
+
+/** Runs grades, and shows their results only for the part and the code that they are about. */
+export class Grading {
+  private part: Part | undefined;
+  /** The shown results are those of this attempt. What earlier attempts still report is ignored. */
+  private attempt: Attempt | undefined;
+  private readonly report = new ReportPane(byId('report'), byId('outcome'));
+  private readonly results = new ResultView(byId('outcome'), {
+    show: (place) => this.options.show(place),
+    run: (test) => this.start(test),
+    showReport: (report) => this.report.open(report),
+    debug: (run) => this.debug(run),
+  });
+
+  constructor(private readonly options: GradingOptions) {
+    byId('stop').addEventListener('click', () => this.attempt?.running?.stop());
+  }
+
+  /** The grade and the results of another part are replaced by what to do in this one. */
+  showPart(part: Part): void {
+    if (part === this.part) return;
+    this.part = part;
+    this.replaceAttempt(undefined);
+    this.results.showPart(part);
+  }
+
+  /** Call it after each change of the code. */
+  markOutdated(): void {
+    byId('outdated').hidden = !this.isOutdated();
+  }
+
+  /** Grades the code as it is now. A grade that is running is stopped. @param test its id, or `undefined` for all tests of the part */
+  start(test: string | undefined): void {
+    const attempt: Attempt = { files: this.options.files(), assumes: this.options.assumed.isChosen };
+    const isSameCode = this.attempt !== undefined && !this.isOutdated();
+    this.replaceAttempt(attempt);
+    this.results.begin(test, { isSameCode });
+    this.run(attempt, this.part!, test).catch((error: Error) => {
+      if (this.attempt !== attempt) return;
+      byId('stop').hidden = true;
+      this.results.end(undefined);
+      this.results.say(`The tests cannot run: ${error.message}`);
+    });
+  }
+
+  private replaceAttempt(attempt: Attempt | undefined): void {
+    this.attempt?.running?.stop();
+    this.attempt = attempt;
+    byId('stop').hidden = true;
+    this.report.close();
+    this.markOutdated();
+  }
+
+  private isOutdated(): boolean {
+    const { attempt, options } = this;
+    if (attempt === undefined) return false;
+    if (attempt.assumes !== options.assumed.isChosen) return true;
+    return Object.entries(options.files()).some(([path, text]) => text !== attempt.files[path]);
+  }
+
+  private async run(attempt: Attempt, part: Part, test: string | undefined): Promise<void> {
+    const [grader, assumed] = await Promise.all([this.options.grader, this.options.assumed.of(part)]);
+    if (this.attempt !== attempt) return;
+    const request = { part: part.name, test, solution: attempt.files, reference: assumed.files, assumed: assumed.parts };
+    attempt.running = grader.grade(request, this.eventsOf(attempt, part));
+    byId('stop').hidden = false;
+    const outcome = await attempt.running.outcome;
+    if (this.attempt !== attempt) return;
+    byId('stop').hidden = true;
+    this.results.end(outcome);
+  }
+
+  private eventsOf(attempt: Attempt, part: Part): GradeEvents {
+    const view = (): ResultView | undefined => (this.attempt === attempt ? this.results : undefined);
+    let finished = 0;
+    return {
+      progressed: (share) => view()?.advance(share),
+      finished: (result) => {
+        view()?.finished(result);
+        // Later, so that the first result need not wait.
+        if (++finished === 1) void this.options.typeErrors(part).then((errors) => view()?.showTypeErrors(errors));
+      },
+      looping: (place) => view()?.showLoop(place),
+      shrinking: (left) => view()?.say(`Searching for the shortest failing runs: ${left} left …`),
+    };
+  }
+
+  private debug(run: FailedRun): void {
+    const { files, assumed } = this.options;
+    openDebugger(run, files(), assumed.of(this.part!)).catch((error: Error) => this.results.say(error.message));
+  }
+}

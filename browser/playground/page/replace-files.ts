@@ -1,0 +1,62 @@
+import { button, element } from '#harness/report/html/client/element';
+
+import type { Files } from '../program/interface';
+
+/** A place to which files are copied: the playground, or a folder. */
+export interface Destination {
+  /** Completes "You have other code …": `in the playground`. */
+  readonly where: string;
+  /** `undefined` if there is no such file. */
+  read(path: string): Promise<string | undefined>;
+  write(path: string, text: string): Promise<void>;
+}
+
+export interface Copied {
+  readonly written: readonly string[];
+  /** Files with written code that the student did not want to replace. */
+  readonly kept: readonly string[];
+}
+
+/**
+ * Copies files. It replaces written code only if the student agrees for that file, and never by a stub.
+ *
+ * @throws an `AbortError` if the student cancels. Then nothing has changed
+ */
+export async function replaceFiles(files: Files, stubs: Files, destination: Destination): Promise<Copied> {
+  const paths = Object.keys(files).filter((path) => files[path] !== stubs[path]);
+  const isWritten = (path: string, text: string | undefined): boolean => ![undefined, stubs[path], files[path]].includes(text);
+  const texts = await Promise.all(paths.map((path) => destination.read(path)));
+  const endangered = paths.filter((path, i) => isWritten(path, texts[i]));
+  const selected = endangered.length === 0 ? [] : await askWhichToReplace(endangered, destination.where);
+  const [written, kept]: [string[], string[]] = [[], []];
+  for (const path of paths) {
+    // The student may have written code in another window while the question was open.
+    const text = await destination.read(path);
+    if (isWritten(path, text) && !selected.includes(path)) kept.push(path);
+    else if (text !== files[path]) {
+      await destination.write(path, files[path]!);
+      written.push(path);
+    }
+  }
+  return { written, kept };
+}
+
+/** Nothing is selected at first, so a quick Enter loses nothing. */
+async function askWhichToReplace(paths: readonly string[], where: string): Promise<readonly string[]> {
+  const boxes = paths.map(() => element('input', { type: 'checkbox' }));
+  const dialog: HTMLDialogElement = element(
+    'dialog',
+    { 'aria-labelledby': 'question' },
+    element('h2', { id: 'question' }, 'Replace written code?'),
+    element('p', {}, `These files have other code ${where}. Select the files that you want to replace. The others stay as they are.`),
+    ...paths.map((path, i) => element('label', {}, boxes[i], ` labs/${path}`)),
+    button('Continue', { class: 'main' }, () => dialog.close('continue')),
+    button('Cancel', {}, () => dialog.close()),
+  );
+  document.querySelector('main')!.append(dialog);
+  dialog.showModal();
+  await new Promise((resolve) => dialog.addEventListener('close', resolve));
+  dialog.remove();
+  if (dialog.returnValue !== 'continue') throw new DOMException('The student has cancelled.', 'AbortError');
+  return paths.filter((_, i) => boxes[i]!.checked);
+}

@@ -1,0 +1,38 @@
+import { button, element } from '#harness/report/html/client/element';
+import type { FailureReport } from '#harness/report/report-data';
+
+/** Shows the report of a failure in the place of the results. */
+export class ReportPane {
+  constructor(
+    private readonly pane: HTMLElement,
+    private readonly results: HTMLElement,
+  ) {}
+
+  open(report: FailureReport): void {
+    const back = button('Back to the results', {}, () => this.close());
+    this.pane.replaceChildren(back, reportFrame(report));
+    this.pane.hidden = false;
+    this.results.hidden = true;
+    back.focus();
+  }
+
+  close(): void {
+    const hadFocus = this.pane.contains(document.activeElement);
+    this.pane.replaceChildren();
+    this.pane.hidden = true;
+    this.results.hidden = false;
+    if (hadFocus) this.results.focus();
+  }
+}
+
+/** A frame with the report of a failure, which has a style and keys of its own. */
+function reportFrame(report: FailureReport): HTMLElement {
+  const frame = element('iframe', { src: 'assets/playground/report.html', title: 'The shrunk run' });
+  const send = ({ source }: MessageEvent): void => {
+    if (source !== frame.contentWindow) return;
+    removeEventListener('message', send);
+    frame.contentWindow!.postMessage({ report, theme: document.documentElement.dataset['theme'] }, '*');
+  };
+  addEventListener('message', send);
+  return frame;
+}

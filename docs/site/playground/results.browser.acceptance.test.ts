@@ -1,0 +1,94 @@
+/** Goal: the results in the playground are about the code and the part that it shows, and name the cause. Method: runs between edits. */
+import type { Locator, Page } from 'playwright-core';
+
+import { describeInBrowser } from '#harness/report/testing/chromium';
+
+import { playgroundAssets } from './playground-assets';
+import { GRADED_TEST, PlaygroundSite, SOLUTION, paste } from './testing/playground-site';
+
+const OUTDATED = 'These results are about older code';
+
+describeInBrowser('the results in the playground', () => {
+  let site: PlaygroundSite;
+  let page: Page;
+  const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+  const results = (): Locator => page.getByRole('region', { name: 'Results' });
+  const points = (): Locator => page.getByText(/^\d+ of \d+ points/);
+
+  beforeAll(async () => (site = await PlaygroundSite.start(await playgroundAssets(false))));
+  afterEach(() => site.reset());
+  afterAll(() => site.close());
+
+  /** The stubs have the shortest grade that fails. */
+  async function gradeStubs(): Promise<void> {
+    page = await site.openTab({ without: ['types.js'] });
+    await press('Run');
+    await page.getByText('0 of 96 points').waitFor();
+  }
+
+  test('the report of a failure does not hide the next grade, or the next part', async () => {
+    await gradeStubs();
+    await press('Show the run');
+    await press('Run');
+    await points().waitFor({ state: 'attached' });
+    expect(await points().isVisible()).toBe(true);
+    await press('Show the run');
+    await page.getByLabel('Part', { exact: true }).selectOption('lab2aa');
+    await page.getByRole('tab', { name: 'election.ts' }).waitFor();
+    expect(await page.locator('#report').isVisible()).toBe(false);
+    expect(await results().textContent()).toContain('Write this part');
+  });
+
+  test('results say so while the code differs from the graded code, also if another tab has changed it', async () => {
+    await gradeStubs();
+    await press('Show the run');
+    await paste(page, 'raw-api.ts', '// changed');
+    expect(await page.getByText(OUTDATED).isVisible()).toBe(true);
+    await page.keyboard.press('Control+z');
+    expect(await page.getByText(OUTDATED).isVisible()).toBe(false);
+    await paste(await site.openTab({ without: ['grader.js'] }), 'standalone-storage.ts', '// changed elsewhere');
+    await page.getByText(OUTDATED).waitFor();
+  });
+
+  test('a test that runs alone is not added to the results of older code', async () => {
+    await gradeStubs();
+    for (const [name, text] of Object.entries(SOLUTION)) await paste(page, name, text);
+    await page.getByRole('button', { name: GRADED_TEST }).click();
+    await press('Run only this test');
+    await page.getByText(/^3 of \d+ points/).waitFor();
+    expect(await points().textContent()).toContain('3 of 3 points');
+    expect(await results().getByRole('listitem').count()).toBe(1);
+    expect(await results().textContent()).toContain('Only this test ran');
+  });
+
+  test('an endless loop is named with its line while the grade runs, and the grade does not continue under another part', async () => {
+    page = await site.openTab({ without: ['types.js'] });
+    await paste(page, 'standalone-storage.ts', `\n\nwhile (true) {}\n${SOLUTION['standalone-storage.ts']!}`);
+    await press('Run');
+    const place = results().getByRole('button', { name: 'labs/lab1/standalone-storage.ts:3' }).first();
+    const crosses = results().getByRole('listitem');
+    await place.or(crosses).first().waitFor();
+    expect(await place.isVisible()).toBe(true);
+    await crosses.first().waitFor();
+    expect(await page.getByRole('region', { name: 'Test', exact: true }).textContent()).toMatch(
+      /endless loop.*storage\.ts:3 does not end/s,
+    );
+
+    await page.getByLabel('Part', { exact: true }).selectOption('lab2aa');
+    await page.getByRole('tab', { name: 'election.ts' }).waitFor();
+    expect(await crosses.count()).toBe(0);
+    expect(await page.getByRole('button', { name: 'Stop' }).isVisible()).toBe(false);
+  });
+
+  test('a syntax error is named as the reason for 0 points, with its line', async () => {
+    page = await site.openTab();
+    await paste(page, 'standalone-storage.ts', '\nexport const size = ;');
+    await press('Run');
+    const errors = page.getByRole('region', { name: /^(Syntax|Type) errors$/ });
+    await page.getByText('0 of 96 points').waitFor();
+    expect(await errors.textContent()).toMatch(/^1 syntax error.*does not load.*standalone-storage\.ts:2:21/s);
+    expect(await results().textContent()).not.toContain('no points');
+    const card = page.getByRole('region', { name: 'Test', exact: true });
+    expect(await card.textContent()).toMatch(/^The code does not load.*standalone-storage\.ts:2:/s);
+  });
+});

@@ -1,0 +1,35 @@
+/** A test cannot operate the browser's dialog that selects a folder. The page's own folder has the same interface, and takes its place. */
+import type { Page } from 'playwright-core';
+
+type Files = Readonly<Record<string, string>>;
+
+export async function saveInFolder(tab: Page): Promise<void> {
+  await tab.evaluate('void (globalThis.showDirectoryPicker = () => navigator.storage.getDirectory())');
+  await tab.getByText('Files', { exact: true }).click();
+  await tab.getByRole('button', { name: 'Save in a folder …' }).click();
+}
+
+/** The texts of all files, by their paths. */
+export function readPickedFolder(tab: Page): Promise<Files> {
+  return tab.evaluate<Files>(`navigator.storage.getDirectory().then(async function read(folder, path = '') {
+    const files = {};
+    for await (const [name, entry] of folder.entries()) {
+      if (entry.kind === 'directory') Object.assign(files, await read(entry, path + name + '/'));
+      else files[path + name] = await (await entry.getFile()).text();
+    }
+    return files;
+  })`);
+}
+
+export async function writePickedFolder(tab: Page, files: Files): Promise<void> {
+  await tab.evaluate(`navigator.storage.getDirectory().then(async (root) => {
+    for (const [path, text] of Object.entries(${JSON.stringify(files)})) {
+      const names = path.split('/');
+      let folder = root;
+      for (const name of names.slice(0, -1)) folder = await folder.getDirectoryHandle(name, { create: true });
+      const writer = await (await folder.getFileHandle(names.at(-1), { create: true })).createWritable();
+      await writer.write(text);
+      await writer.close();
+    }
+  })`);
+}

@@ -1,0 +1,176 @@
+/** Goal: the playground never loses code that a student has written. Method: several tabs of one Chromium, archives, and a folder. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { strFromU8, strToU8, unzipSync, zipSync } from 'fflate';
+import type { Page } from 'playwright-core';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { describeInBrowser } from '#harness/report/testing/chromium';
+
+import { assetsWithoutTypes } from './playground-assets';
+import { PlaygroundSite, type TabOptions, codeIn, paste, untilShown } from './testing/playground-site';
+import { readPickedFolder, saveInFolder, writePickedFolder } from './testing/picked-folder';
+
+const API = 'labs/lab1/raw-api.ts';
+const STORAGE = 'labs/lab1/standalone-storage.ts';
+const ELECTION = 'labs/lab2a/election.ts';
+
+const SENTENCE = '// the quick brown fox jumps over the lazy dog';
+
+/** The tab learns nothing of other tabs, like one that the browser has frozen. */
+const MISS_EVENTS = "addEventListener('storage', (event) => event.stopImmediatePropagation())";
+const COUNT_WRITES = `globalThis.writes = 0;
+  for (const name of ['setItem', 'removeItem']) {
+    const write = Storage.prototype[name];
+    Storage.prototype[name] = function (...values) { writes++; write.apply(this, values); };
+  }`;
+const FILL_STORAGE = `for (let size = 2 ** 22; size >= 1; size /= 2) try { localStorage.setItem('full' + size, 'x'.repeat(size)); } catch {}`;
+const EMPTY_STORAGE = "for (const key of Object.keys(localStorage)) if (key.startsWith('full')) localStorage.removeItem(key)";
+const REFUSE_STORAGE = "Object.defineProperty(globalThis, 'localStorage', { get() { throw new DOMException('', 'SecurityError'); } })";
+
+const stubOf = (path: string): string => readFileSync(join(PROJECT_ROOT, path), 'utf8');
+
+async function download(tab: Page): Promise<Readonly<Record<string, string>>> {
+  await tab.getByText('Files', { exact: true }).click();
+  const [archive] = await Promise.all([tab.waitForEvent('download'), tab.getByRole('button', { name: 'Download as zip' }).click()]);
+  const entries = Object.entries(unzipSync(readFileSync(await archive.path())));
+  return Object.fromEntries(entries.map(([path, bytes]) => [path, strFromU8(bytes)]));
+}
+
+async function openZip(tab: Page, files: Readonly<Record<string, string>>): Promise<void> {
+  const buffer = Buffer.from(zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)]))));
+  await tab.getByLabel('Open a zip', { exact: true }).setInputFiles({ name: 'labs.zip', mimeType: 'application/zip', buffer });
+}
+
+/** Answers the question about written code. @param replaced the files to select */
+async function answer(tab: Page, button: 'Continue' | 'Cancel', replaced: readonly string[] = []): Promise<void> {
+  for (const name of replaced) await tab.getByRole('dialog').getByRole('checkbox', { name }).check();
+  await tab.getByRole('dialog').getByRole('button', { name: button }).click();
+}
+
+describeInBrowser('written code in the playground', () => {
+  let site: PlaygroundSite;
+  const openTab = (options: TabOptions = {}): Promise<Page> => site.openTab({ without: ['grader.js'], ...options });
+
+  beforeAll(async () => (site = await PlaygroundSite.start(await assetsWithoutTypes(false))));
+  afterEach(() => site.reset());
+  afterAll(() => site.close());
+
+  test('a second tab shows each keystroke of the first one, and writes nothing back', async () => {
+    const [active, passive] = await Promise.all([openTab(), openTab({ prepare: COUNT_WRITES })]);
+    await paste(active, 'raw-api.ts', '\n');
+    await active.keyboard.type(SENTENCE);
+    await passive.getByText('open in another tab').waitFor();
+    expect(await passive.evaluate('writes')).toBe(0);
+    await untilShown(passive, SENTENCE);
+    expect(await codeIn(active)).toBe(`\n${SENTENCE}`);
+  });
+
+  test('tabs that edit different files at the same time keep both, also after one is closed and the other is reloaded', async () => {
+    const [one, other] = await Promise.all([openTab(), openTab()]);
+    await Promise.all([paste(one, 'raw-api.ts', '// '), paste(other, 'standalone-storage.ts', '// ')]);
+    await Promise.all([one.keyboard.type('the first tab'), other.keyboard.type('the second tab')]);
+    await one.close();
+    await other.reload();
+    await untilShown(other, 'the first tab');
+    expect(await download(other)).toEqual({ [API]: '// the first tab', [STORAGE]: '// the second tab' });
+  });
+
+  test('if two tabs change the same file without knowing of each other, both versions survive the tabs', async () => {
+    const [one, other] = await Promise.all([openTab({ prepare: MISS_EVENTS }), openTab({ prepare: MISS_EVENTS })]);
+    await paste(one, 'raw-api.ts', '// equal\n// the first tab');
+    await paste(other, 'raw-api.ts', '// equal\n// the second tab');
+    await Promise.all([one.close(), other.close()]);
+    const later = await openTab();
+    await later.getByRole('button', { name: 'Show both versions' }).click();
+    const lines = (await codeIn(later)).split('\n').filter((line) => line.startsWith('//'));
+    expect(lines.sort()).toEqual(['// equal', '// the first tab', '// the second tab']);
+    expect(await later.getByRole('alert').textContent()).toBe('');
+  });
+
+  test('code that an earlier release has stored opens, and can be edited', async () => {
+    const tab = await openTab();
+    await tab.evaluate(`localStorage.setItem('typekv-playground/lab1/raw-api.ts', '// größer\\n{"text":1}');
+      localStorage.setItem('typekv-playground/lab1/own.ts', '// my own file');`);
+    await tab.reload();
+    await tab.getByRole('textbox', { name: 'Code' }).waitFor();
+    await tab.getByRole('tab', { name: 'raw-api.ts' }).click();
+    expect(await codeIn(tab)).toBe('// größer\n{"text":1}');
+    await paste(tab, 'raw-api.ts', '// newer');
+    await tab.reload();
+    expect(await download(tab)).toEqual({ [API]: '// newer', 'labs/lab1/own.ts': '// my own file' });
+    expect(await tab.getByRole('alert').textContent()).toBe('');
+  });
+
+  test('with a full storage, a warning stays until the code is saved', async () => {
+    const tab = await openTab();
+    await tab.evaluate(FILL_STORAGE);
+    await paste(tab, 'raw-api.ts', SENTENCE);
+    expect((await download(tab))[API]).toBe(SENTENCE);
+    expect(await tab.getByText('Not saved').isVisible()).toBe(true);
+    await tab.evaluate(EMPTY_STORAGE);
+    await paste(tab, 'standalone-storage.ts', '// another file');
+    expect(await tab.getByText('Not saved').isVisible()).toBe(false);
+    await tab.reload();
+    await untilShown(tab, SENTENCE);
+  });
+
+  test('without a storage, the page says so before the first keystroke, and asks before it is closed', async () => {
+    const tab = await openTab({ prepare: REFUSE_STORAGE });
+    expect(await tab.getByText('does not let the page save').isVisible()).toBe(true);
+    await tab.getByRole('textbox', { name: 'Code' }).click();
+    await paste(tab, 'raw-api.ts', SENTENCE);
+    const [question] = await Promise.all([tab.waitForEvent('dialog'), tab.close({ runBeforeUnload: true })]);
+    await question.dismiss();
+    expect(await codeIn(tab)).toBe(SENTENCE);
+  });
+
+  test('an archive has only the edited files, and the page names them', async () => {
+    const tab = await openTab();
+    await paste(tab, 'standalone-storage.ts', '// edited, and then a stub again');
+    await paste(tab, 'standalone-storage.ts', stubOf(STORAGE));
+    await paste(tab, 'raw-api.ts', SENTENCE);
+    expect(Object.keys(await download(tab))).toEqual([API]);
+    expect(await tab.locator('#saved').textContent()).toContain(API);
+  });
+
+  test('opening an archive replaces written code only if the student selects it, and never by a stub', async () => {
+    const tab = await openTab();
+    await paste(tab, 'standalone-storage.ts', '// my storage');
+    await paste(tab, 'raw-api.ts', '// my requests');
+    const archive = { [API]: '// archived', [STORAGE]: stubOf(STORAGE), [ELECTION]: '// elected' };
+    await openZip(tab, archive);
+    await tab.getByRole('dialog').or(tab.getByText('replaced')).first().waitFor();
+    expect(await codeIn(tab)).toBe('// my requests');
+    await answer(tab, 'Continue');
+    expect(await download(tab)).toEqual({ [API]: '// my requests', [STORAGE]: '// my storage', [ELECTION]: '// elected' });
+    await openZip(tab, archive);
+    await answer(tab, 'Continue', [API]);
+    await untilShown(tab, '// archived');
+  });
+
+  test('saving in a folder replaces stubs, and written code only if the student selects it', async () => {
+    const tab = await openTab({ isServed: true });
+    const project = { [API]: '// written there', [STORAGE]: stubOf(STORAGE).replaceAll('\n', '\r\n'), [ELECTION]: '// finished' };
+    await writePickedFolder(tab, project);
+    await paste(tab, 'standalone-storage.ts', '// my storage');
+    await paste(tab, 'raw-api.ts', '// my requests');
+    await saveInFolder(tab);
+    await tab.getByRole('dialog').or(tab.getByText('Saved in labs/')).first().waitFor();
+    expect(await readPickedFolder(tab)).toEqual(project);
+    await answer(tab, 'Cancel', [API]);
+    await tab.getByText('Nothing was changed').waitFor();
+    expect(await readPickedFolder(tab)).toEqual(project);
+
+    await saveInFolder(tab);
+    await answer(tab, 'Continue');
+    await tab.getByText(`Saved in labs/: 1 file. Not replaced: ${API}`).waitFor();
+    expect(await readPickedFolder(tab)).toEqual({ ...project, [STORAGE]: '// my storage' });
+
+    await saveInFolder(tab);
+    await answer(tab, 'Continue', [API]);
+    await tab.getByText('Saved in labs/: 1 file. You can').waitFor();
+    expect(await readPickedFolder(tab)).toEqual({ ...project, [API]: '// my requests', [STORAGE]: '// my storage' });
+  });
+});
