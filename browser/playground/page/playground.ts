@@ -5,14 +5,14 @@ import type { Files } from '../program/interface';
 import type { TypeError } from '../types/messages';
 import { AssumedParts } from './assumed-parts';
 import { Editor } from './editor';
-import { filesMenu } from './files-menu';
+import { filesMenu } from './files/files-menu';
 import { Grading } from './grading';
 import type { Place } from './linked-text';
 import { loadGrader } from './load-grader';
-import { SavedFiles } from './saved-files';
-import { StorageWarnings } from './storage-warnings';
+import { SavedFiles } from './files/saved-files';
+import { StorageWarnings } from './files/storage-warnings';
 import { TypeChecker } from './type-checker';
-import { VersionStorage, openStorage, pathOf } from './version-storage';
+import { VersionStorage, openStorage, pathOf } from './files/version-storage';
 
 declare global {
   /** Set by `files.js`: `lab1/raw-api.ts` → text. */

@@ -19,7 +19,8 @@ const ELECTION = 'labs/lab2a/election.ts';
 const SENTENCE = '// the quick brown fox jumps over the lazy dog';
 
 /** The tab learns nothing of other tabs, like one that the browser has frozen. */
-const MISS_EVENTS = "addEventListener('storage', (event) => event.stopImmediatePropagation())";
+const MISS_EVENTS =
+  "for (const name of ['storage', 'visibilitychange']) addEventListener(name, (event) => event.stopImmediatePropagation(), true)";
 const COUNT_WRITES = `globalThis.writes = 0;
   for (const name of ['setItem', 'removeItem']) {
     const write = Storage.prototype[name];

@@ -7,6 +7,7 @@ import { type BrowserContext, type Page, chromium } from 'playwright-core';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM } from '#harness/report/testing/chromium';
+import { decodeText } from '#kit/decode-text';
 
 import { siteAssets } from '../../site-assets';
 import { writeSite } from '../../write-site';
@@ -14,7 +15,7 @@ import { playgroundPage } from '../playground-page';
 
 /** The reference solution of lab1, by the names of its files. */
 export const SOLUTION: Readonly<Record<string, string>> = Object.fromEntries(
-  ['standalone-storage.ts', 'raw-api.ts'].map((name) => [name, readFileSync(join(PROJECT_ROOT, 'reference', 'lab1', name), 'utf8')]),
+  ['standalone-storage.ts', 'raw-api.ts'].map((name) => [name, decodeText(readFileSync(join(PROJECT_ROOT, 'reference', 'lab1', name)))]),
 );
 
 /** The title of a test of lab1 that has 3 points. */

@@ -1,6 +1,6 @@
 import { button, element } from '#harness/report/html/client/element';
 
-import type { Files } from '../program/interface';
+import type { Files } from '../../program/interface';
 
 /** A place to which files are copied: the playground, or a folder. */
 export interface Destination {

@@ -1,6 +1,6 @@
 import { PART_FOLDERS } from '#kit/parts';
 
-import type { Files } from '../program/interface';
+import type { Files } from '../../program/interface';
 
 /**
  * The files of the parts in a folder or an archive, which can be `labs/`, a folder around it, or a whole checkout of TypeKV.

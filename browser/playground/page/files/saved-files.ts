@@ -1,4 +1,4 @@
-import type { Files } from '../program/interface';
+import type { Files } from '../../program/interface';
 import { type Version, includes, latestVersions, vectorAfter } from './file-versions';
 import { mergeTexts } from './merge-texts';
 import type { VersionStorage } from './version-storage';

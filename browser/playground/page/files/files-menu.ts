@@ -1,7 +1,7 @@
 import { button, element } from '#harness/report/html/client/element';
 import { quantity } from '#kit/quantity';
 
-import type { Files } from '../program/interface';
+import type { Files } from '../../program/interface';
 import { downloadZip, pickFolder, readFolder, readZip } from './exchange';
 import { type Copied, replaceFiles } from './replace-files';
 

@@ -2,7 +2,7 @@ import { strToU8, unzipSync, zipSync } from 'fflate';
 
 import { NotText, decodeText } from '#kit/decode-text';
 
-import type { Files } from '../program/interface';
+import type { Files } from '../../program/interface';
 import type { Destination } from './replace-files';
 import { inCheckout, solutionFiles } from './solution-paths';
 
