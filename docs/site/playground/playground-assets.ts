@@ -51,7 +51,10 @@ export async function assetsWithoutTypes(hasReference: boolean): Promise<Readonl
     [`${FOLDER}/debugger.html`, renderDebugger({ run: undefined, ...(await debuggerPrograms()) })],
     ...codeScripts(hasReference),
     // The page needs the text of the program for its workers, and gets it from the function.
-    [`${FOLDER}/grader.js`, `globalThis.TYPEKV_GRADER = { given: ${given}, pages: ${JSON.stringify(pages())}, program: function () {\n${program}\n} };\n`],
+    [
+      `${FOLDER}/grader.js`,
+      `globalThis.TYPEKV_GRADER = { given: ${given}, pages: ${JSON.stringify(pages())}, program: function () {\n${program}\n} };\n`,
+    ],
   ]);
 }
 
