@@ -86,6 +86,8 @@ const maxWorkers = Math.ceil(availableParallelism() * (words.some((word) => word
 module.exports = {
   testTimeout,
   maxWorkers,
+  // On a busy machine, a worker needs more than the default of 500 ms to exit, and jest would report a leak.
+  workerGracefulExitTimeout: 5_000,
   globalTeardown: './tools/jest/exit-after-run.js',
   testSequencer: './tools/jest/slow-first.js',
   projects: namesProject || namesFile ? [unit, acceptance, nightly, graded, own] : [graded],

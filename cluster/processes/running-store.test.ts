@@ -40,6 +40,8 @@ beforeAll(async () => {
   store = await runStore(options, { Store, KvService, transactionCalls }, { initialized: async () => undefined, leads, failed });
   connection = new GrpcConnection(new Map([[1, address]]));
   await elected;
+  // On a busy machine, connecting can take longer than a call allows for it.
+  await connection.reachesAny(20_000);
 });
 
 afterAll(async () => {
