@@ -3,6 +3,7 @@
  * complete solution into the project, and type the commands of the pages.
  */
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -59,6 +60,13 @@ function textsIn(folder: string, name: RegExp): string[] {
   return names.map((each) => readFileSync(join(folder, each), 'utf8'));
 }
 
+function isInstalled(name: string, importer: string): boolean {
+  if (isBuiltin(name)) return true;
+  if (!/^[.#]/.test(name)) return existsSync(join(project.path, 'node_modules', /^(?:@[^/]+\/)?[^/]+/.exec(name)![0]));
+  const path = name.startsWith('#') ? join(home, name.slice(1)) : join(dirname(importer), name);
+  return existsSync(`${path}.ts`) || existsSync(path);
+}
+
 describe('a new project', () => {
   test('no file has a line of the bodies of the reference', () => {
     const given = ['labs', 'kit', 'cluster'].flatMap((folder) => textsIn(join(home, folder), /\.ts$/)).join('\n');
@@ -70,6 +78,21 @@ describe('a new project', () => {
     expect(texts).toContain('export async function rawPut');
     expect(secret.filter((line) => texts.includes(line))).toEqual([]);
     expect(readdirSync(join(home, 'dist', 'site', 'source'))).not.toContain('reference');
+  });
+
+  test('every module that a file of the package imports or loads is installed', () => {
+    const folders = /^(?:browser|cli|cluster|docs.site|grader|harness|kit|releases|sql|tools)\/.*\.[jt]s$/;
+    const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => folders.test(name));
+    // A `require` in a function is not listed: commands use it for what only a checkout has.
+    const imports = /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/gm;
+    const missing = files.flatMap((file) =>
+      [...readFileSync(join(home, file), 'utf8').matchAll(imports)]
+        .map((match) => match[1] ?? match[2] ?? match[3]!)
+        .filter((name) => !isInstalled(name, join(home, file)))
+        .map((name) => `${file}: ${name}`),
+    );
+    expect(files.length).toBeGreaterThan(1_000);
+    expect(missing).toEqual([]);
   });
 
   test('a student installs no tools of people who work on TypeKV', () => {
@@ -157,6 +180,14 @@ describe('a project with a complete solution', () => {
     expect([status, stdout]).toEqual([EXIT.internalError, expect.stringContaining('1 test without a verdict')]);
   });
 
+  test('the stack of an error names the files of the project as the student would type them', async () => {
+    const code = project.read('labs/lab1/raw-api.ts');
+    project.write('labs/lab1/raw-api.ts', code.replace(/function rawPut\(.*\n/, "$&throw new Error('mine');\n"));
+    const { stdout } = await project.run('npx typekv grade lab1 --test put-then-get --no-type-check');
+    project.write('labs/lab1/raw-api.ts', code);
+    expect(stdout).toMatch(/at rawPut \(labs\/lab1\/raw-api\.ts:\d+/);
+  });
+
   test('npm test runs the tests of the student', async () => {
     expect(await project.run('npm test')).toMatchObject({ status: 0, stderr: expect.stringMatching(/^Tests: +1 passed/m) as string });
   });
@@ -209,10 +240,12 @@ describe('an update to an edition with the reference of lab1', () => {
     const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
     const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
     given['package.json'] = JSON.stringify(withoutScripts, null, 2);
-    given['labs/lab1/raw-api.ts'] = given['labs/lab1/raw-api.ts']!.replace('rawGet(storage: Storage,', 'rawGet(store: Storage,');
+    const withOldSignature = (code: string): string => code.replace('rawGet(storage: Storage,', 'rawGet(store: Storage,');
+    given['labs/lab1/raw-api.ts'] = withOldSignature(given['labs/lab1/raw-api.ts']!);
     project.write('.typekv/given-files.json', JSON.stringify(given));
     project.write('package.json', JSON.stringify({ ...withoutScripts, scripts: { mine: 'echo' } }, null, 2));
-    written = project.read('labs/lab1/raw-api.ts');
+    written = withOldSignature(project.read('labs/lab1/raw-api.ts'));
+    project.write('labs/lab1/raw-api.ts', written);
     await student.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --reveal lab1 --out typekv-2.tgz`);
     printed = await project.output('npx typekv update ../typekv-2.tgz');
   });

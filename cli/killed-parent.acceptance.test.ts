@@ -8,6 +8,8 @@ import { inDelete } from '#grader/run/testing/broken-solution';
 import { startTypekv } from '#cli/testing/run-typekv';
 
 const TIMEOUT_MS = 240_000;
+/** At least a minute. */
+const TRIES_MAX = 600;
 
 /** A process that has ended and that nobody has waited for is no longer running. */
 function processes(): { id: number; parent: number; command: string }[] {
@@ -32,7 +34,7 @@ test(
     const started = children();
     child.kill('SIGKILL');
     const left = (): string[] => processes().flatMap(({ id, command }) => (started.includes(id) ? [command] : []));
-    while (left().length > 0) await soon();
+    for (let tries = 0; tries < TRIES_MAX && left().length > 0; tries++) await soon();
     spinning.discard();
     expect(left()).toEqual([]);
   },

@@ -9,7 +9,7 @@ import { run as soakProtocol } from '#harness/self-tests/primary-backup/soak';
 import { pingPong } from '#harness/self-tests/bench/ping-pong';
 import type { ClusterFigure } from '#cli/bench/cluster/alternate';
 import { ClusterBench } from '#cli/bench/cluster/cluster-bench';
-import { Interrupted, unlessInterrupted } from '#cli/bench/interrupted';
+import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import { manyRegions } from '#cli/bench/many-regions';
 import { storeSimulation } from '#cli/bench/store-simulation';
 import { commitLatencies, transactionsPerSecond } from '#cli/bench/transactions';

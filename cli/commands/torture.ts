@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
-import { Interrupted, unlessInterrupted } from '#cli/bench/interrupted';
+import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { assumeOption, integer, positiveInteger, workingSolutionOption } from '#cli/options';

@@ -22,7 +22,9 @@ describe('a site', () => {
     });
     expect(await project.build(['docs/index.md', 'docs/deep/one.md', 'RULES.md'])).toBe(3);
     expect(page('index.html')).toContain('<a href="deep/one.html#a-part">one</a>');
-    expect(page('deep/one.html')).toContain('<a href="../index.html">home</a>, <a href="one.html#a-part">here</a>, <a href="../rules.html">');
+    expect(page('deep/one.html')).toContain(
+      '<a href="../index.html">home</a>, <a href="one.html#a-part">here</a>, <a href="../rules.html">',
+    );
     expect(page('deep/one.html')).toContain('<h2 id="a-part"');
   });
 
@@ -50,11 +52,15 @@ describe('a site', () => {
   });
 
   test('has notes, questions, and closed hints', async () => {
-    project = new SmallProject({ 'docs/index.md': '# H\n\n::: note\none\n:::\n\n::: question Why?\ntwo\n:::\n\n::: hint 1. A <question>\n*three*\n:::\n' });
+    project = new SmallProject({
+      'docs/index.md': '# H\n\n::: note\none\n:::\n\n::: question Why?\ntwo\n:::\n\n::: hint 1. A <question>\n*three*\n:::\n',
+    });
     await project.build(['docs/index.md']);
     expect(page('index.html')).toContain('<p class="box-title">Note</p>\n<p>one</p>');
     expect(page('index.html')).toContain('<p class="box-title">Why?</p>\n<p>two</p>');
-    expect(page('index.html')).toContain('<details class="hint"><summary>1. A &lt;question&gt;</summary>\n<p><em>three</em></p>\n</details>');
+    expect(page('index.html')).toContain(
+      '<details class="hint"><summary>1. A &lt;question&gt;</summary>\n<p><em>three</em></p>\n</details>',
+    );
   });
 
   test('has a search index of all sections, as a script', async () => {
@@ -85,16 +91,40 @@ test('a folder that cannot be written is refused before the pages are read', asy
 
 describe('a document with a mistake is refused with file and line', () => {
   const CASES = [
-    ['a link to a missing page', '# H\n\ntext\nand [a](gone.md)\n', "docs/index.md:4: the file docs/gone.md does not exist (link to 'gone.md')"],
+    [
+      'a link to a missing page',
+      '# H\n\ntext\nand [a](gone.md)\n',
+      "docs/index.md:4: the file docs/gone.md does not exist (link to 'gone.md')",
+    ],
     ['a link to a missing heading', '# H\n\n[a](#gone)\n', "docs/index.md:3: docs/index.md has no heading 'gone' (link to '#gone')"],
-    ['a link in a table', '# H\n\n| a |\n| --- |\n| b |\n| [a](gone.md) |\n', "docs/index.md:6: the file docs/gone.md does not exist (link to 'gone.md')"],
+    [
+      'a link in a table',
+      '# H\n\n| a |\n| --- |\n| b |\n| [a](gone.md) |\n',
+      "docs/index.md:6: the file docs/gone.md does not exist (link to 'gone.md')",
+    ],
     ['a link out of the project', '# H\n\n[a](../../etc)\n', "docs/index.md:3: the file ../etc does not exist (link to '../../etc')"],
-    ['a link to another host', '# H\n\n[a](https://example.com/)\n', "docs/index.md:3: links to addresses outside the project are not allowed (link to 'https://example.com/')"],
+    [
+      'a link to another host',
+      '# H\n\n[a](https://example.com/)\n',
+      "docs/index.md:3: links to addresses outside the project are not allowed (link to 'https://example.com/')",
+    ],
     ['an image', '# H\n\n![a](a.png)\n', "docs/index.md:3: only pictures of figures are supported (image 'a.png')"],
-    ['a link to a folder', '# H\n\n[a](../docs)\n', "docs/index.md:3: docs is a folder: link to a file in it, or write its name without a link (link to '../docs')"],
+    [
+      'a link to a folder',
+      '# H\n\n[a](../docs)\n',
+      "docs/index.md:3: docs is a folder: link to a file in it, or write its name without a link (link to '../docs')",
+    ],
     ['an unknown container', '# H\n\n::: nots\nx\n:::\n', 'docs/index.md:3: unknown container: ::: nots'],
-    ['graded tests of an unknown part', '# H\n\n::: graded-tests lab9\n:::\n', `docs/index.md:3: unknown part 'lab9'. Available parts: ${PARTS.map(({ name }) => name).join(', ')}`],
-    ['code without a language', '# H\n\n```\nx\n```\n', "docs/index.md:3: unknown language of a code block: ''. Available languages: ts, js, json, console, xml, diff, proto, sql, yaml, text"],
+    [
+      'graded tests of an unknown part',
+      '# H\n\n::: graded-tests lab9\n:::\n',
+      `docs/index.md:3: unknown part 'lab9'. Available parts: ${PARTS.map(({ name }) => name).join(', ')}`,
+    ],
+    [
+      'code without a language',
+      '# H\n\n```\nx\n```\n',
+      "docs/index.md:3: unknown language of a code block: ''. Available languages: ts, js, json, console, xml, diff, proto, sql, yaml, text",
+    ],
     ['no title', 'text\n', 'docs/index.md:1: expected a title (# Title) as the first heading'],
   ] as const;
 

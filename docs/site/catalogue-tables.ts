@@ -32,12 +32,21 @@ function testRow(test: GradedTest): string[] {
 /** The parts of the course with their points, or with the word `optional` the other parts. The links are those of a page in `docs/`. */
 export function partsTable([kind]: readonly string[]): string {
   const parts = kind === 'optional' ? PARTS.filter((part) => part.optional === true) : COURSE_PARTS;
-  return htmlTable({ label: kind === 'optional' ? 'Optional parts' : 'Parts', columns: ['Part', 'Title', 'Tests', 'Points'], rows: parts.map(partRow) });
+  return htmlTable({
+    label: kind === 'optional' ? 'Optional parts' : 'Parts',
+    columns: ['Part', 'Title', 'Tests', 'Points'],
+    rows: parts.map(partRow),
+  });
 }
 
 function partRow({ name, title, page }: Part): string[] {
   const tests = testsOf(name);
-  return [cell(`<a href="${page}.html">${escapeMarkup(name)}</a>`), cell(escapeMarkup(title)), numberCell(tests.length), numberCell(pointsOf(tests))];
+  return [
+    cell(`<a href="${page}.html">${escapeMarkup(name)}</a>`),
+    cell(escapeMarkup(title)),
+    numberCell(tests.length),
+    numberCell(pointsOf(tests)),
+  ];
 }
 
 function testsOf(part: string): readonly GradedTest[] {

@@ -33,7 +33,9 @@ function fieldOf(member: ts.TypeElement, source: ts.SourceFile): Field {
   const comments = ts.getJSDocCommentsAndTags(member).filter(ts.isJSDoc);
   const comment = comments.map((doc) => ts.getTextOfJSDocComment(doc.comment) ?? '').join(' ');
   const type = ts.isPropertySignature(member) ? (member.type?.getText(source) ?? '') : '';
-  const parameters = ts.isMethodSignature(member) ? `(${member.parameters.map((parameter) => parameter.name.getText(source)).join(', ')})` : '';
+  const parameters = ts.isMethodSignature(member)
+    ? `(${member.parameters.map((parameter) => parameter.name.getText(source)).join(', ')})`
+    : '';
   return { name: `${member.name?.getText(source) ?? ''}${parameters}`, type, comment: comment.replace(/\s+/g, ' ').trim() };
 }
 

@@ -70,7 +70,8 @@ function targetOf(href: string, from: Document, { root, documents, published }: 
   const fragment = anchor === '' ? '' : `#${anchor}`;
   const document = documents.get(file);
   if (document === undefined) return sourceTarget(root, file, fragment);
-  if (anchor !== '' && !document.headings.some((heading) => heading.anchor === anchor)) return { problem: `${file} has no heading '${anchor}'` };
+  if (anchor !== '' && !document.headings.some((heading) => heading.anchor === anchor))
+    return { problem: `${file} has no heading '${anchor}'` };
   if (path === '' && fragment !== '') return { page: outputPath(from.file), fragment };
   return { page: outputPath(published.has(file) ? file : 'docs/index.md'), fragment: published.has(file) ? fragment : '' };
 }

@@ -43,12 +43,15 @@ test('no page contains an anchor twice', () => {
   }
 });
 
-test.each(CATALOGUE.map((test) => [test.id, test.docsAnchor, test.part]))('the property of %s is explained under the heading #%s', (_, anchor, part) => {
-  const { page } = PARTS.find(({ name }) => name === part)!;
-  const html = readFileSync(join(output, `${page}.html`), 'utf8');
-  const properties = html.slice(0, html.indexOf('id="the-graded-tests"'));
-  expect(properties).toContain(`<h3 id="${anchor}">`);
-});
+test.each(CATALOGUE.map((test) => [test.id, test.docsAnchor, test.part]))(
+  'the property of %s is explained under the heading #%s',
+  (_, anchor, part) => {
+    const { page } = PARTS.find(({ name }) => name === part)!;
+    const html = readFileSync(join(output, `${page}.html`), 'utf8');
+    const properties = html.slice(0, html.indexOf('id="the-graded-tests"'));
+    expect(properties).toContain(`<h3 id="${anchor}">`);
+  },
+);
 
 test.each(ALL_ANCHORS)('a property is explained at %s', (place) => {
   const [page, anchor] = place.split('#');
@@ -64,7 +67,10 @@ test.each(PARTS.map((part) => [part.name, part.page]))('the page of %s shows all
 
 test('the home page shows the points of every part', () => {
   const html = readFileSync(join(output, 'index.html'), 'utf8');
-  const points = [...html.matchAll(/<a href="\w+\.html">(\w+)<\/a><\/td>.*<td class="number">(\d+)<\/td><\/tr>/g)].map((row) => [row[1], Number(row[2])]);
+  const points = [...html.matchAll(/<a href="\w+\.html">(\w+)<\/a><\/td>.*<td class="number">(\d+)<\/td><\/tr>/g)].map((row) => [
+    row[1],
+    Number(row[2]),
+  ]);
   const sumOf = (name: string): number => CATALOGUE.filter(({ part }) => part === name).reduce((sum, test) => sum + test.points, 0);
   expect(points).toEqual(PARTS.map(({ name }) => [name, sumOf(name)]));
 });
@@ -72,7 +78,9 @@ test('the home page shows the points of every part', () => {
 test('the reference of the results has a row for every field', () => {
   const source = readFileSync(join(PROJECT_ROOT, 'grader', 'run', 'results.ts'), 'utf8');
   const fields = [...source.matchAll(/^ {2}readonly (\w+)\??:/gm)].map((match) => match[1]!);
-  const rows = readFileSync(join(PROJECT_ROOT, 'docs', 'grading.md'), 'utf8').split('\n').filter((line) => line.startsWith('| `'));
+  const rows = readFileSync(join(PROJECT_ROOT, 'docs', 'grading.md'), 'utf8')
+    .split('\n')
+    .filter((line) => line.startsWith('| `'));
   const named = rows.map((row) => row.split(' | ')[0]!).join('\n');
   expect(fields.length).toBeGreaterThan(15);
   expect(fields.filter((field) => !named.includes(`\`${field}\``))).toEqual([]);

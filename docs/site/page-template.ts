@@ -105,6 +105,8 @@ function neighbours({ previous, next, page }: PageParts): string {
 function contents(headings: readonly Heading[]): string {
   const shown = headings.filter(({ level }) => level === 2 || level === 3);
   if (shown.length < 2) return '<div></div>';
-  const items = shown.map(({ level, anchor, text }) => `<li class="level-${level}"><a href="#${escapeMarkup(anchor)}">${escapeMarkup(text)}</a></li>`);
+  const items = shown.map(
+    ({ level, anchor, text }) => `<li class="level-${level}"><a href="#${escapeMarkup(anchor)}">${escapeMarkup(text)}</a></li>`,
+  );
   return `<nav class="contents" aria-label="On this page">\n<h2>On this page</h2>\n<ul>\n${items.join('\n')}\n</ul>\n</nav>`;
 }

@@ -38,7 +38,9 @@ export function updateTables(root: string, files: readonly string[]): void {
 
 /** @param html a table of `htmlTable` */
 function markdownTable(html: string): string {
-  const rows = [...html.matchAll(/<tr>(.*?)<\/tr>/g)].map(([, row]) => [...row!.matchAll(/<t[dh][^>]*>(.*?)<\/t[dh]>/g)].map(([, cell]) => markdownOf(cell!)));
+  const rows = [...html.matchAll(/<tr>(.*?)<\/tr>/g)].map(([, row]) =>
+    [...row!.matchAll(/<t[dh][^>]*>(.*?)<\/t[dh]>/g)].map(([, cell]) => markdownOf(cell!)),
+  );
   const [head, ...others] = rows.map((cells) => `| ${cells.join(' | ')} |`);
   return [head, `|${' --- |'.repeat(rows[0]!.length)}`, ...others].join('\n');
 }

@@ -3,6 +3,7 @@ import { join, relative, sep } from 'node:path';
 import type { EarlyAnswer } from '#harness/simulation/early-answers';
 import type { RefusedCall } from '#harness/simulation/refused-calls';
 import { FLOOD_SENTENCE } from '#harness/trace/traffic';
+import { showPath } from '#harness/workers/loader/show-path';
 
 import { callInSource } from './call-in-source';
 import { similarName } from './similar-name';
@@ -42,7 +43,11 @@ export function studentView(message: string, options: StudentViewOptions): strin
   const given = similar === undefined ? lines.filter((line) => isFrame(line) && !isInternal(line, root)) : [];
   const isThrown = similar === undefined && lines.some(isFrame);
   const place = frames.length > 0 ? frames : [...given, ...(isThrown ? nearestPlace(options) : [])];
-  return [...text, ...place].map((line) => line.replaceAll(root + sep, relativePrefix(root))).join('\n');
+  const withShortPaths = solution.reduce(
+    (all, folder) => all.replaceAll(folder + sep, () => showPath(folder) + sep),
+    [...text, ...place].join('\n'),
+  );
+  return withShortPaths.replaceAll(root + sep, () => relativePrefix(root));
 }
 
 /** Given code threw, probably because of a value of the solution: where the solution was last, or what the test had called. */

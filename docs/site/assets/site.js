@@ -91,7 +91,11 @@
     const link = element('a', '', '');
     link.href = `${root}/${address}`;
     link.tabIndex = -1;
-    link.append(element('strong', '', section), element('span', 'result-page', section === page ? '' : page), element('span', 'result-text', excerpt));
+    link.append(
+      element('strong', '', section),
+      element('span', 'result-page', section === page ? '' : page),
+      element('span', 'result-text', excerpt),
+    );
     item.append(link);
     return item;
   }
@@ -101,7 +105,8 @@
   async function search() {
     await loadIndex();
     const text = input.value.trim();
-    const found = text === '' ? [] : index.search(text, { prefix: true, fuzzy: 0.15, boost: { section: 3, page: 1.5 } }).slice(0, RESULTS_MAX);
+    const found =
+      text === '' ? [] : index.search(text, { prefix: true, fuzzy: 0.15, boost: { section: 3, page: 1.5 } }).slice(0, RESULTS_MAX);
     results.replaceChildren(...found.map(resultItem));
     if (text !== '' && found.length === 0) results.append(element('li', 'nothing', `No results for “${text}”.`));
     show(text !== '');
