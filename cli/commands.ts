@@ -28,7 +28,7 @@ const ALL: Readonly<Record<string, string>> = {
   update: 'Bring a newer TypeKV into your project, and keep your code.',
   pack: 'Write TypeKV as a package for a class, with or without solutions.',
   gradescope: 'Write the archive with which Gradescope grades submissions.',
-  parts: 'List the parts of the course, or check that each part is complete.',
+  parts: 'List the parts of the course.',
   bench: 'Measure the figures of docs/performance.md.',
   stubs: 'Generate labs/ from reference/.',
   proto: 'Generate the code of the wire messages and services.',

@@ -48,7 +48,7 @@ async function torture({ faults, solution, assume, keep = false, ...flags }: Tor
   const program = storeProgram(solution, { assume });
   if (!program.changesRegions) {
     const advice = hasReferenceOf(CLUSTER_LABS) ? 'Add --solution reference.' : 'Write labs 1 to 4 first.';
-    throw new UsageError(`the code of ${solution} has no lab3, or has stubs in it. ${advice}`);
+    throw new UsageError(`The code of ${solution} has no lab3, or has stubs in it. ${advice}`);
   }
   const { kinds, leftOut } = possibleFaults(faults);
   for (const line of leftOut) print(`left out    ${line}`);

@@ -1,8 +1,8 @@
 import { type Edition, thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
-import { PART_FOLDERS } from '#kit/parts';
 
 import { BrokenDocs } from './broken-docs';
+import { hasLiveFigures } from './edition-page';
 import { figureAssets, hasFigure } from './figures';
 import { type Highlighter, shikiHighlighter } from './markdown';
 import { NAVIGATION, type NavigationGroup, PACKAGE_NAVIGATION } from './navigation';
@@ -46,8 +46,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const pages = renderPages(library, sidebar, root, edition);
   if (playground !== undefined) pages.set(PLAYGROUND_PAGE, playgroundPage(sidebar));
   if (output === undefined) return pages.size;
-  const isLive = edition.reference.size === PART_FOLDERS.length;
-  const figures = [...pages.values()].some(hasFigure) ? await figureAssets(isLive ? 'live' : 'recorded') : [];
+  const figures = [...pages.values()].some(hasFigure) ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded') : [];
   const loaded = (await playground?.()) ?? [];
   writeSite(output, new Map([...pages, ...siteAssets(library.published), ...figures, ...loaded]));
   return pages.size;

@@ -6,9 +6,11 @@
  *     <!-- if CONDITION -->a passage<!-- else: the text for other editions -->
  *     | a row of a table, or an item of a list <!-- only if CONDITION --> |
  *
- * The conditions are `checkout`, `reference` (of any part), and `reference lab1,lab2a` (of all these parts).
+ * The conditions are `checkout`, `reference` (of any part), `reference lab1,lab2a` (of all these parts), and `live` (figures run the reference
+ * and have buttons; otherwise they play recorded runs).
  */
 import { CLUSTER_LABS, type Edition, hasReferenceOf } from '#grader/edition';
+import { LABS } from '#kit/parts';
 
 const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
 /** The innermost passage: passages can be nested. */
@@ -32,10 +34,16 @@ function withPassagesOf(edition: Edition, page: string): string {
   return text === page ? text : withPassagesOf(edition, text);
 }
 
+/** A live figure contains the code of the reference, so an edition must have all of it. */
+export function hasLiveFigures(edition: Edition): boolean {
+  return hasReferenceOf(LABS, edition);
+}
+
 /** `undefined` for an unknown condition. */
 function choose(edition: Edition, condition: string, ifTrue: string, ifFalse: string): string | undefined {
   const [name, parts] = condition.split(' ');
   if (name === 'checkout') return edition.isCheckout ? ifTrue : ifFalse;
+  if (name === 'live') return hasLiveFigures(edition) ? ifTrue : ifFalse;
   if (name !== 'reference') return undefined;
   return (parts === undefined ? edition.reference.size > 0 : hasReferenceOf(parts.split(','), edition)) ? ifTrue : ifFalse;
 }

@@ -6,6 +6,7 @@ import { primaryBackup } from '#harness/self-tests/primary-backup/scenario';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
+import { NotImplemented } from '#kit/errors';
 
 import { Session } from './session';
 import { unexpectedFaults } from './unexpected-faults';
@@ -124,4 +125,16 @@ test('a test without events is refused: there is nothing to decide', async () =>
   const test = { id: 'calls', title: 'calls', faults: [], run: () => Promise.resolve() };
   const session = new Session({ test, code: codeOf(), seed: 1, variation: {} });
   expect(await session.open()).toMatchObject({ kind: 'refused', message: expect.stringContaining('only calls functions') });
+});
+
+test('a free run that fails at its start says why, and names no graded test', async () => {
+  const test = {
+    id: 'lab2ac/free-run-5-1',
+    title: 'free',
+    faults: [],
+    run: () => Promise.reject(new NotImplemented('lab2a: becomeFollower')),
+  };
+  const session = new Session({ test, code: codeOf(), seed: 1, variation: {} });
+  const message = 'The run failed before its first event: not implemented yet: lab2a: becomeFollower';
+  expect(await session.open()).toEqual({ kind: 'refused', message });
 });

@@ -44,7 +44,9 @@ export interface SessionOptions {
   readonly onStart?: SteppedRunOptions['onStart'];
 }
 
-function nothingToDecide(id: string): string {
+function nothingToDecide(id: string, end: End): string {
+  // A free run is no graded test, so `grade` does not know it. It has events unless it fails at its start.
+  if (id.includes('/free-run-')) return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
   return (
     'This test only calls functions of the solution, so there is nothing to decide. If it fails, its report shows each call. ' +
@@ -67,7 +69,7 @@ export class Session {
     const decisions = variation.decisions ?? [];
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
-    if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id) };
+    if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run)) };
     return { kind: 'opened', title: test.title, steps: run.step, end: this.endOf(run), decisions, trace: traceAfter(run, 0) };
   }
 
