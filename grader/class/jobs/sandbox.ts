@@ -24,7 +24,7 @@ const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/etc/ld.so.cache', '
 const OWN = [
   ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'sql', 'releases', 'harness', 'tools', 'labs'],
   ...['compiled', 'bytecode', 'solution-code'].map((name) => `.cache/${name}`),
-  ...['cache-folder', 'file-error', 'root', 'usage-error'].map((name) => `grader/${name}.ts`),
+  ...['cache-folder', 'edition', 'file-error', 'root', 'usage-error', 'version'].map((name) => `grader/${name}.ts`),
   ...['catalogue', 'class', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
 ];
 
