@@ -1,4 +1,4 @@
-import { CommanderError } from 'commander';
+import { type Command, CommanderError } from 'commander';
 
 import { guardOutput } from '#cluster/processes/process-output';
 import { isFileError, reasonOf } from '#grader/file-error';
@@ -36,14 +36,17 @@ async function run(words: readonly string[], load: typeof loadCommand): Promise<
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode !== 0) throw new UsageError(`${messageOf(error)}${command.helpInformation().trimEnd()}`);
+    if (error.exitCode !== 0) throw new UsageError(messageOf(error, command));
   }
   return code;
 }
 
-function messageOf({ code, message }: CommanderError): string {
+/** The whole help would push the message out of a small terminal. */
+function messageOf({ code, message }: CommanderError, command: Command): string {
   // No command: the help alone says everything.
-  return code === 'commander.help' ? '' : `${message.replace(/^error: /, '')}\n\n`;
+  if (code === 'commander.help') return command.helpInformation().trimEnd();
+  const words = command.parent === null ? command.name() : `${command.parent.name()} ${command.name()}`;
+  return `${message.replace(/^error: /, '')}\nFor help, run: ${words} --help`;
 }
 
 /** Errors that are about a solution, not about TypeKV. */

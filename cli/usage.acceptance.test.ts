@@ -8,16 +8,15 @@ import { runNpm, runNpx, runTypekv } from './testing/run-typekv';
 test.concurrent.each([
   ['an unknown part', ['grade', 'lab9'], ["'lab9'", 'lab1']],
   ['an unknown part to assume', ['grade', '--assume', 'lab9'], ["'lab9'", 'lab1']],
-  [
-    'an unknown option',
-    ['grade', 'lab1', '--sed', '7'],
-    ["unknown option '--sed'", 'Did you mean --seed?', 'Usage: npx typekv grade', '--seed-base <n>'],
-  ],
+  ['an unknown option', ['grade', 'lab1', '--sed', '7'], ["unknown option '--sed'", 'Did you mean --seed?', 'npx typekv grade --help']],
   ['an unknown test', ['grade', 'lab1', '--test', 'nonesuch'], ["No test matches 'nonesuch'", 'lab1/put-then-get: ']],
   ['a seed that is not a number', ['grade', 'lab1', '--seed', 'seven'], ["argument 'seven' is invalid. Expected a whole number."]],
   ['an option without its value', ['grade', 'lab1', '--seed'], ["option '--seed <n>' argument missing"]],
   ['no workers', ['grade', 'lab1', '--workers', '0'], ['Expected a whole number above 0.']],
-  ['an unknown command', ['grad'], ["unknown command 'grad'", 'Did you mean grade?', 'Commands:']],
+  ['an unknown command', ['grad'], ["unknown command 'grad'", 'Did you mean grade?', 'npx typekv --help']],
+  ['a part without its prefix', ['grade', '2b'], ["Unknown part '2b'. Did you mean lab2b?"]],
+  ['a part in capitals', ['grade', 'Lab-2B'], ['Did you mean lab2b?']],
+  ['the folder of a part', ['grade', 'labs/lab2a/'], ['Did you mean lab2a?']],
   ['no command', [], ['Commands:', 'Options of a command: npx typekv COMMAND --help']],
   ['a solution that does not exist', ['grade', '--solution', '/no/such/folder'], ['/no/such/folder']],
   ['a solution without parts', ['grade', '--solution', '/bin'], ['labs/lab1/']],
@@ -46,6 +45,11 @@ test.concurrent.each([
   expect([message, 'EUNKNOWNCONFIG'].filter((text) => stderr.includes(text))).toHaveLength(1);
   // Nothing was graded.
   expect(stdout).not.toContain('points');
+});
+
+test('the suggestion for a mistyped command does not scroll away', async () => {
+  const { stderr } = await runTypekv('grad');
+  expect(stderr).toBe("unknown command 'grad'\n(Did you mean grade?)\nFor help, run: npx typekv --help\n");
 });
 
 test('npx passes options on', async () => {

@@ -152,10 +152,10 @@ class Grading {
     await this.reports.writeAll([...this.finished], () => performance.now() > this.reportsEndAt);
     const results = this.results();
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
+    process.stdout.write(printMissingParts(results, styleFor(process.stdout).columns));
     process.stdout.write(printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && results.earned < results.possible)
       process.stdout.write(NOT_SHRUNK);
-    process.stdout.write(printMissingParts(results, styleFor(process.stdout).columns));
     this.known.save(results, this.types);
     if (this.hasDefaultSeeds) new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));

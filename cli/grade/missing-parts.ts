@@ -13,5 +13,5 @@ export function printMissingParts({ parts }: Pick<GradeResults, 'parts'>, column
   if (missing === undefined) return '';
   const otherwise = hasReferenceOf([missing.folder]) ? ', or use its reference with --assume' : '';
   const advice = `The tests also need ${missing.folder}, an earlier part. Write it first${otherwise}. The beginning of the page names all such parts.`;
-  return `${wrap(advice, columns).join('\n')}\n`;
+  return `${wrap(advice, columns).join('\n')}\n\n`;
 }

@@ -65,7 +65,7 @@ export function handleMessage(state: RaftState, message: Message): void {
 /** For leaders. The sender is alive. It may still be working on the appends, so they are not repeated. */
 export function countHeartbeatResponse(state: RaftState, message: Message): void {
   handleHeartbeatResponse(state, message);
-  if (state.config.readsWithoutLog) countResponse(state, message);
+  if (state.config.readsWithoutLog) quorumOf(state).recording(state, () => countResponse(state, message));
 }
 
 function receiveHeartbeatResponse(state: RaftState, message: Message): void {

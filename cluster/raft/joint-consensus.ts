@@ -19,7 +19,10 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { learnCommitted } from './learn-committed';
 
-/** An earlier part handles an answer: a vote or a pre-vote. It cannot find a majority, because half of the members do not exist. */
+/**
+ * An earlier part handles an answer: a vote, a pre-vote, or the response to a heartbeat. It may count a majority of all members itself. We add phantom
+ * members so that its count never succeeds, and the joint quorum decides instead.
+ */
 export function recordAnswer(state: RaftState, record: () => void): void {
   const { members } = state;
   state.members = [...members, ...members.map((id) => -id)];
@@ -85,16 +88,22 @@ export function prepareQuorumCheck({ config, electionElapsed, progress, confStat
   for (const ofMember of progress.values()) ofMember.active = isActive;
 }
 
-/** Confirms reads without the log: `act` counts one majority of the nodes that have answered. It sees answers of all members or of none. */
+/**
+ * Confirms reads without the log. lab5b counts one majority of all members. So while a round is in flight, we show it the answers of all members if
+ * the voters have a majority, and otherwise none. A new round is recognized by its number: lab5b may replace the set of answers, or clear it.
+ */
 export function confirming(state: RaftState, act: () => void): void {
   const { reads, confState, members } = state;
-  const { answered } = reads;
-  const seen = new Set(hasMajority(confState, (node) => answered.has(node)) ? members : []);
-  reads.answered = seen;
+  const { answered, round } = reads;
+  const isConfirmed = (): boolean => reads.confirming.length > 0 && hasMajority(confState, (node) => reads.answered.has(node));
+  if (reads.confirming.length > 0) reads.answered = new Set(isConfirmed() ? members : []);
   act();
-  if (reads.answered === seen) reads.answered = answered;
-  // A new round has begun. The only voter needs no answer.
-  else if (hasMajority(confState, (node) => reads.answered.has(node))) confirming(state, act);
+  if (reads.round === round) {
+    if (reads.confirming.length > 0) reads.answered = answered;
+  } else if (isConfirmed()) {
+    // The leader is the only voter, so the new round needs no answer.
+    confirming(state, act);
+  }
 }
 
 /** The node handles a snapshot. If it replaces the log, it also replaces the configuration. */

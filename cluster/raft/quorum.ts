@@ -32,7 +32,7 @@ export interface Quorum {
   committing<Result>(state: RaftState, act: () => Result): Result;
   /** The node handles a message of any term. */
   receiving(state: RaftState, message: Message, handle: () => void): void;
-  /** The node learns a vote. */
+  /** The node records an answer that counts for a majority. */
   recording(state: RaftState, act: () => void): void;
   /** The node confirms reads. */
   confirming(state: RaftState, act: () => void): void;

@@ -90,6 +90,9 @@ function refuseHalfFolders(assumed: ReadonlySet<string>): void {
 function resolve(name: string): readonly Part[] {
   const parts = partsNamed(name);
   if (parts !== undefined) return parts;
+  // `2b`, `Lab-2B`, `labs/lab2b/`
+  const meant = `lab${name.toLowerCase().replaceAll(/labs?|part|[\W_]/g, '')}`;
+  if (partsNamed(meant) !== undefined) throw new UsageError(`Unknown part '${name}'. Did you mean ${meant}?`);
   throw new UsageError(`Unknown part '${name}'. Available parts: ${PARTS.map((part) => part.name).join(', ')}.`);
 }
 

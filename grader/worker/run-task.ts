@@ -34,25 +34,26 @@ import {
   type TaskResult,
 } from './task';
 
-let failRunning: (describe: () => unknown) => void = () => undefined;
-/** For a run's options: its first failure outside of it ends it. Others cost nothing: a description needs the source map, and there can be thousands. */
+let failRunning: (error: unknown) => void = () => undefined;
+/** Whether a rejection has ended the current run. Later ones are not described: that needs the source map, and there can be thousands. */
+let hasRejected = false;
+
+/** For a run's options: `fail` gets the errors that happen outside of the run's own calls. */
 export function onStart(fail: (error: unknown) => void): void {
-  let hasFailed = false;
-  failRunning = (describe) => {
-    if (hasFailed) return;
-    hasFailed = true;
-    fail(describe());
-  };
+  failRunning = fail;
+  hasRejected = false;
 }
 
-/** An unhandled rejection in the solution: it ends the current run. */
+/** An unhandled rejection in the solution. It ends the current run, unless it is an injected fault: the run survives any number of these. */
 export function unhandledRejection(error: unknown): void {
-  failRunning(() => (errorName(error) === 'TypeKVError' ? error : describeRejection(error)));
+  if (errorName(error) === 'TypeKVError') return failRunning(error);
+  if (!hasRejected) failRunning(describeRejection(error));
+  hasRejected = true;
 }
 
 /** An exception in a callback, which nothing could catch: it ends the current run. */
 export function uncaughtException(error: unknown): void {
-  failRunning(() => error);
+  failRunning(error);
 }
 
 function describeRejection(error: unknown): Error {

@@ -17,7 +17,7 @@ export function injectMutant({ file }: Pick<Mutant, 'file'>, folder: string): st
   if (!/^diff --git /m.test(patch))
     return 'The patch contains no diff. Commit the reference before you edit it: git diff shows only changes to committed files.';
   try {
-    writeFiles(folder, applyPatch(patch, reference()));
+    writeFiles(folder, applyPatch(patch, referenceFiles()));
     return undefined;
   } catch (error) {
     if (error instanceof PatchRefused) return `The patch does not apply: ${error.message}`;
@@ -28,7 +28,7 @@ export function injectMutant({ file }: Pick<Mutant, 'file'>, folder: string): st
 let files: Files | undefined;
 
 /** Read once: a zoo run injects hundreds of mutants, and an edit in the meantime must not mix two versions. */
-function reference(): Files {
+export function referenceFiles(): Files {
   return (files ??= new Map(sourceFiles().map((path) => [path, decodeText(readFileSync(join(PROJECT_ROOT, path)))])));
 }
 

@@ -129,7 +129,7 @@ export class Simulation {
   failWith(error: unknown): void {
     const handle = this.expected.get(error);
     if (handle !== undefined) return handle();
-    this.fail(RunFailed.is(error) ? error : failureFrom(error));
+    if (this.failure === undefined) this.fail(RunFailed.is(error) ? error : failureFrom(error));
   }
 
   /** `error` is an injected fault. If the solution does not catch it, `handle` is called instead of ending the run. */

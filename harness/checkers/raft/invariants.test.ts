@@ -6,6 +6,7 @@ import type { RunFailed } from '#harness/scenario/verdict';
 
 import type { DurableLog } from './durable-log';
 import { raftInvariants } from './invariants';
+import { CommittedByMajority } from './invariants/committed-by-majority';
 import { LeaderCompleteness } from './invariants/leader-completeness';
 import { MessagesUnchanged } from './invariants/messages-unchanged';
 import { Monotonic } from './invariants/monotonic';
@@ -176,6 +177,15 @@ test('commit: a leader commits an entry that no majority of the members has, or 
   expect(violatedBy([...elected, stored, { node: 1, ...entry, commit: 1 }])).toEqual(['commit']);
   expect(violatedBy([...elected, stored, { node: 1, ...entry, commit: 2 }])).toEqual([]);
   expect(violatedBy([...elected, { ...stored, start: 2, startTerm: 2, log: log([]) }, { node: 1, ...entry, commit: 2 }])).toEqual([]);
+});
+
+test('commit: if a leader commits a change of members and applies it in one event, the members before the change decide', () => {
+  const before = leader(1, 2, { log: log([1, 2]) });
+  const added = { ...before, members: [1, 2], commit: 2 };
+  const commits = (...views: Partial<NodeView>[]): string[] => check(new CommittedByMajority(() => emptyLog()), views);
+  expect(commits(before, added)).toEqual([]);
+  expect(commits({ ...before, members: [1, 3] }, added)).toEqual(['commit']);
+  expect(commits(before, { ...added, commit: 0 }, added)).toEqual(['commit']);
 });
 
 test('election safety: two nodes are leader in one term', () => {

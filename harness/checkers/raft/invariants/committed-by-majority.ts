@@ -18,10 +18,11 @@ export class CommittedByMajority implements RaftInvariant {
     if (term !== undefined && !this.hadMajority(before!, after, term)) this.checkCommit(after, term);
   }
 
-  /** With joint consensus, a host can apply a change in the event that commits it. Then the voters before it have decided. */
-  private hadMajority({ groups }: NodeView, after: NodeView, term: number): boolean {
-    if (groups === undefined || groups === after.groups || term !== after.term) return false;
-    return groups.every((members) => 2 * this.holders(members, after.commit, term).length > members.length);
+  /** A host can apply a change of the members in the event that commits it. Then the members before the change have decided. */
+  private hadMajority(before: NodeView, after: NodeView, term: number): boolean {
+    const hasChanged = before.members !== after.members || before.groups !== after.groups;
+    if (!hasChanged || term !== after.term) return false;
+    return groupsOf(before).every((members) => 2 * this.holders(members, after.commit, term).length > members.length);
   }
 
   private holders(members: readonly number[], index: number, term: number): number[] {

@@ -1,0 +1,95 @@
+/**
+ * Goal: later labs and the given code rely only on what a page requires, not on how the reference does it. Method: a sample of the nightly grades
+ * of variations, and the given Raft host with each variation of lab5b.
+ */
+import type * as RaftNodeFile from '#cluster/raft-node';
+import { PROJECT_ROOT } from '#grader/root';
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { ModuleLoader } from '#harness/workers/loader/module-loader';
+import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { LABS } from '#kit/parts';
+import { makeMessage } from '#kit/raft/message';
+import { MemoryRaftStorage } from '#kit/raft/storage';
+import { ConfChangeTransition, ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
+
+import { VARIATIONS, type Variation, combinations, failuresOf, variedFiles, withVariations } from './variations';
+
+let pool: GradePool;
+beforeAll(() => void (pool = makePool(2)));
+afterAll(() => pool.close());
+
+const named = (...ids: string[]): Variation[] => ids.map((id) => VARIATIONS.find((each) => each.id === id)!);
+
+test('each variation fits the reference, and is in a combination', () => {
+  for (const variations of combinations()) expect(variedFiles(variations)).not.toEqual(variedFiles([]));
+  expect(new Set(combinations().flat())).toEqual(new Set(VARIATIONS));
+});
+
+test('a solution with a variation of each part passes the tests that use all its parts together', async () => {
+  const isGraded = (id: string): boolean => id.endsWith('/everything');
+  expect(await failuresOf(pool, combinations()[0]!, { parts: LABS, isGraded, seedsMax: 2 })).toEqual([]);
+});
+
+test('a store that commits a change of peers and applies it in one event keeps its points in lab3b', async () => {
+  const grade = { parts: ['lab3b'], isGraded: (id: string) => id === 'lab3b/moving-peers' };
+  expect(await failuresOf(pool, named('lab2b/commit-index-with-effects'), grade)).toEqual([]);
+});
+
+describe.each(VARIATIONS.filter(({ folder }) => folder === 'lab5b'))('with joint consensus and $id', (variation) => {
+  /** Node 1 leads the voters 1, 2 and 3, and the learners 4 and 5. */
+  function leader(): Promise<RaftNodeFile.RaftNode> {
+    return withVariations([variation], (folders) => {
+      const loader = new ModuleLoader({ root: PROJECT_ROOT, parts: new Map(Object.entries(folders)), requireShared: require });
+      const { RaftNode } = loader
+        .instance({ forbidden: () => undefined, output: () => undefined })
+        .load<typeof RaftNodeFile>('#cluster/raft-node');
+      const features = { changesMembers: true, jointConsensus: true, readsWithoutLog: true };
+      const node = new RaftNode(
+        { id: 1, members: [1, 2, 3], electionTicks: 10, heartbeatTicks: 1, random: () => 0, ...features },
+        new MemoryRaftStorage(),
+      );
+      node.campaign();
+      answer(node, MessageType.MsgRequestVoteResponse, 2);
+      settle(node);
+      answer(node, MessageType.MsgAppendResponse, 2, { index: 1 });
+      settle(node);
+      for (const nodeId of [4, 5]) {
+        const changes = [{ changeType: ConfChangeType.AddLearnerNode, nodeId }];
+        node.applyConfChangeV2({ transition: ConfChangeTransition.Auto, changes, context: EMPTY_BYTES });
+      }
+      return node;
+    });
+  }
+
+  function answer(node: RaftNodeFile.RaftNode, type: MessageType, from: number, fields: Partial<Message> = {}): void {
+    node.step(makeMessage(type, 1, { from, term: node.status().term, ...fields }));
+  }
+
+  function settle(node: RaftNodeFile.RaftNode): Message[] {
+    const sent: Message[] = [];
+    while (node.hasReady()) {
+      const ready = node.ready();
+      sent.push(...ready.messages);
+      node.advance(ready);
+    }
+    return sent;
+  }
+
+  /** Whether a new read is answered if only these members respond to its heartbeats. */
+  function isConfirmedBy(node: RaftNodeFile.RaftNode, name: string, members: readonly number[]): boolean {
+    node.readIndex(bytesOf(name));
+    const { context } = settle(node).findLast(({ msgType }) => msgType === MessageType.MsgHeartbeat)!;
+    for (const from of members) answer(node, MessageType.MsgHeartbeatResponse, from, { context });
+    node.tick();
+    return node.takeReadable().length > 0;
+  }
+
+  test('the answers of one round do not confirm the next one', async () => {
+    const node = await leader();
+    expect([isConfirmedBy(node, 'a', [2]), isConfirmedBy(node, 'b', [])]).toEqual([true, false]);
+  });
+
+  test('the answers of learners confirm no read', async () => {
+    expect(isConfirmedBy(await leader(), 'a', [4, 5])).toBe(false);
+  });
+});

@@ -1,0 +1,90 @@
+/** Correct solutions that differ from the reference. Each patch in `variations/<folder>/` uses a freedom that the page of this part gives. */
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import type { GradePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan';
+import { runTests } from '#grader/run/run-tests';
+import { foldersFor } from '#grader/run/solution';
+import type { PartFolders } from '#grader/worker/task';
+import { referenceFiles } from '#grader/zoo/inject-mutant';
+import { type Files, PatchRefused, applyPatch, writeFiles } from '#grader/zoo/patch';
+import { decodeText } from '#kit/decode-text';
+import { PARTS, PART_FOLDERS } from '#kit/parts';
+
+export interface Variation {
+  /** `lab2b/other-orders` */
+  readonly id: string;
+  readonly folder: string;
+  readonly patch: string;
+}
+
+const HOME = join(__dirname, 'variations');
+
+/** In the order of the course. */
+export const VARIATIONS: readonly Variation[] = PART_FOLDERS.filter((folder) => readdirSync(HOME).includes(folder)).flatMap((folder) =>
+  readdirSync(join(HOME, folder))
+    .sort()
+    .map((name) => ({
+      id: `${folder}/${name.replace(/\.patch$/, '')}`,
+      folder,
+      patch: decodeText(readFileSync(join(HOME, folder, name))),
+    })),
+);
+
+/**
+ * Solutions with one variation of each part that has any. Together they have all variations. Two variations of one part are not combined, because
+ * they may change the same lines.
+ */
+export function combinations(): readonly (readonly Variation[])[] {
+  const byFolder = PART_FOLDERS.map((folder) => VARIATIONS.filter((each) => each.folder === folder)).filter(({ length }) => length > 0);
+  const count = Math.max(...byFolder.map(({ length }) => length));
+  return Array.from({ length: count }, (_, i) => byFolder.map((ofFolder) => ofFolder[i % ofFolder.length]!));
+}
+
+/** The reference with these variations. @throws PatchRefused that names the variation */
+export function variedFiles(variations: readonly Variation[]): Files {
+  return variations.reduce((files, { id, patch }) => {
+    try {
+      return applyPatch(patch, files);
+    } catch (error) {
+      throw error instanceof PatchRefused ? new PatchRefused(`${id}: ${error.message}`) : error;
+    }
+  }, referenceFiles());
+}
+
+/** Calls `use` with the folders of a temporary solution that has these variations. */
+export async function withVariations<Result>(
+  variations: readonly Variation[],
+  use: (folders: PartFolders) => Result | Promise<Result>,
+): Promise<Result> {
+  const home = mkdtempSync(join(tmpdir(), 'typekv-variation-'));
+  try {
+    writeFiles(home, variedFiles(variations));
+    return await use(foldersFor({ name: 'variation', folder: join(home, 'reference') }, PARTS, new Set()));
+  } finally {
+    rmSync(home, { recursive: true });
+  }
+}
+
+export interface VariationGrade {
+  /** Names of parts or labs. */
+  readonly parts: readonly string[];
+  /** Selects tests by their ids. Default: all. */
+  readonly isGraded?: (id: string) => boolean;
+  /** The maximum number of seeds per test. Default: those of a grade. */
+  readonly seedsMax?: number;
+}
+
+/** The tests that a solution with these variations fails, each with its failure. */
+export function failuresOf(pool: GradePool, variations: readonly Variation[], grade: VariationGrade): Promise<readonly unknown[]> {
+  const { parts, isGraded = () => true, seedsMax = Infinity } = grade;
+  const planned = select({ parts }).tests.filter(({ test }) => isGraded(test.id));
+  if (planned.length === 0) throw new Error(`no test of ${parts.join(', ')} is selected`);
+  const plans = planned.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, seedsMax) }));
+  return withVariations(variations, async (folders) => {
+    const runs = await runTests(pool, folders, plans);
+    return runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure]);
+  });
+}
