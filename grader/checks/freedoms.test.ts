@@ -1,0 +1,31 @@
+/**
+ * Goal: every choice that a lab page leaves to a solution has a variation, which shows that the tests accept it. Method: `freedoms/<page>.json` names
+ * the variations of each sentence with "may", "either" or "or". The tests here compare it with the page and the variations.
+ */
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+
+import { type Freedom, problemsOfFreedoms } from './freedoms';
+import { pageSentences } from './page-sentences';
+import { VARIATIONS } from './variations';
+
+const FOLDER = join(__dirname, 'freedoms');
+const PAGES = readdirSync(FOLDER).map((file) => file.replace(/\.json$/, ''));
+
+test.each(PAGES)('each choice on the page %s has a variation', (page) => {
+  const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));
+  const freedoms = JSON.parse(decodeText(readFileSync(join(FOLDER, `${page}.json`)))) as Freedom[];
+  expect(problemsOfFreedoms(page, sentences, freedoms, new Set(VARIATIONS.map(({ id }) => id)))).toEqual([]);
+});
+
+test.each([
+  ['a sentence that is missing in the table', 'It may.', [], /lab1\.md:1: "It may\." is not in/],
+  ['a sentence that is not on the page', 'It is.', [{ sentence: 'It may.', notAFreedom: 'Why.' }], /is not on the page/],
+  ['an entry without a variation', 'A or B.', [{ sentence: 'A or B.', variations: [] }], /names no variation/],
+  ['an unknown variation', 'It may.', [{ sentence: 'It may.', variations: ['lab1/b'] }], /no variation lab1\/b/],
+])('%s is reported', (_, text, freedoms, message) => {
+  expect(problemsOfFreedoms('lab1', [{ line: 1, text }], freedoms, new Set(['lab1/a']))).toEqual([expect.stringMatching(message)]);
+});
