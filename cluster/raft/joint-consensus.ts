@@ -74,11 +74,19 @@ export function committing<Result>(state: RaftState, act: () => Result): Result 
   const { length } = state.messages;
   const result = act();
   if (state.role !== 'leader') return result;
+  const hasMoved = state.log.committed > committed;
   state.log.committed = committed;
   maybeCommitJoint(state);
+  // lab2a may announce its new commit index at once. If we have undone the move, each response would cause the same move and announcement again.
+  if (hasMoved && state.log.committed === committed)
+    state.messages.push(...state.messages.splice(length).filter((message) => !isEmptyAppend(message)));
   for (const message of state.messages.slice(length))
     message.commit = message.msgType === MessageType.MsgAppend ? state.log.committed : Math.min(message.commit, state.log.committed);
   return result;
+}
+
+function isEmptyAppend({ msgType, entries }: Message): boolean {
+  return msgType === MessageType.MsgAppend && entries.length === 0;
 }
 
 /** The next tick of a leader may check its quorum. It counts all members as active if a majority is, and otherwise none. */

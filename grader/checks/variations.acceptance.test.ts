@@ -35,6 +35,11 @@ test('a store that commits a change of peers and applies it in one event keeps i
   expect(await failuresOf(pool, named('lab2b/commit-index-with-effects'), grade)).toEqual([]);
 });
 
+test('a leader that announces each new commit index at once causes no storm of messages in a joint configuration', async () => {
+  const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
+  expect(await failuresOf(pool, named('lab2a/eager-commit'), grade)).toEqual([]);
+});
+
 describe.each(VARIATIONS.filter(({ folder }) => folder === 'lab5b'))('with joint consensus and $id', (variation) => {
   /** Node 1 leads the voters 1, 2 and 3, and the learners 4 and 5. */
   function leader(): Promise<RaftNodeFile.RaftNode> {

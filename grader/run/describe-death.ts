@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { decodeText } from '#kit/decode-text';
 import { showPath } from '#harness/workers/loader/show-path';
 import { originalLine, toJavaScript } from '#harness/workers/loader/javascript';
-import { type Death, SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protocol';
+import { type Death, SPIN_CPU_SECONDS, type Spin, type StackFrame } from '#harness/workers/pool/protocol';
 import type { Failure } from '#harness/scenario/verdict';
 
 import { findLoop } from './find-loop';
@@ -39,7 +39,7 @@ export interface DescribeDeathOptions {
 export function describeDeath(death: Death, options: DescribeDeathOptions): Failure {
   switch (death.kind) {
     case 'spinning':
-      return describeSpin(death.stack.map(withPath), options);
+      return describeSpin(stackOfLoop(death, options.isSolution).map(withPath), options);
     case 'silent': {
       const known = death.seconds < SPIN_CPU_SECONDS ? `\n${SILENT_SOON}` : '';
       return { verdict: 'crash', property: 'spinning', message: `The solution did not pause for ${death.seconds} s. ${SILENT}${known}` };
@@ -66,6 +66,11 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
       return { verdict: 'crash', property: 'exit', message };
     }
   }
+}
+
+/** The stack that shows the endless loop. It leaves out correct functions that the loop calls, unless the loop is in given code. */
+export function stackOfLoop({ stack, endless = [] }: Spin, isSolution: (path: string) => boolean): readonly StackFrame[] {
+  return endless.some(({ file }) => isSolution(pathOf(file))) ? endless : stack;
 }
 
 /** The inspector names files by their URL. */

@@ -22,3 +22,10 @@ test('after a loop that nobody could see, the limit is short for all code', () =
   spins.addUnseen();
   expect(spins.limitSeconds).toBeLessThan(whole / 5);
 });
+
+test('after a built-in function that did not end, the limit is short for built-in functions only', () => {
+  const spins = new KnownSpins(() => true);
+  const whole = spins.limitSeconds;
+  spins.add([]);
+  expect([spins.limitSeconds < whole, spins.knows([]), spins.knows([write])]).toEqual([true, true, false]);
+});

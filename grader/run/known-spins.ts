@@ -3,6 +3,9 @@ import { SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protoco
 /** CPU time without an event after which a known loop is recognized. Seconds. */
 const KNOWN_SPIN_CPU_SECONDS = 1;
 
+/** A process that is inside of a built-in function gives no stack. */
+const BUILT_IN = 'a built-in function';
+
 /**
  * The endless loops that the tests of one grade have found. The first test that runs into a loop has the whole limit. After it the limit
  * is short, but only for this loop: code that is stopped early anywhere else runs again with the whole limit. So a solution
@@ -30,13 +33,14 @@ export class KnownSpins {
     for (const name of this.functionsOf(stack)) this.functions.add(name);
   }
 
-  /** Whether the innermost function of the solution was in the stack of a known loop. */
+  /** Whether the innermost function of the solution was in the stack of a known loop. All built-in functions count as one. */
   knows(stack: readonly StackFrame[]): boolean {
     const [innermost] = this.functionsOf(stack);
     return innermost !== undefined && this.functions.has(innermost);
   }
 
   private functionsOf(stack: readonly StackFrame[]): string[] {
+    if (stack.length === 0) return [BUILT_IN];
     return stack.filter(({ file }) => this.isSolution(file)).map(({ name, file }) => `${name} ${file}`);
   }
 }

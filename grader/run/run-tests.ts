@@ -10,7 +10,7 @@ import { assert } from '#kit/assert';
 
 import { testBudget } from './budgets';
 import { checkCoverage, seedsToCover } from './coverage';
-import { describeDeath, pathOf } from './describe-death';
+import { describeDeath, pathOf, stackOfLoop } from './describe-death';
 import { explainFailures } from './explain-failures';
 import { KnownSpins } from './known-spins';
 import type { GradePool } from './make-pool';
@@ -119,8 +119,9 @@ class RunningTest {
     if (end.kind !== 'died') return false;
     if (end.death.kind === 'silent') this.spins.addUnseen();
     if (end.death.kind !== 'spinning') return false;
-    if (limitSeconds === SPIN_CPU_SECONDS) this.spins.add(end.death.stack);
-    return limitSeconds < SPIN_CPU_SECONDS && !this.spins.knows(end.death.stack);
+    const stack = stackOfLoop(end.death, (path) => isSolution(this.folders, path));
+    if (limitSeconds === SPIN_CPU_SECONDS) this.spins.add(stack);
+    return limitSeconds < SPIN_CPU_SECONDS && !this.spins.knows(stack);
   }
 
   private async take(chunk: Chunk, end: TaskEnd<TaskResult>, { seedsDone, limitSeconds }: ChunkProgress): Promise<void> {

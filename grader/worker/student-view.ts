@@ -67,20 +67,23 @@ function endlessLoop(message: string, calls: readonly string[], solution: readon
   const [end = ''] = message.split('\n', 1);
   if (!end.startsWith('No end after ') || end.endsWith(FLOOD_SENTENCE) || calls.length === 0) return undefined;
   const frames = calls.map((stack) => stack.split('\n').filter((line) => isFrameOf(line, solution)));
-  const loops = frames.map((own) => loopAround(own));
-  const [loop] = loops;
-  if (loop === undefined || loops.some((other) => other !== loop)) return undefined;
+  const loops = frames.map((own) => loopsAround(own));
+  const [loop, ...inner] = loops[0]!.filter((each) => loops.every((others) => others.includes(each)));
+  if (loop === undefined) return undefined;
+  // The last calls cannot tell whether an inner loop began long ago.
+  const doubt = inner.length === 0 ? '' : ` The cause may be a loop that it calls, at ${inner.join(' or ')}.`;
   const waiting = message.split('\n').filter((line) => line.startsWith('  still waiting: '));
-  return [`${end} The loop that begins at ${loop} does not end.`, ...waiting.slice(0, 1), 'Its last call:', ...frames[0]!].join('\n');
+  return [`${end} The loop that begins at ${loop} does not end.${doubt}`, ...waiting.slice(0, 1), 'Its last call:', ...frames[0]!].join(
+    '\n',
+  );
 }
 
-/** `…/raw-api.ts:87`: the innermost function that has a loop around its call. */
-function loopAround(frames: readonly string[]): string | undefined {
-  for (const frame of frames) {
+/** The loops in which these frames are, the outermost first. */
+function loopsAround(frames: readonly string[]): string[] {
+  return frames.toReversed().flatMap((frame) => {
     const { file, loopLine } = callInSource(frame) ?? {};
-    if (loopLine !== undefined) return `${file}:${loopLine}`;
-  }
-  return undefined;
+    return loopLine === undefined ? [] : [`${file}:${loopLine}`];
+  });
 }
 
 /** An early answer is always a mistake, and the result that follows from it does not show it. */

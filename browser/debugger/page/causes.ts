@@ -13,9 +13,12 @@ import { standstill } from './standstill';
 export function causesOf(trace: readonly StepEvent[], operations: readonly ClientOperation[]): readonly Mark[] {
   const end = trace.at(-1)!;
   if (end.data['property'] === 'liveness') return standstill(trace);
+  // Of several calls that contradict each other, any one can be wrong. A transaction has many answers, and we see only its last one.
+  const isProven = operations.length === 1 && end.data['property'] !== 'snapshot isolation';
+  const answers = isProven ? 'sends an answer that cannot be right' : 'answers a call of the counterexample';
   const ofCalls = operations.flatMap(({ actor, operation }) => {
     const index = trace.findLastIndex((event) => event.kind === 'return' && event.actor === actor && event.data['operation'] === operation);
-    return index === -1 ? [] : originOf(trace, index, 'sends an answer that cannot be right');
+    return index === -1 ? [] : originOf(trace, index, answers);
   });
   const marks = ofCalls.length > 0 ? ofCalls : originOf(trace, trace.length - 1);
   const write = lastWriteOfState(trace);

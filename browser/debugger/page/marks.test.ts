@@ -73,6 +73,24 @@ test('a history that no order explains: the answers that violate it are marked w
 });
 
 test.each([
+  ['linearizability', [1, 2]],
+  ['snapshot isolation', [1]],
+])('if a violation of %s does not prove which answer is wrong, no answer is called wrong', (property, operations) => {
+  const marks = new Marks();
+  const trace = [
+    event(1, 'store 1', 'send', { message: 3, to: 'client 1', summary: 'get "x": nothing' }),
+    event(2, 'client 1', 'receive', { message: 3, from: 'store 1' }),
+    event(2, 'client 1', 'return', { operation: 1, outcome: 'answered' }),
+    event(9, 'world', 'violation', { property }),
+  ];
+  marks.read(
+    trace,
+    operations.map((operation) => ({ actor: 'client 1', operation })),
+  );
+  expect(marks.cause).toMatchObject({ step: 1, text: 'answers a call of the counterexample: get "x": nothing' });
+});
+
+test.each([
   ['one vote per term', 'store 3', ['store 3 sends', 'store 1 handles']],
   ['persisted before sent', 'store 3', ['store 1 handles']],
   ['one vote per term', 'client 1', ['store 1 handles']],

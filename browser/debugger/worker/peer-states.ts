@@ -5,7 +5,7 @@ import { describePeer, storeOf } from '#harness/scenario/store/describe-peer';
 import { describeState } from '#harness/scenario/raft/describe-state';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import type { RaftHost } from '#harness/scenario/raft/raft-host';
-import { isConfChange } from '#harness/scenario/raft/raft-driver';
+import { RaftDriver, isConfChange } from '#harness/scenario/raft/raft-driver';
 import { actorName } from '#harness/simulation/address';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { TraceValue } from '#harness/trace/vocabulary';
@@ -25,7 +25,9 @@ export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
   const service = node.service as Partial<KvStoreService & RaftHost> | undefined;
   try {
     if (service === undefined) return node.ownData instanceof RaftDisk ? [plainNodeOnDisk(node.ownData)] : peersOnDisk(node);
-    if (service.driver !== undefined) return [plainNode(service.driver.node.inspect())];
+    // In a scripted test, a store has no host around its driver.
+    const driver = service instanceof RaftDriver ? service : service.driver;
+    if (driver !== undefined) return [plainNode(driver.node.inspect())];
     const peers = service.store?.allPeers?.() ?? [];
     return peers.map((peer) => {
       const state = peer.inspect();

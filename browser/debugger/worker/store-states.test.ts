@@ -45,3 +45,8 @@ test('the keys of transactions have their locks and versions', async () => {
   const { stores } = await show('lab4b/concurrent-prewrites', 11);
   expect(stores[0]!.keys[0]).toEqual({ key: '"a"', lock: expect.stringMatching(/^put by transaction \d+, primary key "c"/), versions: [] });
 });
+
+test('a node of a scripted test has its log and its commit index', async () => {
+  const { stores } = await show('lab2ab/commit-quorum', 55);
+  expect(stores[0]!.peers).toMatchObject([{ fields: { role: 'leader', commit: 2 }, log: [{ index: 1 }, { index: 2 }] }]);
+});

@@ -26,7 +26,7 @@ export type WatchdogReport =
   /** A heartbeat, about once per second: the CPU time that the process has used so far, and the memory that it holds. */
   | { readonly kind: 'alive'; readonly cpuMicroseconds: number; readonly residentBytes: number }
   /** The stack of the main thread, innermost frame first; empty if the thread cannot be paused, inside of a built-in function. */
-  | { readonly kind: 'spinning'; readonly stack: readonly StackFrame[] }
+  | Spin
   /** The main thread waits for something outside of the process. */
   | { readonly kind: 'blocked' }
   | { readonly kind: 'memory' };
@@ -39,10 +39,19 @@ export interface StackFrame {
   readonly column: number;
 }
 
+/** A process has used too much CPU time without an event. */
+export interface Spin {
+  readonly kind: 'spinning';
+  /** Where it was stopped, the innermost frame first. Empty inside of a built-in function. */
+  readonly stack: readonly StackFrame[];
+  /** The stack from the innermost function that did not return afterwards. Missing if that is not known. */
+  readonly endless?: readonly StackFrame[];
+}
+
 /** Why a child ended before its task did. */
 export type Death =
   /** No event for `SPIN_CPU_SECONDS`: the stack of where it was then. */
-  | { readonly kind: 'spinning'; readonly stack: readonly StackFrame[] }
+  | Spin
   | { readonly kind: 'blocked' }
   /** In a browser: its code did not pause for this time. Nobody can see where it was. */
   | { readonly kind: 'silent'; readonly seconds: number }
@@ -94,8 +103,12 @@ function readReport(line: string): WatchdogReport | undefined {
   if (value.kind === 'alive')
     return [value.cpuMicroseconds, value.residentBytes].every(Number.isSafeInteger) ? (value as unknown as WatchdogReport) : undefined;
   if (value.kind === 'spinning')
-    return Array.isArray(value.stack) && value.stack.every(isFrame) ? (value as unknown as WatchdogReport) : undefined;
+    return isStack(value.stack) && isStack(value.endless ?? []) ? (value as unknown as WatchdogReport) : undefined;
   return value.kind === 'memory' || value.kind === 'blocked' ? { kind: value.kind } : undefined;
+}
+
+function isStack(value: unknown): boolean {
+  return Array.isArray(value) && value.every(isFrame);
 }
 
 function isFrame(value: unknown): value is StackFrame {

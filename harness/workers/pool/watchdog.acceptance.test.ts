@@ -41,6 +41,24 @@ test.each([
   TEST_TIMEOUT_MS,
 );
 
+const SHORT_LOOP = 'function sum() { let all = 0; for (let i = 0; i < 1e6; i++) all = (all * 31 + i) % 7; return all; }';
+
+test.each([
+  ['a loop that calls a short one', `${SHORT_LOOP} function spin() { for (let all = 0; ; ) all += sum(); } setTimeout(spin, 100);`],
+  ['a loop that a short one calls', 'function spin() { for (;;); } setTimeout(() => { for (let i = 0; i < 3; i++) spin(); }, 100);'],
+  [
+    'a loop that awaits a short one',
+    `${SHORT_LOOP} async function step() { await null; return sum(); } async function spin() { for (;;) await step(); } setTimeout(async () => { await spin(); }, 100);`,
+  ],
+])(
+  'of %s, the function that does not return is found',
+  async (_, program) => {
+    const report = (await watched(program)) as { endless: { name: string }[] };
+    expect(report.endless[0]).toMatchObject({ name: 'spin' });
+  },
+  TEST_TIMEOUT_MS,
+);
+
 test(
   'a built-in function that does not end is reported without a stack',
   async () => {

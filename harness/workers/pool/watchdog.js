@@ -34,8 +34,10 @@ const BLOCKED_SAMPLES = (blockedSeconds * 1000) / SAMPLE_MS;
 const MAX_FRAMES = 50;
 /** Steps from inside of Node to the code that it runs: an endless chain of microtasks pauses between two of them. */
 const MAX_STEPS = 20;
-/** CPU time. A built-in function, such as a search through 2^53 elements, cannot be paused. */
+/** CPU time, but no more than the limit of the task. A built-in function, such as a search through 2^53 elements, cannot be paused. */
 const PAUSE_WITHIN_MICROSECONDS = 5_000_000;
+/** CPU time. A function that does not return within this time, after the limit has passed already, is taken to be endless. */
+const RETURN_WITHIN_MICROSECONDS = 500_000;
 /** More of the heap than this in use, and the collector is what spins. */
 const FULL_HEAP = 0.8;
 
@@ -49,12 +51,14 @@ let residentBefore = 0;
 let reported = false;
 /** The CPU time until which the watchdog waits for the main thread to pause. */
 let pauseUntil = Infinity;
+/** The report if it does not pause by then. */
+let unpaused = () => (isResidentHeapFull() ? { kind: 'memory' } : { kind: 'spinning', stack: [] });
 
 const timer = setInterval(() => {
   if (parentIsGone(parent)) process.kill(process.pid, 'SIGKILL');
   if (reported) return;
   const cpu = cpuMicroseconds();
-  if (cpu > pauseUntil) return report(isResidentHeapFull() ? { kind: 'memory' } : { kind: 'spinning', stack: [] });
+  if (cpu > pauseUntil) return report(unpaused());
   if (samples++ % SAMPLES_PER_SIGN === 0) writeSign(process.memoryUsage.rss());
   // A debugger may pause the main thread for any time.
   const spinCpuSeconds = counters[1];
@@ -105,29 +109,61 @@ function report(death) {
   write(death);
 }
 
-/** The timer stays meanwhile: without it nothing would keep this thread alive until the answer comes. */
+/**
+ * Pauses the main thread, and takes its stack. The innermost function may be a correct one that the endless loop calls. So the thread then steps
+ * out of one function after the other, until one does not return.
+ *
+ * The timer stays meanwhile: without it nothing would keep this thread alive until the answer comes.
+ */
 function reportStack() {
   cpuAtLastBeat = Infinity;
   const session = new inspector.Session();
   session.connectToMainThread();
-  pauseUntil = cpuMicroseconds() + PAUSE_WITHIN_MICROSECONDS;
+  pauseUntil = cpuMicroseconds() + Math.min(PAUSE_WITHIN_MICROSECONDS, counters[1] * 1e6);
   const urls = new Map();
   session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
-  let steps = 0;
+  let stepsInNode = 0;
+  let stepsOut = 0;
+  let first;
+  const beat = counters[0];
   session.on('Debugger.paused', ({ params }) => {
-    const stack = params.callFrames.slice(0, MAX_FRAMES).map(({ functionName, location, url }) => {
-      const file = url || urls.get(location.scriptId) || '?';
-      return { name: functionName || '(anonymous)', file, line: location.lineNumber + 1, column: (location.columnNumber ?? 0) + 1 };
-    });
-    if (stack.every(({ file }) => file.startsWith('node:')) && ++steps <= MAX_STEPS) return session.post('Debugger.stepInto');
+    const stack = params.callFrames.slice(0, MAX_FRAMES).map((frame) => frameOf({ ...frame, ...frame.location }));
+    // The code was slow, not endless. It must not finish its task: the report would count for the next one.
+    if (first !== undefined && counters[0] !== beat) return report({ kind: 'spinning', stack: first });
+    if (stack.every(({ file }) => file.startsWith('node:')) && ++stepsInNode <= MAX_STEPS) return session.post('Debugger.stepInto');
+    stepsInNode = 0;
+    if (first !== undefined) return stepsOut === MAX_FRAMES ? reportAsyncLoop(stack, params.asyncStackTrace) : stepOut(stack);
     // A heap that is nearly full makes the collector run again and again: the cause is the memory.
     session.post('Runtime.getHeapUsage', (error, usage) => {
-      const isFull = !error && usage.usedSize > FULL_HEAP * heapLimitBytes();
-      report(isFull ? { kind: 'memory' } : { kind: 'spinning', stack });
+      if (!error && usage.usedSize > FULL_HEAP * heapLimitBytes()) return report({ kind: 'memory' });
+      first = stack;
+      stepOut(stack);
     });
   });
   session.post('Debugger.enable');
+  session.post('Debugger.setAsyncCallStackDepth', { maxDepth: MAX_FRAMES });
   session.post('Debugger.pause');
+
+  function frameOf({ functionName, url, scriptId, lineNumber, columnNumber = 0 }) {
+    return { name: functionName || '(anonymous)', file: url || urls.get(scriptId) || '?', line: lineNumber + 1, column: columnNumber + 1 };
+  }
+
+  /**
+   * A loop that awaits leaves its function in every round, so stepping out never ends. The inspector knows only the calls since it was connected.
+   * So the outermost function that it knows has run all the time.
+   */
+  function reportAsyncLoop(stack, asyncStack) {
+    const frames = [...stack];
+    for (let caller = asyncStack; caller !== undefined; caller = caller.parent) frames.push(...caller.callFrames.map(frameOf));
+    report({ kind: 'spinning', stack: first, endless: frames.filter(({ file }) => !file.startsWith('node:')).slice(-1) });
+  }
+
+  function stepOut(stack) {
+    stepsOut++;
+    unpaused = () => ({ kind: 'spinning', stack: first, endless: stack });
+    pauseUntil = cpuMicroseconds() + RETURN_WITHIN_MICROSECONDS;
+    session.post('Debugger.stepOut');
+  }
 }
 
 /** For a thread that does not answer: the heap is a part of what the process holds. */
