@@ -9,7 +9,7 @@ import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/solution';
 import type { PartFolders } from '#grader/worker/task';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
-import { type Files, PatchRefused, applyPatch, writeFiles } from '#grader/zoo/patch';
+import { type Files, PatchRefused, applyPatch, pathsOf, writeFiles } from '#grader/zoo/patch';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 
@@ -47,7 +47,8 @@ export function combinations(): readonly (readonly Variation[])[] {
 export function variedFiles(variations: readonly Variation[]): Files {
   return variations.reduce((files, { id, patch }) => {
     try {
-      return applyPatch(patch, files);
+      // A variation may add a file: the patch fills an empty one.
+      return applyPatch(patch, new Map([...pathsOf(patch).map((path) => [path, ''] as const), ...files]));
     } catch (error) {
       throw error instanceof PatchRefused ? new PatchRefused(`${id}: ${error.message}`) : error;
     }

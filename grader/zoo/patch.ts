@@ -44,10 +44,15 @@ export function applyPatch(patch: string, files: Files): Files {
 function diffsOf(patch: string): readonly { readonly path: string; readonly diff: StructuredPatch }[] {
   try {
     const diffs = parsePatch(patch.slice(descriptionOf(patch).length));
-    return diffs.map((diff) => ({ path: (diff.oldFileName ?? '').replace(/^a\//, ''), diff }));
+    return diffs.map((diff) => ({ path: pathOf(diff), diff }));
   } catch (error) {
     throw new PatchRefused((error as Error).message);
   }
+}
+
+/** The diff of a new file has no old name. */
+function pathOf({ oldFileName = '', newFileName = '' }: StructuredPatch): string {
+  return (oldFileName === '/dev/null' ? newFileName : oldFileName).replace(/^[ab]\//, '');
 }
 
 /** `@@ -12,7 +12,7 @@ export function quorum(…`: not all patches name the function. */
