@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 
-import { WatchdogLines, type WatchdogReport } from '#harness/workers/pool/protocol';
+import { type Spin, WatchdogLines, type WatchdogReport } from '#harness/workers/pool/protocol';
 
 const SETUP = `
   const { Worker } = require('node:worker_threads');
@@ -53,8 +53,8 @@ test.each([
 ])(
   'of %s, the function that does not return is found',
   async (_, program) => {
-    const report = (await watched(program)) as { endless: { name: string }[] };
-    expect(report.endless[0]).toMatchObject({ name: 'spin' });
+    const report = (await watched(program)) as Spin;
+    expect(report.endless?.[0]).toMatchObject({ name: 'spin' });
   },
   TEST_TIMEOUT_MS,
 );
