@@ -2,6 +2,9 @@
  * Goal: correct solutions that differ from the reference earn all points, also in the labs after the part that differs. Method: grade each
  * variation alone, in its own part and all later ones. Then give combinations of variations a complete grade.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { LABS, PARTS } from '#kit/parts';
 
@@ -29,3 +32,10 @@ test.each(combinations().map((variations) => ({ variations, ids: variations.map(
     expect(await failuresOf(pool, variations, { parts: LABS })).toEqual([]);
   },
 );
+
+// It is no variation: the page requires that a timeout starts an election, and later parts rely on that.
+test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () => {
+  const patch = readFileSync(join(__dirname, 'pre-vote-in-lab2a.patch'), 'utf8');
+  const grade = { parts: ['lab2a'], isGraded: (id: string) => !id.includes('/explored'), seedsMax: 4 };
+  expect(await failuresOf(pool, [{ id: 'lab2a/pre-vote', folder: 'lab2a', patch }], grade)).toEqual([]);
+});

@@ -63,8 +63,9 @@ export class WatchedRegion {
     const replicas = members.filter((member) => this.isRemoved(member) || this.durable(member).has(index, term)).length;
     const message = (): string =>
       `store ${store} acknowledges a client's command, entry ${index} of term ${term}. Expected the entry on the disks of a majority, found it on ${replicas} of ${members.length}. (Ongaro & Ousterhout 2014, section 5.3.)`;
-    // If Raft counts the entry as committed, the store has said that it is persisted.
-    const isCommitted = peer.inspect().log.committed >= index;
+    // If Raft counts the entry as committed, the store has said that it is persisted. If Raft has committed another entry there, the callback is wrong.
+    const { committed, entries, snapshotIndex } = peer.inspect().log;
+    const isCommitted = committed >= index && (entries[index - snapshotIndex - 1]?.term ?? term) === term;
     check(replicas * 2 > members.length, isCommitted ? 'durable before acknowledged' : 'acknowledged before committed', message);
   }
 
