@@ -160,7 +160,8 @@ describe('a new project', () => {
 });
 
 describe('a project with a complete solution', () => {
-  beforeAll(() => cpSync(REFERENCE, join(project.path, 'labs'), { recursive: true, filter: (path) => !path.endsWith('.test.ts') }));
+  // It was written from the pages alone, and chooses differently from the reference wherever they allow it.
+  beforeAll(() => cpSync(join(PROJECT_ROOT, 'grader', 'checks', 'second-solution'), join(project.path, 'labs'), { recursive: true }));
 
   test('npm run grade lab2b prints all its points', async () => {
     expect(await project.output('npm run grade lab2b')).toMatch(/^35 of 35 points/m);

@@ -6,6 +6,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type GradePool, makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan';
+import { runTests } from '#grader/run/run-tests';
+import { findSolution, foldersFor } from '#grader/run/solution';
 import { LABS, PARTS } from '#kit/parts';
 
 import { VARIATIONS, combinations, failuresOf } from './variations';
@@ -38,4 +41,10 @@ test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () =>
   const patch = readFileSync(join(__dirname, 'pre-vote-in-lab2a.patch'), 'utf8');
   const grade = { parts: ['lab2a'], isGraded: (id: string) => !id.includes('/explored'), seedsMax: 4 };
   expect(await failuresOf(pool, [{ id: 'lab2a/pre-vote', folder: 'lab2a', patch }], grade)).toEqual([]);
+});
+
+test('the second solution earns all points', async () => {
+  const folders = foldersFor(findSolution(join(__dirname, 'second-solution')), PARTS, new Set());
+  const runs = await runTests(pool, folders, select({ parts: LABS }).tests);
+  expect(runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
 });

@@ -93,7 +93,7 @@ async function severalAgreements(context: ScenarioContext): Promise<void> {
 /** Otherwise nodes that ask could keep another one from it, although only that one can win. Node 1 campaigns without asking. */
 async function timerContinues(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random: () => 0 });
-  group.tick(1, ELECTION_TICKS - 1);
+  group.tick(1, group.driver(1).node.inspect().electionTimeout - 1);
   group.responsesTo(1, preVote({ from: 3, to: 1, term: 1 }));
   group.tick(1);
   const what = 'Node 1 answered a pre-vote one tick before the end of its election timeout, and one more tick has passed';
@@ -116,8 +116,13 @@ async function candidateAnswers(context: ScenarioContext): Promise<void> {
 /** Its leader is silent, and its own election timeout, the longest one, has not elapsed. */
 async function keepsLeader(context: ScenarioContext): Promise<void> {
   const storage = () => storageWith(LOG, { term: TERM, vote: 2 });
-  const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random: (bound) => bound - 1, storage });
-  group.responsesTo(1, heartbeat({ from: 2, to: 1, term: TERM }));
-  group.tick(1, ELECTION_TICKS);
-  for (const question of QUESTIONS) expectAnswer(group, 3, question);
+  // Which random number gives a long timeout is up to the solution.
+  for (const random of [(bound: number): number => bound - 1, (): number => 0]) {
+    const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random, storage });
+    group.responsesTo(1, heartbeat({ from: 2, to: 1, term: TERM }));
+    if (group.driver(1).node.inspect().electionTimeout <= ELECTION_TICKS) continue;
+    group.tick(1, ELECTION_TICKS);
+    for (const question of QUESTIONS) expectAnswer(group, 3, question);
+    return;
+  }
 }

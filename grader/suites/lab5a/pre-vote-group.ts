@@ -44,10 +44,10 @@ export class PreVoteGroup extends ScriptedGroup {
     return group;
   }
 
-  /** Ticks a node until it sends something, at most for two election timeouts. @returns what it sends */
+  /** Ticks a node until it sends something, at most for two election timeouts. @returns what it sends, by receiver: their order is free */
   tickUntilItSends(id: number): readonly Message[] {
     for (let ticks = 0; ticks < 2 * ELECTION_TICKS && this.inFlight.length === 0; ticks++) this.tick(id);
-    return this.takeInFlight();
+    return this.takeInFlight().toSorted((left, right) => left.to - right.to);
   }
 
   learnCommitted(id: number, entry: CommittedEntry): void {

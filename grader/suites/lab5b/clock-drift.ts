@@ -65,9 +65,9 @@ async function leaseFails(context: ScenarioContext): Promise<void> {
 }
 
 interface Replacement {
-  /** Whether node 1 answered a read after node 2 had committed an entry that node 1 does not have. */
+  /** Whether node 1 answered a read after the next leader had committed an entry that node 1 does not have. */
   readonly isOld: boolean;
-  /** When node 2 had committed this entry: the time since the round, on the clock of node 1. */
+  /** When the next leader had committed this entry: the time since the round, on the clock of node 1. */
   readonly leaderMs: number;
   readonly what: string;
 }
@@ -76,28 +76,30 @@ async function readWhileReplaced(context: ScenarioContext, { leader, others }: C
   const group = await LeaseGroup.led(context, {
     size: 3,
     rateOf: (id) => (id === 1 ? leader : others) / 1000,
-    // Node 2 campaigns first, as early as it can.
+    // One follower draws the shortest election timeout, and the other the longest. Which one does is up to the solution.
     configOf: (id) => ({ random: (bound) => (id === 3 ? bound - 1 : 0), ...(!hasLeases && { lease: null }) }),
   });
   await group.extendLease('first');
   group.isolate(1);
+  const timeoutOf = (id: number): number => group.driver(id).node.inspect().electionTimeout;
+  const next = timeoutOf(2) <= timeoutOf(3) ? 2 : 3;
   let [isReplaced, isOld] = [false, false];
   let [entry, leaderMs] = [Infinity, Infinity];
   await group.pass(3 * ELECTION_TICKS * TICK_MS, [2, 3], (ms) => {
-    const { role, commit } = group.status(2);
+    const { role, commit } = group.status(next);
     isReplaced = commit >= entry;
     if (isReplaced) leaderMs = Math.min(leaderMs, (ms * leader) / 1000);
-    if (role === 'leader' && entry === Infinity) entry = group.propose(2, bytesOf('new')).index;
+    if (role === 'leader' && entry === Infinity) entry = group.propose(next, bytesOf('new')).index;
     const name = `after ${ms} ms`;
     group.read(1, name);
     isOld = isReplaced && group.appliedFor(name) !== undefined;
     return isOld;
   });
-  const what = `While the clock of node 1 counts ${leader.toFixed(0)} ms, those of nodes 2 and 3 count ${others.toFixed(0)} ms. Node 1 was cut off, and node 2 was elected and has committed an entry`;
+  const what = `While the clock of node 1 counts ${leader.toFixed(0)} ms, those of nodes 2 and 3 count ${others.toFixed(0)} ms. Node 1 was cut off, and node ${next} was elected and has committed an entry`;
   check(
     isReplaced,
     'elected leader',
-    () => `Node 1 was cut off. Expected that node 2 leads and commits an entry, found:\n${group.describe()}`,
+    () => `Node 1 was cut off. Expected that node ${next} leads and commits an entry, found:\n${group.describe()}`,
   );
   return { isOld, leaderMs, what };
 }

@@ -129,7 +129,9 @@ export class ReadGroup extends ScriptedGroup {
   /** Delivers the heartbeats in flight. @returns the responses to them, which are not delivered */
   answerHeartbeats(): readonly Message[] {
     for (let left = this.inFlight.length; left > 0; left--) this.deliver();
-    return this.takeInFlight(({ msgType }) => msgType === MessageType.MsgHeartbeatResponse);
+    const responses = this.takeInFlight(({ msgType }) => msgType === MessageType.MsgHeartbeatResponse);
+    // A leader may send its heartbeats in any order.
+    return responses.toSorted((left, right) => left.from - right.from);
   }
 
   /** The messages of a type that were sent since `since` messages were sent. */
