@@ -9,7 +9,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 
-import { LEASE_MS, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
+import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
 
 const PROPERTY = 'clock drift';
 
@@ -46,7 +46,7 @@ async function readIndexIsSafe(context: ScenarioContext, clocks: Clocks): Promis
 async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<void> {
   const { isOld, what, leaderMs } = await readWhileReplaced(context, clocks, true);
   const message = (): string =>
-    `${what}. No clock drifts more than ${100 * MAX_DRIFT} %. The round began ${leaderMs.toFixed(1)} ms ago on the clock of node 1. Expected that the lease was over after ${LEASE_MS.toFixed(1)} ms, found an answer with old data.`;
+    `${what}. No clock drifts more than ${100 * MAX_DRIFT} %. The round began ${leaderMs.toFixed(1)} ms ago on the clock of node 1. Expected that the lease was over after ${LEASE_MS_MAX.toFixed(1)} ms, found an answer with old data.`;
   check(!isOld, PROPERTY, message);
 }
 
@@ -54,7 +54,7 @@ async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<vo
 async function leaseFails(context: ScenarioContext): Promise<void> {
   const { isOld, what, leaderMs } = await readWhileReplaced(context, ABOVE, true);
   check(
-    leaderMs < LEASE_MS,
+    leaderMs < LEASE_MS_MIN,
     'promises',
     () =>
       `${what}, but only after ${leaderMs.toFixed(1)} ms on the clock of node 1. Expected an election as soon as the promises have ended.`,

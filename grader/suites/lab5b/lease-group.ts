@@ -9,8 +9,10 @@ export const MAX_DRIFT = 0.1;
 
 /** On the clock of the node that gives it. */
 export const PROMISE_MS = (ELECTION_TICKS - 1) * TICK_MS;
-/** On the leader's clock: a little more than 73 ms. */
-export const LEASE_MS = (PROMISE_MS / (1 + MAX_DRIFT)) * (1 - MAX_DRIFT);
+/** The longest safe lease, on the leader's clock: a little more than 73 ms. */
+export const LEASE_MS_MAX = (PROMISE_MS / (1 + MAX_DRIFT)) * (1 - MAX_DRIFT);
+/** A shorter lease is safe, too. The page allows a margin of one tick. */
+export const LEASE_MS_MIN = LEASE_MS_MAX - TICK_MS;
 
 export interface LeaseOptions extends ReadGroupOptions {
   /** What the clock of a node counts in one real millisecond. Default: 1. */

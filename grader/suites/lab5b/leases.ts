@@ -4,15 +4,17 @@ import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
-import { MessageType } from '#kit/wire/raft';
+import { type Message, MessageType } from '#kit/wire/raft';
 
-import { LEASE_MS, LeaseGroup, TICK_MS } from './lease-group';
+import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
 
 const PROPERTY = 'leases';
 
-/** The first and the last whole milliseconds at which there is a lease, and at which there is none. */
-const LAST_MS = Math.ceil(LEASE_MS) - 1;
-const OVER_MS = Math.ceil(LEASE_MS);
+/** Every correct lease still lasts at this time after its round began. */
+const LAST_MS = Math.ceil(LEASE_MS_MIN) - 1;
+/** Every correct lease is over at this time. It is not a whole number, so that a lease that was rounded up still lasts. */
+const OVER_MS = Math.ceil(10 * LEASE_MS_MAX) / 10;
+const LENGTH = `A lease must last between ${LEASE_MS_MIN.toFixed(2)} and ${LEASE_MS_MAX.toFixed(2)} ms`;
 
 export const leases = gradedTest('lab5b', 'leases', {
   title:
@@ -21,8 +23,8 @@ export const leases = gradedTest('lab5b', 'leases', {
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases',
   async run(context) {
-    for (const part of [withoutMessages, presentCommitIndex, slowResponses, repeatedHeartbeats, readsDuringRound, ofFollowers, minority])
-      await context.part(part);
+    const ofLength = [withoutMessages, slowResponses, repeatedHeartbeats, readsDuringRound];
+    for (const part of [...ofLength, presentCommitIndex, ofFollowers, followerIsBehind, minority, stranger]) await context.part(part);
   },
 });
 
@@ -33,7 +35,7 @@ async function withoutMessages(context: ScenarioContext): Promise<void> {
   group.read(1, 'a');
   group.wait(LAST_MS);
   group.read(1, 'b');
-  const what = `Node 1 began a round, and a majority has answered. A lease lasts ${LEASE_MS.toFixed(1)} ms`;
+  const what = `Node 1 began a round, and a majority has answered. ${LENGTH}`;
   group.expectAnswered(['a', 'b'], PROPERTY, `${what}. ${LAST_MS} ms have passed`);
   const { length } = group.sent.slice(since);
   check(length === 0, PROPERTY, () => `${what}, and node 1 read in this time. Expected no messages for these reads, found ${length}.`);
@@ -66,7 +68,7 @@ async function slowResponses(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
   group.read(1, 'first');
   const responses = group.answerHeartbeats();
-  const halfMs = Math.floor(LEASE_MS / 2);
+  const halfMs = Math.floor(LEASE_MS_MAX / 2);
   group.wait(halfMs);
   for (const response of responses) group.step(1, response);
   const what = `Node 1 began a round, and the responses took ${halfMs} ms`;
@@ -100,7 +102,7 @@ async function readsDuringRound(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
   group.read(1, 'first');
   const [response] = group.answerHeartbeats();
-  const halfMs = Math.floor(LEASE_MS / 2);
+  const halfMs = Math.floor(LEASE_MS_MAX / 2);
   group.wait(halfMs);
   group.read(1, 'second');
   group.step(1, response!);
@@ -109,14 +111,14 @@ async function readsDuringRound(context: ScenarioContext): Promise<void> {
   expectLeaseUntil(group, halfMs, what);
 }
 
-/** The lease lasts until `LEASE_MS` after the round began, which was `passedMs` ago. */
+/** The lease ends between `LAST_MS` and `OVER_MS` after the round began, which was `passedMs` ago. */
 function expectLeaseUntil(group: LeaseGroup, passedMs: number, what: string): void {
   group.wait(LAST_MS - passedMs);
   group.read(1, 'a');
-  group.expectAnswered(['a'], PROPERTY, `${what}. ${LAST_MS} ms have passed since the round began`);
+  group.expectAnswered(['a'], PROPERTY, `${what}. ${LENGTH}. ${LAST_MS} ms have passed since the round began`);
   group.wait(OVER_MS - LAST_MS);
   group.read(1, 'b');
-  group.expectWaiting(['b'], PROPERTY, `${what}. ${OVER_MS} ms have passed since the round began`);
+  group.expectWaiting(['b'], PROPERTY, `${what}. ${LENGTH}. ${OVER_MS} ms have passed since the round began`);
 }
 
 async function ofFollowers(context: ScenarioContext): Promise<void> {
@@ -130,6 +132,31 @@ async function ofFollowers(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['a'], PROPERTY, what);
   const { length } = group.sent.slice(since);
   check(length <= 1, PROPERTY, () => `${what}. Expected only a MsgReadIndexResp, found ${length} messages.`);
+  group.wait(OVER_MS);
+  group.isDropped = ({ msgType }) => msgType === MessageType.MsgHeartbeat;
+  group.read(2, 'b');
+  await group.settle();
+  group.expectWaiting(
+    ['b'],
+    PROPERTY,
+    `${LENGTH}. Node 2 asked for an index ${OVER_MS} ms after the round began, and all heartbeats were lost`,
+  );
+}
+
+/** The read of a follower gets the present commit index, too. */
+async function followerIsBehind(context: ScenarioContext): Promise<void> {
+  const group = await LeaseGroup.led(context, { size: 3 });
+  await group.extendLease('first');
+  group.isDropped = ({ to, msgType }) => to === 3 && msgType !== MessageType.MsgReadIndexResp;
+  const { index } = group.propose(1, bytesOf('new'));
+  await group.settle();
+  group.read(3, 'a');
+  await group.settle();
+  const what = `Node 1 has a lease, and has committed entry ${index} since the lease began. Then node 3 asked for the index of a read`;
+  group.expectWaiting(['a'], PROPERTY, `${what}. Node 3 does not have the entry`);
+  group.heal();
+  await group.run(4 * HEARTBEAT_TICKS, [1]);
+  group.expectSees('a', index, PROPERTY, `${what}. Then it has applied the entry`);
 }
 
 /** One response of five is no majority. */
@@ -139,4 +166,18 @@ async function minority(context: ScenarioContext): Promise<void> {
   group.step(1, group.answerHeartbeats()[0]!);
   group.read(1, 'b');
   group.expectWaiting(['a', 'b'], PROPERTY, 'Node 1 of 5 began a round, and only node 2 has answered');
+}
+
+/** The promise of a node that is not a member gives no lease: the members can elect a leader without it. */
+async function stranger(context: ScenarioContext): Promise<void> {
+  const group = await LeaseGroup.led(context, { size: 5 });
+  group.read(1, 'a');
+  const [two, three] = group.answerHeartbeats() as [Message, Message];
+  for (const response of [two, { ...two, from: 9 }, two]) group.step(1, response);
+  group.read(1, 'b');
+  const what = 'Node 1 of 5 began a round. Node 2 has answered twice, and node 9, which is not a member, once';
+  group.expectWaiting(['a', 'b'], PROPERTY, `${what}. That gives no lease`);
+  group.step(1, three);
+  group.read(1, 'c');
+  group.expectAnswered(['a', 'b', 'c'], PROPERTY, `${what}. Then node 3 answered, which gives a lease`);
 }

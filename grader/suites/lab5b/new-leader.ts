@@ -9,18 +9,21 @@ import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of a new leader';
 
+/** The nodes that read, in this order. Node 2 is the new leader. A read that must wait can hide another one that would not, so each also reads alone. */
+const READERS: readonly (readonly number[])[] = [[2], [3], [2, 3], [3, 2]];
+
 export const newLeader = gradedTest('lab5b', 'new-leader-waits', {
   title: 'A new leader answers no read, its own or that of a follower, before the first entry of its term is committed',
   points: 8,
   references: thesis('section 6.4'),
   docsAnchor: 'a-new-leader',
   async run(context) {
-    for (const size of [3, 5]) await context.part(() => waitsForFirstEntry(context, size));
+    for (const size of [3, 5]) for (const readers of READERS) await context.part(() => waitsForFirstEntry(context, size, readers));
   },
 });
 
 /** Node 1 has committed an entry and acknowledged it. Node 2 has the entry, but does not know that it is committed. */
-async function waitsForFirstEntry(context: ScenarioContext, size: number): Promise<void> {
+async function waitsForFirstEntry(context: ScenarioContext, size: number, readers: readonly number[]): Promise<void> {
   const group = await ReadGroup.led(context, { size });
   const { index } = group.propose(1, bytesOf('acknowledged'));
   for (let left = group.inFlight.length; left > 0; left--) group.deliver();
@@ -28,11 +31,13 @@ async function waitsForFirstEntry(context: ScenarioContext, size: number): Promi
   await group.settle();
   await group.elect(2);
   await group.run(2 * HEARTBEAT_TICKS, [2]);
-  group.read(2, 'a');
-  group.read(3, 'b');
+  const names = readers.map((id) => `of node ${id}`);
+  for (const [i, id] of readers.entries()) {
+    group.read(id, names[i]!);
+    await group.settle();
+  }
   await group.run(2 * HEARTBEAT_TICKS, [2]);
   const what = `Node 1 has committed entry ${index}. Node 2, the next leader of ${size} members, has the entry, and does not know that it is committed`;
-  const names = ['a', 'b'];
   group.expectWaiting(names, PROPERTY, `${what}. All members have answered its heartbeats, and it has committed no entry of its own term`);
   group.isDropped = ({ from, to }) => from === 1 || to === 1;
   await group.run(2 * HEARTBEAT_TICKS, [2]);

@@ -158,3 +158,10 @@ export async function startMembers(
 function quoted(names: readonly string[]): string {
   return `${names.length === 1 ? 'read' : 'reads'} ${names.map((name) => `"${name}"`).join(', ')}`;
 }
+
+/** How the leaders of a simulation confirm reads. A failure says it, because a stale read has other causes with leases. */
+export function describeReadMode(hasLeases: boolean): string {
+  return hasLeases
+    ? 'In this run, leaders have leases. Check whether a lease gave the read its index, and whether a node broke its promise.'
+    : 'In this run, leaders have no leases: each read needs a round.';
+}

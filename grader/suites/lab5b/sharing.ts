@@ -4,6 +4,7 @@ import { HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { bytesOf } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { ReadGroup } from './read-group';
@@ -20,6 +21,7 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
     for (const part of [
       nextRound,
       earlierRound,
+      repeatedContext,
       earlierHeartbeat,
       oncePerMember,
       lostHeartbeats,
@@ -67,6 +69,34 @@ async function earlierRound(context: ScenarioContext): Promise<void> {
   group.expectWaiting(['b'], PROPERTY, what);
   for (const response of answers.slice(0, 2)) group.step(1, response);
   group.expectAnswered(['b'], PROPERTY, `${what}. Then nodes 2 and 3 answered in this round`);
+}
+
+/** Each host chooses the contexts of its own reads. So the context of a read does not identify a round. */
+async function repeatedContext(context: ScenarioContext): Promise<void> {
+  for (const [first, second] of [
+    [2, 1],
+    [1, 2],
+    [2, 3],
+  ] as const) {
+    const group = await ReadGroup.led(context, { size: 5 });
+    const beginRound = (id: number, name: string): readonly Message[] => {
+      group.read(id, name, bytesOf('same'));
+      if (id !== 1) group.deliver();
+      return group.answerHeartbeats();
+    };
+    const receive = (responses: readonly Message[]): Promise<void> => {
+      for (const response of responses) group.step(1, response);
+      return group.settle();
+    };
+    const earlier = beginRound(first, 'a');
+    await receive(earlier.slice(0, 2));
+    const latest = beginRound(second, 'b');
+    await receive(earlier.slice(2));
+    const what = `The read "a" of node ${first} and the later read "b" of node ${second} have the same context. Node 1 of 5 has begun a round for "b", and received two late responses to the round for "a"`;
+    group.expectWaiting(['b'], PROPERTY, what);
+    await receive(latest.slice(0, 2));
+    group.expectAnswered(['a', 'b'], PROPERTY, `${what}. Then two nodes answered in the round for "b"`);
+  }
 }
 
 async function earlierHeartbeat(context: ScenarioContext): Promise<void> {

@@ -14,7 +14,7 @@ import { chooseBetween, latencyPurpose, purpose } from '#harness/simulation/choi
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
-import { READ_CONFIG } from './read-group';
+import { READ_CONFIG, describeReadMode } from './read-group';
 
 const NODES = purpose('reads: nodes');
 const LEASES = purpose('reads: with leases');
@@ -42,7 +42,9 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
   docsAnchor: 'simulation',
   network: NETWORK,
   async run(context) {
-    const group = startGroup(context);
+    const hasLeases = context.simulation.choices.choose(LEASES, 0, 0, 2) === 1;
+    const group = startGroup(context, hasLeases);
+    const run = { context, group, hasLeases };
     const clients = Array.from({ length: 1 + READERS }, () => context.client());
     await group.start();
     const untilMs = chooseBetween(context.simulation.choices, LENGTH, 0, 0, LENGTH_MS.min, LENGTH_MS.max);
@@ -53,7 +55,7 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
       if (leader !== undefined) await propose(writer, leader, `${i}`);
     };
     const readAnywhere = (client: SimulatedClient) => (i: number) =>
-      read(context, group, client, group.stores[context.simulation.choices.choose(WHERE, client.id, i, group.stores.length)]!);
+      read(run, client, group.stores[context.simulation.choices.choose(WHERE, client.id, i, group.stores.length)]!);
     await Promise.all([
       repeat(context, writer, untilMs, write),
       ...readers.map((client) => repeat(context, client, untilMs, readAnywhere(client))),
@@ -62,15 +64,14 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
     await poll(context, WITHIN_MS, 'All nodes follow one leader', () => group.agreedLeader() !== undefined);
     const onEach = group.stores.map(async (store) => {
       const client = context.client();
-      while (!(await read(context, group, client, store))) continue;
+      while (!(await read(run, client, store))) continue;
     });
     await context.within(WITHIN_MS, 'Each node answers a read', Promise.all(onEach));
   },
 });
 
-function startGroup(context: ScenarioContext): SimulatedRaftGroup {
+function startGroup(context: ScenarioContext, hasLeases: boolean): SimulatedRaftGroup {
   const { choices } = context.simulation;
-  const hasLeases = choices.choose(LEASES, 0, 0, 2) === 1;
   let writes = 0;
   const group: SimulatedRaftGroup = new SimulatedRaftGroup(context, {
     nodes: context.storeCount([3, 3, 5][choices.choose(NODES, 0, 0, 3)]!, 3),
@@ -104,15 +105,21 @@ async function repeat(
   }
 }
 
+interface Run {
+  readonly context: ScenarioContext;
+  readonly group: SimulatedRaftGroup;
+  readonly hasLeases: boolean;
+}
+
 /** @returns whether the node has answered */
-async function read(context: ScenarioContext, group: SimulatedRaftGroup, client: SimulatedClient, store: RaftStore): Promise<boolean> {
+async function read({ context, group, hasLeases }: Run, client: SimulatedClient, store: RaftStore): Promise<boolean> {
   const [newest, ...others] = group.stores.map(({ id }) => ({ id, index: group.disk(id).appliedIndex }));
   const before = others.reduce((best, other) => (other.index > best.index ? other : best), newest!);
   const outcome = await client.call(store, 'read', 'read', undefined, READ_MS);
   if (outcome.kind !== 'answered') return false;
   const applied = outcome.response;
   const message = (): string =>
-    `Node ${before.id} had applied entry ${before.index}, and then a read on node ${store.id} began. Expected an answer after node ${store.id} has applied entry ${before.index}, found one after entry ${applied}.`;
+    `Node ${before.id} had applied entry ${before.index}, and then a read on node ${store.id} began. Expected an answer after node ${store.id} has applied entry ${before.index}, found one after entry ${applied}. ${describeReadMode(hasLeases)}`;
   check(applied >= before.index, 'linearizability', message);
   const isLeading = store.service?.driver.status.role === 'leader';
   context.cover(isLeading ? 'a leader has answered a read' : 'a follower has answered a read');

@@ -9,6 +9,8 @@ import { StoreClient } from '#harness/scenario/store/store-client';
 import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf } from '#kit/bytes';
 
+import { describeReadMode } from './read-group';
+
 const LEASES = purpose('reads of stores: with leases');
 
 const READ_INDEX = { readsWithoutLog: true } as const;
@@ -29,7 +31,17 @@ export const linearizableReads = gradedTest('lab5b', 'linearizable-reads', {
   coveragePoints: ['a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
   references: `${thesis('section 6.4')}; ${LINEARIZABILITY}`,
   docsAnchor: 'linearizability',
-  run: async (context) => void (await simulateCluster(context, { untilMs: 2_500, config: drawConfig(context) })),
+  async run(context) {
+    const config = drawConfig(context);
+    await simulateCluster(context, {
+      untilMs: 2_500,
+      config,
+      beside(_, group) {
+        context.describe = () => `${describeReadMode(config === WITH_LEASES)}\n${group.describe()}`;
+        return Promise.resolve();
+      },
+    });
+  },
 });
 
 const READS = 20;

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { foundersStorage } from '#grader/scenarios/raft/changes';
-import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
+import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
@@ -18,7 +18,7 @@ export const transferring = gradedTest('lab5b', 'leases-and-transfers', {
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases-and-transfers',
   async run(context) {
-    for (const part of [replacedAtOnce, lateVoteRequests, leasesOfNextTerm]) await context.part(part);
+    for (const part of [replacedAtOnce, roundsDuringTransfer, lateVoteRequests, leasesOfNextTerm]) await context.part(part);
   },
 });
 
@@ -29,6 +29,25 @@ async function replacedAtOnce(context: ScenarioContext): Promise<void> {
   group.transfer(1, 2);
   group.isDropped = ({ to }) => to === 1;
   await expectReplaced(group, 'Node 1 had a lease, and transferred its leadership to node 2');
+}
+
+/** The reads of a follower need rounds, too. A round that ends during the transfer gives no lease. */
+async function roundsDuringTransfer(context: ScenarioContext): Promise<void> {
+  for (const reader of [1, 3]) {
+    const group = await LeaseGroup.led(context, GROUP);
+    await group.extendLease('first');
+    group.transfer(1, 2);
+    for (const name of ['a', 'b']) {
+      group.isDropped = ({ to, msgType }) => to === 2 || msgType === MessageType.MsgHeartbeat;
+      group.read(reader, name);
+      await group.settle();
+      const what = `Node 1 had a lease, and began a transfer to node 2, which is cut off. Then node ${reader} began the read "${name}"`;
+      group.expectWaiting([name], PROPERTY, `${what}. All heartbeats since then were lost`);
+      group.isolate(2);
+      await group.run(HEARTBEAT_TICKS, [1]);
+      group.expectAnswered([name], PROPERTY, `${what}, and node 3 has answered the repeated heartbeats`);
+    }
+  }
 }
 
 /** The transfer has ended for the leader, and it has begun a round since then. */
@@ -51,7 +70,12 @@ async function expectReplaced(group: LeaseGroup, what: string): Promise<void> {
   const { index } = group.propose(2, bytesOf('new'));
   await group.settle();
   group.read(1, 'a');
-  group.expectSeesIfAnswered('a', index, PROPERTY, `${what}. Node 2 leads now, and has committed entry ${index}. Node 1 does not know it`);
+  group.expectSeesIfAnswered(
+    'a',
+    index,
+    PROPERTY,
+    `${what}. Node 2 leads now, and has committed entry ${index}. Node 1 does not know it, and must not use a lease after it began a transfer`,
+  );
 }
 
 async function leasesOfNextTerm(context: ScenarioContext): Promise<void> {
