@@ -23,6 +23,10 @@ const CASES: readonly { readonly early: HardState; readonly expected: Pick<HardS
   { early: { term: 6, vote: 82, commit: 0 }, expected: { term: 6, vote: 82 }, what: 'a vote in the term after the initial one' },
   { early: { term: 60, vote: 83, commit: 0 }, expected: { term: 60, vote: 83 }, what: 'a vote in a higher term' },
   { early: { term: 60, vote: 0, commit: 0 }, expected: { term: 60, vote: 0 }, what: 'no vote in a higher term' },
+  // The right half can have added peers since the split, so the candidate need not be one of the peers 81 to 83.
+  { early: { term: 3, vote: 95, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'a vote for an unknown peer in a lower term' },
+  { early: { term: 5, vote: 95, commit: 0 }, expected: { term: 5, vote: 95 }, what: 'a vote for an unknown peer in the initial term' },
+  { early: { term: 7, vote: 95, commit: 0 }, expected: { term: 7, vote: 95 }, what: 'a vote for a peer that was added after the split' },
 ];
 
 export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
