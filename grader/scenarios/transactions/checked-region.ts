@@ -1,5 +1,5 @@
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
-import { MvccRegion, describeRecords, describeRecordsOf } from '#grader/scenarios/mvcc/mvcc-region';
+import { MvccRegion, type RequestObserver, describeRecords, describeRecordsOf } from '#grader/scenarios/mvcc/mvcc-region';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
@@ -32,8 +32,8 @@ export interface Expectation {
 export class CheckedRegion {
   private constructor(readonly region: MvccRegion) {}
 
-  static async start(context: ScenarioContext, records?: WriteBatch): Promise<CheckedRegion> {
-    return new CheckedRegion(await MvccRegion.start(context, records));
+  static async start(context: ScenarioContext, records?: WriteBatch, observer?: RequestObserver): Promise<CheckedRegion> {
+    return new CheckedRegion(await MvccRegion.start(context, records, observer));
   }
 
   get disk(): MemTree {

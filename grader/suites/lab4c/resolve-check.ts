@@ -1,6 +1,6 @@
 /**
- * `kvResolveLock` reads the locks before it has their latches. So it is not one atomic step: each key is resolved at a moment of its own, and other
- * requests may end the transaction on some keys in between.
+ * `kvResolveLock` reads the locks before it has their latches. Other requests may lock or unlock keys in between, so these checks accept a write for any
+ * subset of the locks. The test `resolve-locks` checks that there is only one write.
  */
 import { type RegionModel, lockOf } from '#grader/scenarios/mvcc/region-model';
 import type { Executed } from '#grader/scenarios/transactions/any-request';

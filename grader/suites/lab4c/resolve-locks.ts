@@ -3,6 +3,7 @@ import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue }
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { COMMITTED } from '#grader/scenarios/transactions/describe-responses';
 import { percolator } from '#grader/suites/references';
+import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
@@ -49,7 +50,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
   },
 });
 
-/** Resolves the locks of transaction 20, twice. */
+/** Resolves the locks of transaction 20, twice. All keys change in one write, and the repeated request writes nothing. */
 async function expectResolved(
   context: ScenarioContext,
   before: WriteBatch,
@@ -57,7 +58,8 @@ async function expectResolved(
   after: WriteBatch,
   why: string,
 ): Promise<void> {
-  const region = await CheckedRegion.start(context, before);
+  let writes = 0;
+  const region = await CheckedRegion.start(context, before, { begin: () => ({ wrote: () => void writes++, answered: () => {} }) });
   for (const reason of [why, 'The request was repeated: it must succeed and change nothing.'])
     await expectRequest(
       region,
@@ -71,6 +73,13 @@ async function expectResolved(
         why: reason,
       },
     );
+  check(
+    writes <= 1,
+    'resolving locks',
+    () =>
+      `kvResolveLock ${commitVersion === 0n ? 'rolled back' : 'committed'} the keys of transaction 20. Expected one write for all keys, found ${writes}. ` +
+      'Between two writes, a crash or another request finds only some of the keys resolved. Call update once, with all keys.',
+  );
 }
 
 function commits(context: ScenarioContext): Promise<void> {
