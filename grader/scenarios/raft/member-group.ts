@@ -41,12 +41,17 @@ export class MemberGroup extends ScriptedGroup {
   }
 
   protected override takeMessages(driver: RaftDriver): readonly Message[] {
-    this.checkProgress(driver);
+    this.checkNode(driver);
     const readies = driver.settle((ready) => {
       driver.finish(ready);
-      this.checkProgress(driver);
+      this.checkNode(driver);
     });
     return readies.flatMap(({ messages }) => messages);
+  }
+
+  /** Runs after each event of a node, and after each of its readies. */
+  protected checkNode(driver: RaftDriver): void {
+    this.checkProgress(driver);
   }
 
   /** Without progress of a member, the next append would crash the leader somewhere in lab2a. */

@@ -11,7 +11,7 @@ import { ascending, describeConfState, newConfState } from '#kit/raft/conf-state
 import { describeConfChangeV2 } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
-import type { ConfChangeSingle, ConfChangeV2, ConfStateV2, Message, Snapshot } from '#kit/wire/raft';
+import { type ConfChangeSingle, type ConfChangeV2, type ConfStateV2, EntryType, type Message, type Snapshot } from '#kit/wire/raft';
 
 import { changeOf } from './joint-changes';
 
@@ -77,6 +77,11 @@ export class JointGroup extends MemberGroup {
   protected override takeMessages(driver: RaftDriver): readonly Message[] {
     checkSnapshots(driver.node.inspect());
     return super.takeMessages(driver);
+  }
+
+  protected override checkNode(driver: RaftDriver): void {
+    super.checkNode(driver);
+    checkOneChange(driver.node.inspect());
   }
 
   proposeV2(leader: number, change: ConfChangeV2): { index: number; term: number } {
@@ -150,6 +155,20 @@ function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }
   const received = pendingSnapshot && configurationIn(pendingSnapshot);
   const what = `Node ${id} has received a snapshot, which replaces its configuration`;
   check(received === undefined || received === own, SNAPSHOTS, () => `${what}. Expected that of the snapshot: ${received}; found: ${own}.`);
+}
+
+/** A leader that proposes to leave after each event never runs out of readies. Without this check, the failure would point to lab2a. */
+function checkOneChange({ config: { id }, role, term, log }: Readonly<RaftState>): void {
+  if (role !== 'leader') return;
+  const [first, second] = log.entries.filter(
+    (entry) => entry.entryType === EntryType.EntryConfChangeV2 && entry.term === term && entry.index > log.committed,
+  );
+  check(
+    second === undefined,
+    'joint changes',
+    () =>
+      `Node ${id} has appended a change in entry ${second!.index}, but its change in entry ${first!.index} is not committed. Expected one change at a time. Do maybeLeaveJoint and proposeConfChangeV2 check and set pendingConfIndex?`,
+  );
 }
 
 /** Without `v2`, all nodes vote. */
