@@ -1,5 +1,5 @@
 import { printBytes } from '#kit/bytes';
-import type { TraceEvent } from '#harness/trace/trace';
+import { type TraceEvent, isVoteResponse } from '#harness/trace/trace';
 import type { TraceValue } from '#harness/trace/vocabulary';
 
 /** The complete event, to see how two events differ: `receive message=7 from=store 2 at 12.3 ms` */
@@ -9,7 +9,7 @@ export function printBriefly({ at, kind, data }: TraceEvent): string {
 
 /** For people, without digests: `sent heartbeat #7 to store 2 at 12.3 ms` */
 export function tellBriefly(event: TraceEvent): string {
-  return `${tellWhat(event)} at ${event.at / 1000} ms`;
+  return `${tellWhat(event)}${tellAnswer(event)} at ${event.at / 1000} ms`;
 }
 
 function tellWhat({ kind, data }: TraceEvent): string {
@@ -19,6 +19,12 @@ function tellWhat({ kind, data }: TraceEvent): string {
   if (kind === 'receive') return `got #${rest['message']} from ${rest['from']}`;
   if (kind === 'drop') return `lost #${rest['message']} (${rest['why']})`;
   return `${kind}${printData(rest)}`;
+}
+
+/** ` (rejected)` for the summary `vote response 2→1 term 3: rejected`. */
+function tellAnswer(event: TraceEvent): string {
+  const answer = isVoteResponse(event) ? /term \d+: (.+)$/.exec(String(event.data['summary']))?.[1] : undefined;
+  return answer === undefined ? '' : ` (${answer})`;
 }
 
 function printData(data: TraceEvent['data']): string {

@@ -63,6 +63,13 @@ test('an event for people contains no digest', () => {
   ]);
 });
 
+test.each([true, false])('the last events say whether a pre-vote response is a yes or a no, with keepEvents %s', (keepEvents) => {
+  const trace = new Trace({ keepEvents });
+  const summary = 'pre-vote response 1→2 term 3: no, the voter is in term 3';
+  trace.add(1500, 'store 1', 'send', { message: 7, to: 'store 2', type: 'pre-vote response' }, () => ({ summary }));
+  expect(trace.lastOf('store 1').map(tellBriefly)).toEqual(['sent pre-vote response #7 to store 2 (no, the voter is in term 3) at 1.5 ms']);
+});
+
 test('the first difference is named, also if one trace is longer', () => {
   const one: TraceEvent[] = [{ at: 1, actor: 'store 1', kind: 'get', data: {} }];
   const two: TraceEvent[] = [...one, { at: 2000, actor: 'store 2', kind: 'crash', data: {} }];

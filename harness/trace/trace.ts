@@ -37,7 +37,7 @@ export class Trace {
 
   /**
    * @param data part of the hash, in the order of its fields
-   * @param more further fields, only for people: not part of the hash, and called only if events are kept
+   * @param more further fields, only for people: not part of the hash, and called only if events are kept, or for a response to a vote request
    */
   add<Kind extends EventKind>(at: number, actor: string, kind: Kind, data: EventData[Kind], more?: () => Partial<EventData[Kind]>): void {
     this.hash.addInteger(at);
@@ -46,8 +46,8 @@ export class Trace {
     const fields: TraceData = data;
     for (const name in fields) this.addValue(fields[name]);
     const event: TraceEvent = { at, actor, kind, data: fields };
-    this.remember(event);
-    if (this.kept !== undefined) this.keep(this.kept, more === undefined ? event : { ...event, data: { ...fields, ...more() } });
+    this.remember(isVoteResponse(event) ? withMore(event, more) : event);
+    if (this.kept !== undefined) this.keep(this.kept, withMore(event, more));
   }
 
   /**
@@ -132,6 +132,15 @@ export class Trace {
   lastOf(actor: string): readonly TraceEvent[] {
     return this.last.get(actor) ?? [];
   }
+}
+
+function withMore(event: TraceEvent, more: (() => object) | undefined): TraceEvent {
+  return more === undefined ? event : { ...event, data: { ...event.data, ...more() } };
+}
+
+/** Whether a response to a vote request or a pre-vote is sent. Only its summary says whether it is a yes or a no. */
+export function isVoteResponse({ kind, data: { type } }: TraceEvent): boolean {
+  return kind === 'send' && (type === 'vote response' || type === 'pre-vote response');
 }
 
 /** The number of events, with those that were omitted before. */
