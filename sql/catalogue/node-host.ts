@@ -49,9 +49,11 @@ export class NodeHost implements SchemaHost {
       throw new Unavailable(`the definition of ${name} has changed`);
     }
     use.willWrite(table, use.schema);
+    // lab6b may call `addEntries` several times at once. The calls run in turn, so that each one sees the unique entries of those before it.
+    let added = Promise.resolve();
     return {
       scan: (range) => use.transaction.scan(range),
-      addEntries: (index, rows) => addEntries(use, { ...table, indexes: [index] }, rows),
+      addEntries: (index, rows) => (added = added.then(() => addEntries(use, { ...table, indexes: [index] }, rows))),
       commit: () => this.commit(use, name),
     };
   }
@@ -93,8 +95,5 @@ export class NodeHost implements SchemaHost {
 }
 
 async function addEntries({ transaction }: TransactionUse, table: Table, rows: readonly KeyValue[]): Promise<void> {
-  const writer = new RowWriter(transaction, table);
-  const stored = rows.map((entry) => readStoredRow(table, entry));
-  await writer.prepare(stored.map((row) => ({ old: row, next: row })));
-  for (const row of stored) await writer.addEntries(row);
+  await new RowWriter(transaction, table).addEntries(rows.map((entry) => readStoredRow(table, entry)));
 }

@@ -27,8 +27,11 @@ export class KnownKeys implements SqlTransaction {
 
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {
     const id = toHex(key);
-    if (!this.values.has(id)) this.values.set(id, await this.transaction.get(key));
-    return this.values.get(id);
+    if (this.values.has(id)) return this.values.get(id);
+    const value = await this.transaction.get(key);
+    // lab6a may start several reads, and return at the first conflict. So the statement can write the key before this read is answered.
+    if (!this.values.has(id)) this.values.set(id, value);
+    return value;
   }
 
   scan(range: Parameters<SqlTransaction['scan']>[0]): Promise<readonly KeyValue[]> {

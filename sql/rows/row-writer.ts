@@ -55,11 +55,14 @@ export class RowWriter {
       const { key } = entryOf(this.table, index, next);
       if (old === undefined || !equalBytes(entryOf(this.table, index, old).key, key)) keys.push(key);
     }
-    for (const index of this.incomplete) {
+    return [...keys, ...this.keysToReadInIncomplete(change)];
+  }
+
+  private keysToReadInIncomplete(change: RowChange): Uint8Array[] {
+    return this.incomplete.flatMap((index) => {
       const { deleted, added } = entryChange(this.table, index, change);
-      if (index.isUnique) keys.push(...[deleted, added].flatMap((entry) => entry?.key ?? []));
-    }
-    return keys;
+      return index.isUnique ? [deleted, added].flatMap((entry) => entry?.key ?? []) : [];
+    });
   }
 
   /** @returns the first row that is in the way of the change. Then nothing is written. `undefined`: the change is written */
@@ -91,15 +94,19 @@ export class RowWriter {
   }
 
   /**
-   * Writes the entries that a row lacks in incomplete indexes. If another transaction changes or deletes the row meanwhile, it deletes the same entries, also
-   * if it finds none. So only one of the two commits.
+   * Writes the entries that rows lack in incomplete indexes. If another transaction moves or deletes such an entry meanwhile, it deletes the same key, also
+   * if it finds no entry. So only one of the two commits.
    * @throws SqlError 1062
    */
-  async addEntries(stored: StoredRow): Promise<void> {
-    const change = { old: stored, next: stored };
-    const conflict = await this.conflictInIncomplete(change);
-    if (conflict !== undefined) throw this.duplicate(conflict, stored.row);
-    for (const index of this.incomplete) await writeEntries(this.known, this.table, index, change);
+  async addEntries(rows: readonly StoredRow[]): Promise<void> {
+    // For the index, each row is an insert. For an update to the same values, `entryChange` may return no entry.
+    const changes = rows.map((next) => ({ next }));
+    await this.known.load(changes.flatMap((change) => this.keysToReadInIncomplete(change)));
+    for (const change of changes) {
+      const conflict = await this.conflictInIncomplete(change);
+      if (conflict !== undefined) throw this.duplicate(conflict, change.next.row);
+      for (const index of this.incomplete) await writeEntries(this.known, this.table, index, change);
+    }
   }
 
   /** The place of a dropped column is empty, so its value is not stored again. */
