@@ -1,9 +1,10 @@
 import type { ChangeMerger } from '#labs/lab6c/change-merger';
+import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import type { Change, ChangedTransaction } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
 import { printTimestamp } from '#kit/timestamp';
@@ -64,5 +65,5 @@ export function keys(start: string, end: string): KeyRange {
 }
 
 export function printKeys({ start, end }: KeyRange): string {
-  return `${start === undefined ? 'the first key' : printBytes(start)} to ${end === undefined ? 'the last key' : printBytes(end)}`;
+  return `${start === undefined ? 'the first key' : printDistinctly(start)} to ${end === undefined ? 'the last key' : printDistinctly(end)}`;
 }

@@ -1,5 +1,6 @@
+import { printDistinctly } from '#grader/scenarios/awkward-data';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
-import { compareBytes, printBytes, toHex } from '#kit/bytes';
+import { compareBytes, toHex } from '#kit/bytes';
 import type { Change, ChangedTransaction } from '#kit/changes/change';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { decodeVersionKey, versionKey } from '#kit/mvcc/keys';
@@ -43,5 +44,5 @@ export function describeTransaction({ startTimestamp, commitTimestamp, changes }
 }
 
 export function describeChange({ key, value }: Pick<Change, 'key' | 'value'>): string {
-  return value === undefined ? `${printBytes(key)} deleted` : `${printBytes(key)}=${printBytes(value)}`;
+  return value === undefined ? `${printDistinctly(key)} deleted` : `${printDistinctly(key)}=${printDistinctly(value)}`;
 }

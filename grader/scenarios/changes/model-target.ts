@@ -1,12 +1,13 @@
+import { printDistinctly } from '#grader/scenarios/awkward-data';
+import { indentedSome } from '#grader/scenarios/transactions/shorten';
 import { check } from '#harness/scenario/check';
 import type { ChangedTransaction } from '#kit/changes/change';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
-import { printBytes } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 import { printTimestamp } from '#kit/timestamp';
 
 /**
- * What happens to a transaction of the target: another one conflicts with it, another copier is faster with the next transactions of the source, or the copier
+ * What happens to a transaction of the target: others conflict with it twice, another copier is faster with the next transactions of the source, or the copier
  * never learns whether it has committed.
  */
 export type TargetFault = 'conflict' | 'another copier' | 'lost before the commit' | 'lost after the commit' | undefined;
@@ -18,17 +19,21 @@ export class ModelTarget implements CopyTarget {
   /** The last position that another copier has written. */
   copiedByOthers = 0n;
   private data = new Map<string, string>();
+  private readonly history: readonly PrintedTransaction[];
 
   /** @param history the transactions of the source @param faultOf the fault of the n-th transaction */
   constructor(
-    private readonly history: readonly ChangedTransaction[],
+    history: readonly ChangedTransaction[],
     private readonly faultOf: (transaction: number) => TargetFault = () => undefined,
-  ) {}
+  ) {
+    this.history = history.map(printed);
+  }
 
   async run(work: (transaction: CopyTransaction) => Promise<void>): Promise<void> {
     const fault = this.faultOf(++this.commits);
     // Its writes are lost. The work begins again.
     if (fault === 'conflict' || fault === 'another copier') await this.attempt(work);
+    if (fault === 'conflict') await this.attempt(work);
     if (fault === 'another copier') this.copyAhead();
     const before = this.position;
     const commit = await this.attempt(work);
@@ -50,8 +55,8 @@ export class ModelTarget implements CopyTarget {
     const written = (): Map<string, string> => (data ??= new Map(this.data));
     let { position } = this;
     await work({
-      put: (key, value) => void written().set(printBytes(key), printBytes(value)),
-      delete: (key) => void written().delete(printBytes(key)),
+      put: (key, value) => void written().set(printDistinctly(key), printDistinctly(value)),
+      delete: (key) => void written().delete(printDistinctly(key)),
       position: () => Promise.resolve(this.position),
       setPosition: (next) => (position = next),
     });
@@ -75,34 +80,42 @@ export class ModelTarget implements CopyTarget {
       () =>
         `The target had the position ${printTimestamp(before)}${who}. Expected that it never goes back, found ${printTimestamp(this.position)} after a commit.`,
     );
-    const expected = contentOf(dataAt(this.history, this.position));
-    const found = contentOf(this.data);
+    const differences = differencesOf(dataAt(this.history, this.position), this.data);
     check(
-      found === expected,
+      differences.length === 0,
       'copied once',
       () =>
-        `A transaction of the target has committed, with the position ${printTimestamp(this.position)}. Expected the data of the source at this timestamp:\n  ${expected}\nFound:\n  ${found}`,
+        `A transaction of the target has committed, with the position ${printTimestamp(this.position)}. Expected the data of the source at this timestamp. These keys differ:\n${indentedSome(differences)}`,
     );
   }
 }
 
-function dataAt(history: readonly ChangedTransaction[], timestamp: bigint): Map<string, string> {
+/** The target compares texts. They are computed once, because a value can be large. */
+interface PrintedTransaction {
+  readonly commitTimestamp: bigint;
+  readonly changes: readonly { readonly key: string; readonly value: string | undefined }[];
+}
+
+function printed({ commitTimestamp, changes }: ChangedTransaction): PrintedTransaction {
+  return {
+    commitTimestamp,
+    changes: changes.map(({ key, value }) => ({ key: printDistinctly(key), value: value && printDistinctly(value) })),
+  };
+}
+
+function dataAt(history: readonly PrintedTransaction[], timestamp: bigint): Map<string, string> {
   const data = new Map<string, string>();
   for (const { commitTimestamp, changes } of history) {
     if (commitTimestamp > timestamp) break;
     for (const { key, value } of changes) {
-      if (value === undefined) data.delete(printBytes(key));
-      else data.set(printBytes(key), printBytes(value));
+      if (value === undefined) data.delete(key);
+      else data.set(key, value);
     }
   }
   return data;
 }
 
-function contentOf(data: ReadonlyMap<string, string>): string {
-  return (
-    [...data]
-      .map(([key, value]) => `${key}=${value}`)
-      .sort()
-      .join(', ') || 'nothing'
-  );
+function differencesOf(expected: ReadonlyMap<string, string>, found: ReadonlyMap<string, string>): readonly string[] {
+  const keys = [...new Set([...expected.keys(), ...found.keys()])].filter((key) => expected.get(key) !== found.get(key));
+  return keys.sort().map((key) => `${key}: expected ${expected.get(key) ?? 'no value'}, found ${found.get(key) ?? 'no value'}`);
 }

@@ -1,6 +1,7 @@
 /** Goal: after each change, the index entries are those of the rows. Method: scripted changes of a table with three indexes. A model says what must happen. */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { similarKeys } from '#grader/scenarios/awkward-data';
 import { Decimal } from '#kit/sql/decimal';
 import type { StoredRow } from '#kit/sql/row-change';
 
@@ -23,8 +24,22 @@ const GOODS = sampleTable({
   indexes: { by_price: ['price'], by_mark: ['mark', 'day'], unique_mark: ['mark'] },
 });
 
-/** Each part begins with an empty table. @param parts with the table PEOPLE @param others with GOODS */
-function changesTest(name: string, definition: Definition, parts: readonly Part[], others: readonly Part[] = []): SimulatedTest {
+/** The handles and the keys of the entries contain any bytes. */
+const FILES = sampleTable({
+  name: 'files',
+  columns: { name: { name: 'varbinary', length: 40 }, hash: { name: 'varbinary', length: 40 }, tag: { name: 'varbinary', length: 40 } },
+  indexes: { unique_hash: ['hash'], by_tag: ['tag'] },
+});
+
+interface OtherParts {
+  /** Runs with the table GOODS. */
+  readonly goods?: Part;
+  /** Runs with the table FILES, once per pair of values that are easy to confuse. */
+  readonly files: (table: CheckedTable, one: Uint8Array, other: Uint8Array) => Promise<void>;
+}
+
+/** Each part begins with an empty table. @param parts with the table PEOPLE */
+function changesTest(name: string, definition: Definition, parts: readonly Part[], { goods, files }: OtherParts): SimulatedTest {
   return gradedTest('lab6a', name, {
     // Nothing is random.
     seeds: 1,
@@ -33,7 +48,9 @@ function changesTest(name: string, definition: Definition, parts: readonly Part[
     ...definition,
     async run(context) {
       for (const part of parts) await context.part(async (inPart) => part(await CheckedTable.start(inPart, PEOPLE)));
-      for (const part of others) await context.part(async (inPart) => part(await CheckedTable.start(inPart, GOODS)));
+      if (goods !== undefined) await context.part(async (inPart) => goods(await CheckedTable.start(inPart, GOODS)));
+      for (const [one, other] of [...similarKeys(), [new Uint8Array(0), Uint8Array.of(0)] as const])
+        await context.part(async (inPart) => files(await CheckedTable.start(inPart, FILES), one, other));
     },
   });
 }
@@ -69,6 +86,14 @@ export const inserts = changesTest(
       await people.insert(people.row(3n, 'ann@x.org', 'Rome', 118n));
     },
   ],
+  {
+    async files(files, one, other) {
+      await files.insert(files.row(other, other, other));
+      // Only the unique index is in the way.
+      await files.insert(files.row(one, other, one));
+      await files.insert(files.row(one, one, one));
+    },
+  },
 );
 
 export const deletes = changesTest(
@@ -87,6 +112,13 @@ export const deletes = changesTest(
       await people.insert(people.row(4n, 'ann@x.org', 'Oslo', 150n));
     },
   ],
+  {
+    async files(files, one, other) {
+      const rows = [files.row(one, one, one), files.row(other, other, one)];
+      for (const row of rows) await files.insert(row);
+      for (const row of rows) await files.delete(row);
+    },
+  },
 );
 
 export const updates = changesTest(
@@ -121,13 +153,23 @@ export const updates = changesTest(
       await people.update(bob, people.row(2n, 'bob@x.org', 'Rome', 119n));
     },
   ],
-  [
-    async (goods) => {
+  {
+    async goods(goods) {
       const row = (price: bigint, stock: bigint): StoredRow =>
         goods.row(1n, new Decimal(price, 2), Uint8Array.of(0, 7), '2024-02-29', stock);
       await goods.insert(row(150n, 8n));
       await goods.update(row(150n, 8n), row(150n, 7n));
       await goods.update(row(150n, 7n), row(125n, 7n));
     },
-  ],
+    async files(files, one, other) {
+      // First the indexed columns change, then the primary key.
+      await files.insert(files.row(one, one, one));
+      await files.update(files.row(one, one, one), files.row(one, other, other));
+      await files.update(files.row(one, other, other), files.row(other, other, other));
+      // The second row is in the way: in the unique index, then in the primary key.
+      await files.insert(files.row(one, one, one));
+      await files.update(files.row(other, other, other), files.row(other, one, other));
+      await files.update(files.row(other, other, other), files.row(one, other, other));
+    },
+  },
 );

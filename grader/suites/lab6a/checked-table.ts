@@ -1,3 +1,4 @@
+import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
 import { indented } from '#grader/scenarios/describe';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -17,13 +18,14 @@ import { TableModel } from './table-model';
 
 /** Changes rows with the solution. After each change, it compares the keys with those that the rows must have. */
 export class CheckedTable {
-  readonly transaction = new MemoryTransaction();
+  readonly transaction: MemoryTransaction;
   readonly model: TableModel;
 
   private constructor(
     private readonly code: RowCode,
     readonly table: Table,
   ) {
+    this.transaction = new MemoryTransaction(neighbouringTables(table));
     this.model = new TableModel(table, code);
   }
 
@@ -81,8 +83,12 @@ export class CheckedTable {
   }
 
   private expectKeys(what: string): void {
-    const { entries } = this.transaction;
-    const differences = compareKeys(this.code, this.model, entries);
+    const { entries, written, neighbours } = this.transaction;
+    const foreign = written.filter((key) => neighbours.some((neighbour) => equalBytes(neighbour.key, key)));
+    const differences = [
+      ...foreign.map((key) => `written or deleted: the key ${printKey(key)} of another table`),
+      ...compareKeys(this.code, this.model, entries),
+    ];
     check(
       differences.length === 0,
       'rows and entries',

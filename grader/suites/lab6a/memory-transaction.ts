@@ -1,4 +1,4 @@
-import { compareBytes, copyBytes, toHex } from '#kit/bytes';
+import { compareBytes, copyBytes, equalBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import type { SqlTransaction } from '#kit/sql/transaction';
 import { contains } from '#kit/store/key-range';
@@ -16,7 +16,10 @@ export class MemoryTransaction implements SqlTransaction {
   /** The reads until one fails. */
   private readsLeft = Infinity;
 
-  /** All entries, in ascending order of keys. */
+  /** @param neighbours the keys of other tables. Reads find them */
+  constructor(readonly neighbours: readonly KeyValue[] = []) {}
+
+  /** All entries that were written, in ascending order of keys. */
   get entries(): readonly KeyValue[] {
     return [...this.data.values()].sort((left, right) => compareBytes(left.key, right.key));
   }
@@ -49,13 +52,14 @@ export class MemoryTransaction implements SqlTransaction {
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {
     const asked = toHex(key);
     await this.answered();
-    const found = this.data.get(asked);
+    const found = this.data.get(asked) ?? this.neighbours.find((neighbour) => equalBytes(neighbour.key, key));
     return found && copyBytes(found.value);
   }
 
   async scan(range: Parameters<SqlTransaction['scan']>[0]): Promise<readonly KeyValue[]> {
     await this.answered();
-    return this.entries.filter(({ key }) => contains(range, key)).slice(0, range.limit);
+    const all = [...this.entries, ...this.neighbours].sort((left, right) => compareBytes(left.key, right.key));
+    return all.filter(({ key }) => contains(range, key)).slice(0, range.limit);
   }
 
   put(key: Uint8Array, value: Uint8Array): void {

@@ -1,6 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardKeys } from '#grader/scenarios/awkward-data';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
+import { handleOfId } from '#harness/scenario/sql/numbers-table';
+import { concatBytes } from '#kit/bytes';
 
 import { BackfilledTable } from './backfilled-table';
 
@@ -9,6 +12,16 @@ const SIZES = [0, 1, 255, 256, 257, 512, 700];
 
 function range(length: number): readonly number[] {
   return Array.from({ length }, (_, id) => id);
+}
+
+/** Handles that begin with any bytes. All have the same length, because no handle of a table is a prefix of another one. */
+function awkwardHandles(): (id: number) => Uint8Array {
+  const keys = awkwardKeys();
+  const length = Math.max(...keys.map((key) => key.length));
+  return (id) => {
+    const key = keys[id % keys.length]!;
+    return concatBytes(key, new Uint8Array(length - key.length), handleOfId(id));
+  };
 }
 
 export const backfilledRows = gradedTest('lab6b', 'backfilled-rows', {
@@ -25,6 +38,11 @@ export const backfilledRows = gradedTest('lab6b', 'backfilled-rows', {
         table.insertOld(range(size));
         await table.backfill();
       });
+    await context.part(async () => {
+      const table = new BackfilledTable(await loadCode(context), awkwardHandles());
+      table.insertOld(range(300));
+      await table.backfill();
+    });
   },
 });
 
@@ -37,7 +55,7 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
   references: f1('section 3'),
   docsAnchor: 'backfill',
   async run(context) {
-    for (const change of [updated, deleted, inserted, busy])
+    for (const change of [updated, deleted, inserted, busy, repeatedConflicts])
       await context.part(async () => change(new BackfilledTable(await loadCode(context))));
   },
 });
@@ -75,6 +93,17 @@ async function busy(table: BackfilledTable): Promise<void> {
   table.insertOld(range(600));
   table.meanwhile = (ids) => {
     if (ids.includes(id) && ids.length > 1) table.write(id, 99);
+  };
+  await table.backfill();
+}
+
+/** Even a batch with one row can fail several times. */
+async function repeatedConflicts(table: BackfilledTable): Promise<void> {
+  const id = 0;
+  let conflicts = 0;
+  table.insertOld(range(20));
+  table.meanwhile = (ids) => {
+    if (ids.includes(id) && conflicts < 12) table.write(id, 100 + conflicts++);
   };
   await table.backfill();
 }

@@ -1,11 +1,13 @@
 import { check } from '#harness/scenario/check';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
-import { type NumberRow, numberRow, numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbers-table';
+import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
+import { type NumberRow, handleOfId, numberRow, numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
-import { compareBytes } from '#kit/bytes';
+import { compareBytes, concatBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
-import { rowKey } from '#kit/sql/keys';
+import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
 import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
+import { contains, rangeOfPrefix } from '#kit/store/key-range';
 import type * as RowCodec from '#labs/lab6a/row-codec';
 import type * as BackfillIndex from '#labs/lab6b/backfill-index';
 import type * as ReadRow from '#sql/rows/read-row';
@@ -13,10 +15,15 @@ import type * as ReadRow from '#sql/rows/read-row';
 const INDEX = valueIndex('backfill');
 const TABLE = numbersTable(4, [INDEX]);
 
+const ROWS = rangeOfPrefix(rowPrefix(TABLE));
+
 /** So many batches without a commit mean that a backfill never ends. */
 const FAILED_MAX = 100;
 
-/** A table in memory whose index is backfilled. The test decides what other transactions write meanwhile. They maintain the index. */
+/**
+ * A table in memory whose index is backfilled. The test decides what other transactions write meanwhile. They maintain the index.
+ * The store also has other tables, and another index of this table.
+ */
 export class BackfilledTable {
   private readonly rows = new Map<number, NumberRow>();
   /** The value of `v` in the entry of each row. */
@@ -29,7 +36,11 @@ export class BackfilledTable {
   /** Is called before the commit of a batch, with the ids of its rows. */
   meanwhile: (ids: readonly number[]) => void = () => undefined;
 
-  constructor(private readonly code: ScriptedCode) {
+  /** @param handleOf the handle of the row with an id */
+  constructor(
+    private readonly code: ScriptedCode,
+    private readonly handleOf = handleOfId,
+  ) {
     this.notes = code.subject('backfill');
   }
 
@@ -74,25 +85,33 @@ export class BackfilledTable {
   }
 
   private begin(): BackfillBatch {
-    const [beganAt, snapshot] = [this.writes, this.encodedRows()];
+    const [beganAt, snapshot] = [this.writes, this.storedKeys()];
     const { readStoredRow } = this.code.load<typeof ReadRow>('#sql/rows/read-row');
     const added: NumberRow[] = [];
     return {
       scan: async ({ start, end, limit }) => {
         const inRange = snapshot.filter(({ key }) => compareBytes(key, start) >= 0 && (end === undefined || compareBytes(key, end) < 0));
         const found = inRange.slice(0, limit);
-        this.notes.call(() => `a batch reads ${found.length} rows, at most ${limit}`);
+        this.notes.call(() => `a batch reads ${found.length} keys, at most ${limit}`);
         return found;
       },
-      addEntries: async (_, rows) => void added.push(...rows.map((entry) => numberRow(readStoredRow(TABLE, entry)))),
+      addEntries: async (_, rows) => {
+        checkOwnRows(rows);
+        added.push(...rows.map((entry) => numberRow(readStoredRow(TABLE, entry))));
+      },
       commit: async () => this.commit(added, beganAt),
     };
   }
 
+  private storedKeys(): readonly KeyValue[] {
+    const handle = this.handleOf(0);
+    const otherEntry = { key: concatBytes(indexPrefix(TABLE, { id: INDEX.id + 1 }), handle), value: handle };
+    return [...this.encodedRows(), otherEntry, ...neighbouringTables(TABLE)].sort((left, right) => compareBytes(left.key, right.key));
+  }
+
   private encodedRows(): readonly KeyValue[] {
     const { encodeRow } = this.code.load<typeof RowCodec>('#labs/lab6a/row-codec');
-    const stored = [...this.rows.values()].sort((left, right) => left.id - right.id).map(storedRow);
-    return stored.map(({ handle, row }) => ({ key: rowKey(TABLE, handle), value: encodeRow(row) }));
+    return [...this.rows.values()].map((row) => ({ key: rowKey(TABLE, this.handleOf(row.id)), value: encodeRow(storedRow(row).row) }));
   }
 
   private commit(added: readonly NumberRow[], beganAt: number): boolean {
@@ -116,4 +135,15 @@ export class BackfilledTable {
     );
     return isCommitted;
   }
+}
+
+function checkOwnRows(rows: readonly KeyValue[]): void {
+  const foreign = rows.find(({ key }) => !contains(ROWS, key));
+  check(
+    foreign === undefined,
+    'backfill',
+    () =>
+      `addEntries got the key 0x${toHex(foreign!.key)}, which belongs to another table or to an index. ` +
+      `Expected only rows of the table: their keys begin with 0x${toHex(rowPrefix(TABLE))}. Check both bounds of the scan.`,
+  );
 }

@@ -52,7 +52,7 @@ async function withAnotherCopier(context: ScenarioContext): Promise<void> {
 async function copyAll(context: ScenarioContext, faultOf: (transaction: number) => TargetFault): Promise<void> {
   const { simulation } = context;
   const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>('#labs/lab6c/copy-changes');
-  const history = randomHistory(context, TRANSACTIONS);
+  const { history } = randomHistory(context, TRANSACTIONS);
   const target = new ModelTarget(history, faultOf);
   const end = history.at(-1)!.commitTimestamp + 5n;
   for (let round = 1; target.position < end; round++) {

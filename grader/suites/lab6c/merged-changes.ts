@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardKeys } from '#grader/scenarios/awkward-data';
 import { CheckedMerger, keys, printKeys } from '#grader/scenarios/changes/checked-merger';
 import { transactionsOf } from '#grader/scenarios/changes/committed-changes';
 import { change, randomHistory } from '#grader/scenarios/changes/source-history';
@@ -19,7 +20,7 @@ export const oneOrder = gradedTest('lab6c', 'one-order', {
   points: 8,
   docsAnchor: 'one-order',
   async run(context) {
-    for (const part of [wholeTransactions, orderOfNumbers, laterStart]) await context.part(part);
+    for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes]) await context.part(part);
   },
 });
 
@@ -53,6 +54,14 @@ async function laterStart(context: ScenarioContext): Promise<void> {
   merger.expectTake([], 10n, 'order of changes', 'The feed begins at 10. Nothing is known of the keys from "m" to "y".');
   merger.add(keys('m', 'y'), [], 18n);
   merger.expectTake(transactionsOf([change('b', '1', 4n, 15n)]), 18n, 'order of changes', 'The keys from "m" to "y" are known up to 18.');
+}
+
+async function orderOfBytes(context: ScenarioContext): Promise<void> {
+  const merger = await CheckedMerger.start(context);
+  const changes = awkwardKeys().map((key) => ({ ...change('', '1', 4n, 5n), key }));
+  merger.add({}, [...changes].reverse(), 10n);
+  const why = 'One transaction has written keys that differ as bytes. As text, some of them are equal, or have another order.';
+  merger.expectTake(transactionsOf(changes), 10n, 'order of changes', why);
 }
 
 export const ranges = gradedTest('lab6c', 'ranges', {
@@ -98,7 +107,8 @@ async function lateAnswer(context: ScenarioContext): Promise<void> {
 }
 
 const CHOICE: Purpose = purpose('changes: ranges and answers');
-const BOUNDS = ['', 'd', 'h', 'k', 'p', 't', 'v'];
+/** Regions begin at these keys of the history, by their positions. */
+const SPLITS = [2, 4, 5, 8, 10, 11];
 const TRANSACTIONS = 30;
 const STEPS = 60;
 
@@ -112,11 +122,16 @@ interface Answer {
 /** Asks for random ranges, and adds the answers in random order. */
 async function randomRanges(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
-  const history = randomHistory(context, TRANSACTIONS);
+  const { keys: written, history } = randomHistory(context, TRANSACTIONS);
+  const bounds = [undefined, ...SPLITS.map((position) => written[position]!)];
+  const between = (first: number, last: number): KeyRange => {
+    const [start, end] = [bounds[first]?.slice(), bounds[last + 1]?.slice()];
+    return { ...(start && { start }), ...(end && { end }) };
+  };
   let draws = 0;
   const draw = (bound: number): number => context.simulation.choices.choose(CHOICE, 0, ++draws, bound);
   /** Up to which timestamp the keys between two neighboring bounds are known. */
-  const known = BOUNDS.map(() => 0n);
+  const known = bounds.map(() => 0n);
   const waiting: Answer[] = [];
   let taken = 0;
   const add = ({ range, units, changes, resolved }: Answer): void => {
@@ -126,14 +141,14 @@ async function randomRanges(context: ScenarioContext): Promise<void> {
   const take = (): void => {
     const resolved = known.reduce((min, each) => (each < min ? each : min));
     const complete = history.filter(({ commitTimestamp }) => commitTimestamp <= resolved);
-    const texts = BOUNDS.map((bound, i) => `${printKeys(keys(bound, BOUNDS[i + 1] ?? ''))} up to ${known[i]}`);
+    const texts = bounds.map((_, i) => `${printKeys(between(i, i))} up to ${known[i]}`);
     merger.expectTake(complete.slice(taken), resolved, 'ranges of regions', `These keys are known: ${texts.join(', ')}.`);
     taken = complete.length;
   };
   for (let step = 0; step < STEPS; step++) {
-    const first = draw(BOUNDS.length);
-    const units = BOUNDS.map((_, i) => i).slice(first, first + 1 + draw(BOUNDS.length - first));
-    const range = keys(BOUNDS[first]!, BOUNDS[units.at(-1)! + 1] ?? '');
+    const first = draw(bounds.length);
+    const units = bounds.map((_, i) => i).slice(first, first + 1 + draw(bounds.length - first));
+    const range = between(first, units.at(-1)!);
     const from = units.map((unit) => known[unit]!).reduce((min, each) => (each < min ? each : min));
     merger.expectResolvedIn(range, from, 'A region is asked for its changes.');
     const resolved = from + BigInt(draw(80));

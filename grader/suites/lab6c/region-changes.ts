@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardKeys, awkwardValues } from '#grader/scenarios/awkward-data';
 import { compareChanges, describeChangeAt } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
 import {
@@ -50,7 +51,7 @@ export const firstChanges = gradedTest('lab6c', 'first-changes', {
   points: 8,
   docsAnchor: 'the-changes-of-a-region',
   async run(context) {
-    for (const part of [history, manyKeys, largeTimestamps]) await context.part(part);
+    for (const part of [history, manyKeys, largeTimestamps, anyBytes]) await context.part(part);
   },
 });
 
@@ -86,13 +87,31 @@ async function largeTimestamps(context: ScenarioContext): Promise<void> {
   });
 }
 
+/** One transaction that writes all awkward keys. */
+function awkwardTransaction(start: bigint, commit: bigint): { readonly batch: WriteBatch; readonly changes: readonly string[] } {
+  const values = awkwardValues();
+  const written = awkwardKeys().map((key, i) => ({ key, value: values[i] ?? bytesOf(`v${i}`) }));
+  return {
+    batch: written.flatMap(({ key, value }) => committedPut(key, value, start, commit)),
+    changes: written.map((entry) => describeChangeAt({ ...entry, startTimestamp: start, commitTimestamp: commit })),
+  };
+}
+
+const ANY_BYTES = 'Keys and values are any bytes: some keys are equal as text, one value is empty, and one is large.';
+
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  const { batch, changes } = awkwardTransaction(5n, 6n);
+  const region = await FeedRegion.start(context, batch);
+  await region.feed().expectNext({ changes, why: `The first call of a feed from 0. Transaction 5 has committed at 6. ${ANY_BYTES}` });
+}
+
 export const laterChanges = gradedTest('lab6c', 'later-changes', {
   ...DEFAULTS,
   title: 'Later calls return what was committed since, however the transaction was committed',
   points: 8,
   docsAnchor: 'following',
   async run(context) {
-    for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage]) await context.part(part);
+    for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage, anyBytesLater]) await context.part(part);
   },
 });
 
@@ -164,6 +183,16 @@ async function garbage(context: ScenarioContext): Promise<void> {
   const why =
     'Since the last call, "a" was written at 111 and at 113. Then garbage collection has deleted the version of 111, with its value. That is no delete of the key.';
   compareChanges(['"a"="2" at 113'], found, 'changes of a region', why);
+}
+
+async function anyBytesLater(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context);
+  const feed = region.feed();
+  await feed.next();
+  region.lastTimestamp = 120n;
+  const { batch, changes } = awkwardTransaction(110n, 111n);
+  await region.apply(...batch);
+  await feed.expectNext({ changes, why: `Since the last call, transaction 110 has committed at 111. ${ANY_BYTES}` });
 }
 
 /** More than a careful solution reads for one change. */

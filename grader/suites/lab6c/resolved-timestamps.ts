@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { printDistinctly, similarKeys } from '#grader/scenarios/awkward-data';
 import { FeedRegion, type Moment } from '#grader/scenarios/changes/feed-region';
 import { committed, committedPut, lockedBy, removedValue, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
@@ -13,7 +14,8 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
   title: 'The resolved timestamp is held back by the oldest lock, and never decreases',
   points: 10,
   async run(context) {
-    for (const part of [earlierLocks, laterLocks, repeatedLocks, changedTwice, lateLock, withoutLocks]) await context.part(part);
+    for (const part of [earlierLocks, laterLocks, repeatedLocks, changedTwice, lateLock, withoutLocks, similarLocks])
+      await context.part(part);
   },
 });
 
@@ -83,6 +85,24 @@ async function lateLock(context: ScenarioContext): Promise<void> {
 async function withoutLocks(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, committedPut('a', '1', 5n, 6n));
   await region.feed().expectResolved(region.lastTimestamp + 1n, 'The region has no locks. The host has just allocated a timestamp.');
+}
+
+/** Two keys that are easy to confuse have locks. One feed finds them in the applied batches, and a later feed in its first scan. */
+async function similarLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context);
+  const feed = region.feed();
+  await feed.next();
+  for (const [one, other] of similarKeys()) {
+    const [older, newer] = [region.lastTimestamp + 10n, region.lastTimestamp + 20n];
+    region.lastTimestamp += 30n;
+    await region.apply(lockedBy(one, older), lockedBy(other, newer));
+    const why = `Transaction ${older} has locked ${printDistinctly(one)}, and transaction ${newer} has locked another key, ${printDistinctly(other)}.`;
+    const later = region.feed();
+    for (const each of [feed, later]) await each.expectResolved(older, why);
+    await region.apply(unlocked(one), rolledBack(one, older));
+    for (const each of [feed, later]) await each.expectResolved(newer, `${why} Then transaction ${older} was rolled back.`);
+    await region.apply(unlocked(other), rolledBack(other, newer));
+  }
 }
 
 export const meanwhile = gradedTest('lab6c', 'meanwhile', {
