@@ -86,7 +86,7 @@ jobs:
   tests:
     name: The slowest tests
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
         with:

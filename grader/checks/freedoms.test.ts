@@ -2,18 +2,19 @@
  * Goal: every choice that a lab page leaves to a solution has a variation, which shows that the tests accept it. Method: `freedoms/<page>.json` names
  * the variations of each sentence with "may", "either" or "or". The tests here compare it with the page and the variations.
  */
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
+import { PARTS } from '#kit/parts';
 
 import { type Freedom, problemsOfFreedoms } from './freedoms';
 import { pageSentences } from './page-sentences';
 import { VARIATIONS } from './variations';
 
 const FOLDER = join(__dirname, 'freedoms');
-const PAGES = readdirSync(FOLDER).map((file) => file.replace(/\.json$/, ''));
+const PAGES = [...new Set(PARTS.map(({ page }) => page))];
 
 test.each(PAGES)('each choice on the page %s has a variation', (page) => {
   const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));

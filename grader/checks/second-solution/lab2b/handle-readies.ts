@@ -2,7 +2,7 @@
 import type { Engine, WriteOperation } from '#kit/engine';
 import type { Ready } from '#kit/raft/ready';
 import type { StorePeer } from '#kit/store/store-peer';
-import { applyInBatch } from '#labs/lab2b/apply';
+import { applyInBatch } from './apply';
 import { persistReady } from '#labs/lab2b/peer-storage';
 
 export async function handleReadies(engine: Engine, peers: readonly StorePeer[]): Promise<void> {
