@@ -30,23 +30,24 @@ export function textOf(thrown: unknown): string {
   return isError(thrown) ? fieldsOf(thrown).stack : (attempt(() => shorten(String(thrown))) ?? 'a value that cannot be printed');
 }
 
-/** The name of an error; `undefined` for what is no error. Never throws. */
+/** The name of an error; `undefined` for what is no error. Never throws, and does not read the stack, which takes long. */
 export function errorName(thrown: unknown): string | undefined {
-  return isError(thrown) ? fieldsOf(thrown).name : undefined;
+  return isError(thrown) ? (fieldOf(thrown, 'name') ?? 'Error') : undefined;
 }
 
 function isError(value: unknown): value is Error {
   return attempt(() => value instanceof Error) === true;
 }
 
-/** A solution may have replaced any of them, by getters that throw too. */
 function fieldsOf(error: Error): { name: string; message: string; stack: string } {
-  const field = (name: 'name' | 'message' | 'stack'): string | undefined => {
-    const value = attempt(() => error[name]);
-    return typeof value === 'string' ? shorten(withoutCompiledNames(value)) : undefined;
-  };
-  const [name, message] = [field('name') ?? 'Error', field('message') ?? ''];
-  return { name, message, stack: field('stack') ?? `${name}: ${message}` };
+  const [name, message] = [fieldOf(error, 'name') ?? 'Error', fieldOf(error, 'message') ?? ''];
+  return { name, message, stack: fieldOf(error, 'stack') ?? `${name}: ${message}` };
+}
+
+/** A solution may have replaced any field, also by a getter that throws. */
+function fieldOf(error: Error, name: 'name' | 'message' | 'stack'): string | undefined {
+  const value = attempt(() => error[name]);
+  return typeof value === 'string' ? shorten(withoutCompiledNames(value)) : undefined;
 }
 
 /** Compiled code calls an imported function as `(0, _rawapi.rawScan)`. */
