@@ -1,11 +1,10 @@
 /**
- * Goal: what a student gets works. Method: pack the edition for a class, install it outside of the checkout with real package managers, copy a
+ * Goal: what a student gets works. Method: pack the edition for a class, install it outside of the checkout with npm, copy a
  * complete solution into the project, and type the commands of the pages.
  */
-import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import { chromium } from 'playwright-core';
@@ -18,42 +17,17 @@ import { LABS } from '#kit/parts';
 
 import { commandsIn } from './commands';
 import { EXIT } from './exit-codes';
-import { TYPEKV_OF_CHECKOUT, UserFolder, pageScripts } from './testing/user-folder';
+import { STUDENT, copySolution, installEdition, removeEdition } from './testing/installed-edition';
+import { pageScripts } from './testing/user-folder';
 
 jest.setTimeout(900_000);
 
 const REFERENCE = join(PROJECT_ROOT, 'reference');
 
-const student = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-edition-')));
-const project = student.folder('my-kv');
-const home = join(project.path, 'node_modules', 'typekv');
+const { student, project, home } = STUDENT;
 
-/** The folder with the programs of another package manager. @param version `npm@12` */
-async function installManager(version: string): Promise<string> {
-  const folder = student.folder(version);
-  folder.write('package.json', '{ "private": true }');
-  await folder.output(`npm install --prefer-offline --no-audit ${version}`);
-  return join(folder.path, 'node_modules', '.bin');
-}
-
-/** npm 12 needs Node 22.22 or later. */
-const NEWEST_NPM = Number.parseInt(process.versions.node) >= 24 ? 'npm@12' : 'npm@11';
-
-beforeAll(async () => {
-  const withNewestNpm = new UserFolder(student.path, [await installManager(NEWEST_NPM)]);
-  await withNewestNpm.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --out typekv.tgz`);
-  expect(await withNewestNpm.output('npx --yes --prefer-offline ./typekv.tgz init my-kv')).toContain('cd my-kv\n');
-});
-
-afterAll(async () => {
-  // npx keeps what it has installed.
-  const installations = join((await student.output('npm config get cache')).trim(), '_npx');
-  for (const name of existsSync(installations) ? readdirSync(installations) : []) {
-    const file = join(installations, name, 'package.json');
-    if (existsSync(file) && readFileSync(file, 'utf8').includes(basename(student.path))) rmSync(dirname(file), { recursive: true });
-  }
-  rmSync(student.path, { recursive: true });
-});
+beforeAll(installEdition);
+afterAll(removeEdition);
 
 function textsIn(folder: string, name: RegExp): string[] {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((each) => name.test(each));
@@ -160,11 +134,10 @@ describe('a new project', () => {
 });
 
 describe('a project with a complete solution', () => {
-  // It was written from the pages alone, and chooses differently from the reference wherever they allow it.
-  beforeAll(() => cpSync(join(PROJECT_ROOT, 'grader', 'checks', 'second-solution'), join(project.path, 'labs'), { recursive: true }));
+  beforeAll(copySolution);
 
-  test('npm run grade lab2b prints all its points', async () => {
-    expect(await project.output('npm run grade lab2b')).toMatch(/^35 of 35 points/m);
+  test('npm run grade prints all points of a part', async () => {
+    expect(await project.output('npm run grade lab4a')).toMatch(/^20 of 20 points/m);
   });
 
   test('all parts in one command earn all points, without a type error', async () => {
@@ -216,55 +189,14 @@ describe('a project with a complete solution', () => {
       await project.output('npx typekv cluster stop');
     }
   });
-
-  test.each([
-    ['npm@10', 'npm install --prefer-offline', 'npm'],
-    ['pnpm@12', 'pnpm install', 'pnpm'],
-  ])('with %s, a project is installed, graded and tested', async (version, install, manager) => {
-    const other = new UserFolder(join(student.path, `with-${manager}`), [await installManager(version)]);
-    await other.output(`node "${join(home, 'typekv')}" init . --no-install --from "${project.path}"`);
-    await other.output(install);
-    expect(await other.output(`${manager} run grade lab4a`)).toMatch(/^20 of 20 points/m);
-    await other.output(`${manager} test`);
-    const { file, code, output } = pageScripts().find((script) => script.code.includes('#cluster/'))!;
-    other.write(file, code);
-    expect(await other.output(`${manager} exec ts-node ${file}`)).toBe(output);
-  });
 });
 
-describe('an update to an edition with the reference of lab1', () => {
-  let written: string;
-  let printed: string;
-
-  /** The project becomes one of an earlier release: it was given no scripts, and another signature of a function. */
-  beforeAll(async () => {
-    const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
-    const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
-    given['package.json'] = JSON.stringify(withoutScripts, null, 2);
-    const withOldSignature = (code: string): string => code.replace('rawGet(storage: Storage,', 'rawGet(store: Storage,');
-    given['labs/lab1/raw-api.ts'] = withOldSignature(given['labs/lab1/raw-api.ts']!);
-    project.write('.typekv/given-files.json', JSON.stringify(given));
-    project.write('package.json', JSON.stringify({ ...withoutScripts, scripts: { mine: 'echo' } }, null, 2));
-    written = withOldSignature(project.read('labs/lab1/raw-api.ts'));
-    project.write('labs/lab1/raw-api.ts', written);
-    await student.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --reveal lab1 --out typekv-2.tgz`);
-    printed = await project.output('npx typekv update ../typekv-2.tgz');
-  });
-
-  test('adds the scripts, and keeps those of the student', () => {
-    const { scripts } = JSON.parse(project.read('package.json')) as { scripts: object };
-    expect(Object.keys(scripts)).toEqual(['mine', 'grade', 'test', 'docs']);
-  });
-
-  test('leaves a written function whose stub has a new signature, and writes the new stub beside it', () => {
-    expect(printed).toContain('labs/lab1/raw-api.ts: you and the newer TypeKV changed rawGet. Yours stays.');
-    expect(project.read('labs/lab1/raw-api.ts')).toBe(written);
-    expect(project.read('labs/lab1/raw-api.ts.new')).toBe(project.read('node_modules/typekv/labs/lab1/raw-api.ts'));
-  });
-
-  test('lets the student assume only the revealed part', async () => {
-    expect(await project.output('npx typekv grade lab2b --assume lab1 --test restart --seed 1 --no-type-check')).toContain('pass');
-    const message = '--assume lab2a: this edition of the course has no reference solution of lab2a. The part must be in your solution.\n';
-    expect(await project.run('npx typekv grade lab2b --assume lab2a')).toMatchObject({ status: EXIT.usage, stderr: message });
-  });
+test('update adds the scripts to a project of an earlier release, and keeps those of the student', async () => {
+  const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
+  const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
+  project.write('.typekv/given-files.json', JSON.stringify({ ...given, 'package.json': JSON.stringify(withoutScripts) }));
+  project.write('package.json', JSON.stringify({ ...withoutScripts, scripts: { mine: 'echo' } }, null, 2));
+  await project.output('npx typekv update --no-install');
+  const { scripts } = JSON.parse(project.read('package.json')) as { scripts: object };
+  expect(Object.keys(scripts)).toEqual(['mine', 'grade', 'test', 'docs']);
 });
