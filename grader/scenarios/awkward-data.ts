@@ -3,6 +3,7 @@
  * "b", and fails with these. Each call returns new arrays, so a solution that changes one cannot affect a later run.
  */
 import { bytesOf, compareBytes, concatBytes, equalBytes, printBytes } from '#kit/bytes';
+import type { KeyValue } from '#kit/engine';
 import { crc32c } from '#kit/engines/level-files/crc32c';
 
 import type { Draws } from './draws';
@@ -39,8 +40,44 @@ export function similarKeys(): readonly (readonly [Uint8Array, Uint8Array])[] {
 
 /** All keys of `similarKeys`, each once, in ascending order. */
 export function awkwardKeys(): readonly Uint8Array[] {
-  const sorted = similarKeys().flat().sort(compareBytes);
+  return sortedDistinct(similarKeys().flat());
+}
+
+/** The keys in ascending order, each once. */
+export function sortedDistinct(keys: readonly Uint8Array[]): readonly Uint8Array[] {
+  const sorted = [...keys].sort(compareBytes);
   return sorted.filter((key, i) => i === 0 || !equalBytes(key, sorted[i - 1]!));
+}
+
+/** `similarKeys`, and pairs with the empty key, with spaces, and with long keys. The longest keys have `lengthMax` bytes, at least 300. */
+export function similarKeysUpTo(lengthMax: number): readonly (readonly [Uint8Array, Uint8Array])[] {
+  const long = [40, 300, lengthMax].flatMap((length) => [0, length >> 1, length - 1].map((position) => differAt(length, position)));
+  return [...similarKeys(), [Uint8Array.of(0x00), new Uint8Array(0)], [bytesOf(' '), bytesOf('  ')], ...long];
+}
+
+/** Two keys of this length that differ only in the byte at `position`. */
+function differAt(length: number, position: number): readonly [Uint8Array, Uint8Array] {
+  const keyWith = (byte: number): Uint8Array => new Uint8Array(length).fill(0x61).fill(byte, position, position + 1);
+  return [keyWith(0x62), keyWith(0x63)];
+}
+
+/** Start and end keys of regions that are hard to tell from empty regions: the pairs of `similarKeys`, with the smaller key first. */
+export function awkwardRanges(): readonly (readonly [start: Uint8Array, end: Uint8Array])[] {
+  return similarKeys().map(([left, right]) => (compareBytes(left, right) < 0 ? [left, right] : [right, left]));
+}
+
+/** `awkwardKeys`, the empty key, and prefixes of each other around 8 bytes, where a group of an encoded key ends. In ascending order. */
+export function awkwardUserKeys(): readonly Uint8Array[] {
+  return sortedDistinct([...awkwardKeys(), ...['', 'a\0', 'abcdefgh', 'abcdefgh\0', 'abcdefghi'].map(bytesOf)]);
+}
+
+/**
+ * Each of `awkwardUserKeys` with a value, in ascending order of the keys. Each of `awkwardValues` occurs once, and no two values are equal. So a test
+ * notices if a key gets the value of another one.
+ */
+export function awkwardEntries(): readonly KeyValue[] {
+  const values = awkwardValues();
+  return awkwardUserKeys().map((key, i) => ({ key, value: values[i] ?? bytesOf(`v${i}`) }));
 }
 
 /** An empty value, a zero byte, invalid UTF-8, and a large value. */

@@ -2,9 +2,10 @@ import type { RegionOrder } from '#cluster/scheduler/operator';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 import { type StoreCounters, NO_COUNTERS } from '#kit/scheduler/cluster-info';
 import type { RegionInfo } from '#kit/scheduler/region-info';
-import { printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { ConfChangeType } from '#kit/wire/raft';
+
+import { printDistinctly } from './awkward-data';
 
 /** A heartbeat with all of its fields. Equal texts mean equal heartbeats. */
 export function describeInfo(info: RegionInfo): string {
@@ -17,7 +18,7 @@ export function describeContent({ region, leader, term, pendingPeers, approximat
   const stores = (list: RegionInfo['pendingPeers']): string => list.map(({ storeId }) => storeId).join(', ');
   const pending = pendingPeers.length === 0 ? '' : `, pending on ${stores(pendingPeers)}`;
   return (
-    `from ${printBytes(startKey)} to ${endKey.length === 0 ? 'the end' : printBytes(endKey)}, ` +
+    `from ${printDistinctly(startKey)} to ${endKey.length === 0 ? 'the end' : printDistinctly(endKey)}, ` +
     `version ${regionEpoch?.version}, confVer ${regionEpoch?.confVer}, term ${term}, ${quantity(approximateSize, 'byte')}, ` +
     `peers on stores ${stores(peers)}, leader on ${leader.storeId}${pending}`
   );

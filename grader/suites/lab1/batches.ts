@@ -1,7 +1,8 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
+import { printDistinctly, similarKeysUpTo, sortedDistinct } from '#grader/scenarios/awkward-data';
 import { checkBytes } from '#harness/scenario/check';
-import { bytesOf, compareBytes, printBytes } from '#kit/bytes';
+import { bytesOf, equalBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 
@@ -44,25 +45,10 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
   },
 });
 
-/** Pairs of different keys that are equal in some encodings, or in most of their bytes. */
-const PAIRS: readonly (readonly [Uint8Array, Uint8Array])[] = [
-  // As text, both are the replacement character.
-  [Uint8Array.of(0xff), Uint8Array.of(0xfe)],
-  // As hexadecimal digits without leading zeros: 1 12 and 11 2.
-  [Uint8Array.of(0x01, 0x12), Uint8Array.of(0x11, 0x02)],
-  // As decimal numbers without separators: 1 23 and 12 3.
-  [Uint8Array.of(1, 23), Uint8Array.of(12, 3)],
-  [Uint8Array.of(0x00), Uint8Array.of()],
-  [Uint8Array.of(0x20), Uint8Array.of(0x20, 0x20)],
-  [bytesOf('K'), bytesOf('k')],
-  ...[40, 300, MAX_KEY_BYTES].flatMap((length) => [differAt(length, 0), differAt(length, length >> 1), differAt(length, length - 1)]),
-];
-
-/** Two keys of this length that differ only in the byte at `position`. */
-function differAt(length: number, position: number): [Uint8Array, Uint8Array] {
-  const keyWith = (byte: number): Uint8Array => new Uint8Array(length).fill(0x61).fill(byte, position, position + 1);
-  return [keyWith(0x62), keyWith(0x63)];
-}
+const PAIRS = similarKeysUpTo(MAX_KEY_BYTES);
+const KEYS = sortedDistinct(PAIRS.flat());
+/** A key can be in several pairs. These keys are not the first one of any pair. */
+const SECOND_KEYS = KEYS.filter((key) => !PAIRS.some(([first]) => equalBytes(first, key)));
 
 /** The rest of the test writes nothing there. */
 const FAMILIES = ['write', 'raft'] as const;
@@ -70,11 +56,10 @@ const FAMILIES = ['write', 'raft'] as const;
 /** Each batch changes both keys of each pair, in two families. */
 async function changesSimilarKeys({ storage }: RawNode, client: AnsweredClient): Promise<void> {
   const inBoth = (change: (cf: string) => WriteOperation[]): WriteOperation[] => FAMILIES.flatMap(change);
-  await storage.write(inBoth((cf) => PAIRS.flat().map((key) => put(key, `first in ${cf}`, cf))));
-  for (const cf of FAMILIES) await expectAll(client, cf, PAIRS.flat(), `first in ${cf}`, 'put both');
-  await storage.write(inBoth((cf) => PAIRS.flatMap(([first, second]) => [remove(first, cf), put(second, `second in ${cf}`, cf)])));
-  const left = PAIRS.map(([, second]) => second);
-  for (const cf of FAMILIES) await expectAll(client, cf, left, `second in ${cf}`, 'deleted the first and put the second');
+  await storage.write(inBoth((cf) => KEYS.map((key) => put(key, `first in ${cf}`, cf))));
+  for (const cf of FAMILIES) await expectAll(client, cf, KEYS, `first in ${cf}`, 'put both');
+  await storage.write(inBoth((cf) => KEYS.map((key) => (SECOND_KEYS.includes(key) ? put(key, `second in ${cf}`, cf) : remove(key, cf)))));
+  for (const cf of FAMILIES) await expectAll(client, cf, SECOND_KEYS, `second in ${cf}`, 'deleted or put each');
 }
 
 /** More keys than a solution may write at once. */
@@ -87,16 +72,17 @@ async function changesManyKeys({ storage }: RawNode, client: AnsweredClient): Pr
   await client.expectGet(MANY.at(-1)!, undefined);
 }
 
-/** @param batch what the last batch has done with the keys of each pair */
+/** @param keys those that exist, in ascending order @param batch what the last batch has done with the keys of each pair */
 async function expectAll(client: AnsweredClient, cf: string, keys: readonly Uint8Array[], value: string, batch: string): Promise<void> {
-  const entries = [...keys].sort(compareBytes).map((key) => ({ key, value: bytesOf(value) }));
+  const entries = keys.map((key) => ({ key, value: bytesOf(value) }));
   const found = await client.scan('', 2 * PAIRS.length, cf);
   if (firstDifference(found, entries) === undefined) return;
   // If gets find what the batch wrote, only the scan is wrong.
   for (const pair of PAIRS)
     for (const key of pair) {
-      const what = `A batch has ${batch} of the keys ${pair.map(printBytes).join(' and ')}. get ${cf}/${printBytes(key)}`;
-      checkBytes((await client.get(key, cf)) ?? undefined, keys.includes(key) ? bytesOf(value) : undefined, 'changes of a batch', what);
+      const what = `A batch has ${batch} of the keys ${pair.map(printDistinctly).join(' and ')}. get ${cf}/${printDistinctly(key)}`;
+      const exists = keys.some((other) => equalBytes(other, key));
+      checkBytes((await client.get(key, cf)) ?? undefined, exists ? bytesOf(value) : undefined, 'changes of a batch', what);
     }
   checkScan(found, entries, 'scan', `scan ${cf} from "", limit ${2 * PAIRS.length}; gets find all of these keys`);
 }

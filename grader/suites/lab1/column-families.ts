@@ -1,8 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardKeys, sortedDistinct } from '#grader/scenarios/awkward-data';
+import { bytesOf } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 
 import { answeredClient } from './answered-client';
-import type { Data } from '#grader/scenarios/store/simulated-raw-client';
 
 const REFERENCES = '';
 const FAMILIES = COLUMN_FAMILIES;
@@ -28,19 +29,10 @@ export const familiesApart = gradedTest('lab1', 'column-families-apart', {
 });
 
 /** Keys at the bounds of a column family. An implementation that separates families by key prefixes most often fails here. */
-const BOUNDARY_KEYS: readonly Data[] = [
-  '',
-  Uint8Array.of(0x00),
-  Uint8Array.of(0x00, 0xff),
-  'default',
-  'default_key',
-  'lock',
-  'lock_',
-  'write',
-  'write_key',
-  Uint8Array.of(0xff),
-  Uint8Array.of(0xff, 0xff, 0xff),
-];
+const BOUNDARY_KEYS = sortedDistinct([
+  ...awkwardKeys(),
+  ...['', 'default', 'default_key', 'lock', 'lock_', 'write', 'write_key'].map(bytesOf),
+]);
 
 export const scanStaysInFamily = gradedTest('lab1', 'scan-stays-in-family', {
   title: 'A scan returns all entries of its column family and none of another',
@@ -55,7 +47,8 @@ export const scanStaysInFamily = gradedTest('lab1', 'scan-stays-in-family', {
     for (const cf of stored) {
       const all = BOUNDARY_KEYS.map((key) => [key, `in ${cf}`] as const);
       await client.expectScan('', 100, all, cf);
-      await client.expectScan(Uint8Array.of(0xff), 100, all.slice(-2), cf);
+      const last = all.filter(([key]) => key[0] === 0xff);
+      await client.expectScan(Uint8Array.of(0xff), 100, last, cf);
       await client.expectScan(Uint8Array.of(0xff, 0xff, 0xff, 0xff), 100, [], cf);
     }
     await client.expectScan('', 100, [], 'lock');

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { answeredClient } from './answered-client';
 
 const REFERENCES = '';
@@ -71,14 +72,14 @@ export const binaryData = gradedTest('lab1', 'binary-data', {
   async run(context) {
     const client = await answeredClient(context, 'binary data');
     const everyByte = Uint8Array.from({ length: 256 }, (_, byte) => byte);
-    const notUtf8 = Uint8Array.of(0xff, 0xfe, 0x00, 0x80);
-    const alsoNotUtf8 = Uint8Array.of(0xff, 0xfe, 0x00, 0x81);
-    await client.put(everyByte, notUtf8);
-    await client.put(notUtf8, everyByte);
-    await client.put(alsoNotUtf8, 'another key, though no text tells them apart');
-    await client.expectGet(everyByte, notUtf8);
-    await client.expectGet(notUtf8, everyByte);
-    await client.expectScan(notUtf8, 1, [[notUtf8, everyByte]], '', 'scan');
+    const entries = awkwardEntries();
+    for (const { key, value } of entries) await client.put(key, value);
+    for (const { key, value } of entries) await client.expectGet(key, value);
+    const pairs = entries.map(({ key, value }) => [key, value] as const);
+    await client.expectScan('', pairs.length, pairs, '', 'scan');
+    for (const pair of pairs) await client.expectScan(pair[0], 1, [pair], '', 'scan');
+    await client.put(everyByte, everyByte);
+    await client.expectGet(everyByte, everyByte);
     for (const length of VALUE_LENGTHS) {
       const value = Uint8Array.from({ length }, (_, i) => i % 251);
       await client.put('long value', value);

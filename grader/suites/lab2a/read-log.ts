@@ -1,5 +1,5 @@
+import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { check } from '#harness/scenario/check';
-import { printBytes } from '#kit/bytes';
 import { type Entry, MessageType } from '#kit/wire/raft';
 
 import { heartbeat } from '#grader/scenarios/raft/fake-messages';
@@ -53,7 +53,7 @@ function entriesSent(group: ScriptedGroup, id: number, lastIndex: number): (Entr
 
 /** `3@2 "x"`: index, term and data. */
 export function printEntry({ index, term, data }: Entry): string {
-  return `${index}@${term} ${printBytes(data)}`;
+  return `${index}@${term} ${printDistinctly(data)}`;
 }
 
 /** Checks that two logs are equal. */

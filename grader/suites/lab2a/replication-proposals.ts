@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardValues } from '#grader/scenarios/awkward-data';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check, checkRefused } from '#harness/scenario/check';
@@ -56,9 +57,9 @@ async function numbersEntries(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3 });
   await group.elect(1);
   const start = group.status(1).lastIndex;
-  const texts = ['a', 'b', '', 'c'];
-  texts.forEach((text, i) => {
-    const entry = group.propose(1, bytesOf(text));
+  const proposed = (): Uint8Array[] => [bytesOf('a'), ...awkwardValues(), bytesOf('a')];
+  proposed().forEach((data, i) => {
+    const entry = group.propose(1, data);
     const { term, lastIndex } = group.status(1);
     const good = entry.index === start + i + 1 && entry.term === term && lastIndex === entry.index;
     check(
@@ -72,8 +73,8 @@ async function numbersEntries(context: ScenarioContext): Promise<void> {
   await group.run(10);
   const { term } = group.status(1);
   const log = (await readLog(group, 3)).slice(start);
-  const expected = texts.map((text, i) => ({ entryType: 0, index: start + i + 1, term, data: bytesOf(text) }));
-  checkSameLog(log, expected, 'The log of a follower after four proposals');
+  const expected = proposed().map((data, i) => ({ entryType: 0, index: start + i + 1, term, data }));
+  checkSameLog(log, expected, `The log of a follower after ${expected.length} proposals`);
 }
 
 async function rejections(context: ScenarioContext): Promise<void> {

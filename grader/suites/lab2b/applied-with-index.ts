@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries, printDistinctly } from '#grader/scenarios/awkward-data';
 import { paper } from '#grader/suites/references';
 import { check, checkBytes } from '#harness/scenario/check';
 import { bytesOf, equalBytes } from '#kit/bytes';
@@ -49,6 +50,7 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
     await applyInSteps(await ScriptedStore.start(context), MANY, MANY.length);
     await applyInSteps(await ScriptedStore.start(context), [LARGE], 1);
     for (const step of [1, 2]) await applyInSteps(await ScriptedStore.start(context), COMMANDS, step);
+    await appliesAnyBytes(await ScriptedStore.start(context));
     await answersWhenApplied(await ScriptedStore.start(context));
     await applyAdminEntries(await ScriptedStore.start(context));
     await refusedWhenApplied(await ScriptedStore.start(context));
@@ -80,6 +82,28 @@ async function applyInSteps(store: ScriptedStore, commands: readonly Command[], 
     expectIndex(store, peer, last, `Entries 1 to ${last} were committed and applied; entry ${last} has ${content}`);
   }
   expectNoReaders(store, 'Commands were applied that no client of this store has sent');
+}
+
+/** One round puts all keys in two column families. The next one deletes every second key in one of them. */
+async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
+  const peer = new FakePeer(1);
+  const entries = awkwardEntries();
+  const families = ['default', 'write'];
+  const puts = families.flatMap((cf) => entries.map((entry): WriteOperation => ({ type: 'put', cf, ...entry })));
+  const deletes = entries.filter((_, i) => i % 2 === 1).map(({ key }): WriteOperation => ({ type: 'delete', cf: 'write', key }));
+  let expected = MemTree.empty();
+  for (const [batch, what] of [
+    [puts, 'A command that puts similar keys was applied'],
+    [deletes, 'A command that deletes some of these similar keys from the family "write" was applied'],
+  ] as const) {
+    const callback = store.propose(peer, writeRequest(...batch), 'A command with keys and values of arbitrary bytes');
+    peer.raft.commit();
+    await store.handle(peer);
+    callback.expectDone('its entry is committed and applied');
+    expected = expected.apply(batch);
+    for (const { cf, key } of puts)
+      checkBytes(store.disk.tree.get(cf, key), expected.get(cf, key), APPLIED_STATE, `${what}. The disk at ${cf}/${printDistinctly(key)}`);
+  }
 }
 
 /** `[i]` is the data after entry `i`. */

@@ -1,21 +1,24 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardKeys, awkwardRanges, awkwardValues, printDistinctly, similarKeysUpTo } from '#grader/scenarios/awkward-data';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { type DataOnDisk, printDatum, readData, readEngine } from '#grader/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
-import { check } from '#harness/scenario/check';
+import { check, checkBytes } from '#harness/scenario/check';
+import { contains } from '#kit/store/key-range';
+import { putRegion } from '#kit/store/records';
 import type { installSnapshot } from '#labs/lab2c/install-snapshot';
 import type { ModuleScope } from '#harness/scenario/code-source';
-import { bytesOf, compareBytes, concatBytes, toHex } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, compareBytes, concatBytes, equalBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, EngineIterator, EngineSnapshot, KeyRange, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
-import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
+import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeOf } from '#kit/store/snapshot-data';
 
 import { snapshotAt } from './compacted-log';
 import { engineWith, loadPeer } from './load-peer';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 import { diskBefore } from './snapshots-to-install';
-import { NEW_REGION } from './store-disk';
+import { NEIGHBOUR, NEW_REGION, REGION } from './store-disk';
 
 const PROPERTY = 'installing a snapshot';
 
@@ -27,6 +30,8 @@ export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
   async run(context) {
     const code = await loadCode(context);
     await replacesSimilarKeys(code);
+    for (const [start, end] of awkwardRanges()) await staysInRange(code, [start, end], [end, EMPTY_BYTES]);
+    await staysInRange(code, [bytesOf('b'), EMPTY_BYTES], [EMPTY_BYTES, bytesOf('b')]);
     await closesReader(code);
     await closesReaderOfBadData(code);
   },
@@ -39,19 +44,9 @@ function keyWith(...bytes: number[]): Uint8Array {
 
 const LONG_START = new Uint8Array(1_000).fill(0x64);
 
-/** Pairs of keys that differ, but are equal in some encodings. The store has the first, the snapshot has the second. */
+/** The store has the first key of each pair, and the snapshot has the second. The number of the pair keeps it apart from the others. */
 const PAIRS: readonly (readonly [Uint8Array, Uint8Array])[] = [
-  // As text, both end with the replacement character.
-  [keyWith(0xff), keyWith(0xfe)],
-  // As hexadecimal digits without leading zeros: 1 12 and 11 2.
-  [keyWith(0x01, 0x12), keyWith(0x11, 0x02)],
-  // As decimal numbers without separators: 1 23 and 12 3.
-  [keyWith(1, 23), keyWith(12, 3)],
-  [keyWith(0x00), keyWith()],
-  [keyWith(0x20), keyWith(0x20, 0x20)],
-  [keyWith(0x41), keyWith(0x61)],
-  // They differ only at their ends.
-  [keyWith(...LONG_START, 1), keyWith(...LONG_START, 2)],
+  ...similarKeysUpTo(1_000).map(([first, second], i) => [keyWith(i, ...first), keyWith(i, ...second)] as const),
   // More keys than a solution may read at once.
   ...Array.from({ length: 1_100 }, (_, i) => [keyWith(0x62, i >> 8, i & 0xff), keyWith(0x63, i >> 8, i & 0xff)] as const),
 ];
@@ -62,8 +57,7 @@ const SAME_KEY = bytesOf('l');
 /** Old and new values that differ only at their ends. */
 const [OLD_LONG_VALUE, NEW_LONG_VALUE] = [OLD_VALUE, NEW_VALUE].map((end) => concatBytes(LONG_START, end)) as [Uint8Array, Uint8Array];
 const LONG_VALUE_KEY = bytesOf('lo');
-/** Longer than what fits into two bytes. */
-const LONG = { cf: 'default', key: bytesOf('long value'), value: new Uint8Array(70_000).fill(0x76) };
+const AWKWARD_VALUES = awkwardValues().map((value, i) => ({ cf: 'default', key: bytesOf(`long or odd value ${i}`), value }));
 
 function inAll(key: Uint8Array, value: Uint8Array): SnapshotEntry[] {
   return DATA_COLUMN_FAMILIES.map((cf) => ({ cf, key, value }));
@@ -71,7 +65,12 @@ function inAll(key: Uint8Array, value: Uint8Array): SnapshotEntry[] {
 
 /** The entries are in the order of the snapshot: by family, then by key. */
 const NEW_DATA = DATA_COLUMN_FAMILIES.flatMap((cf) =>
-  [...PAIRS.flatMap(([, key]) => inAll(key, NEW_VALUE)), ...inAll(SAME_KEY, NEW_VALUE), ...inAll(LONG_VALUE_KEY, NEW_LONG_VALUE), LONG]
+  [
+    ...PAIRS.flatMap(([, key]) => inAll(key, NEW_VALUE)),
+    ...inAll(SAME_KEY, NEW_VALUE),
+    ...inAll(LONG_VALUE_KEY, NEW_LONG_VALUE),
+    ...AWKWARD_VALUES,
+  ]
     .filter((entry) => entry.cf === cf)
     .sort((left, right) => compareBytes(left.key, right.key)),
 );
@@ -99,6 +98,33 @@ async function replacesSimilarKeys(code: ModuleScope): Promise<void> {
     () =>
       `A snapshot was installed whose keys and values are similar to those on the store. Expected ${printDatum(missing!)}; the store does not have it.`,
   );
+}
+
+type Bounds = readonly [startKey: Uint8Array, endKey: Uint8Array];
+
+/** The store has keys on both sides of each bound, in all families. The snapshot has only the start key of the region. */
+async function staysInRange(code: ModuleScope, [startKey, endKey]: Bounds, neighbour: Bounds): Promise<void> {
+  const region = { ...NEW_REGION, startKey, endKey };
+  const old = awkwardKeys().flatMap((key) => inAll(key, bytesOf('old')));
+  const engine = await engineWith([
+    ...diskBefore(),
+    putRegion({ ...REGION, startKey, endKey }),
+    putRegion({ ...NEIGHBOUR, startKey: neighbour[0], endKey: neighbour[1] }),
+    ...old.map((entry) => ({ type: 'put' as const, ...entry })),
+  ]);
+  const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(inAll(startKey, bytesOf('new'))));
+  const batch: WriteOperation[] = [];
+  await install(code, engine, batch, engine.view(), data);
+  await engine.write(batch, { sync: true });
+  const tree = await readEngine(engine);
+  const end = endKey.length === 0 ? 'without an end' : `to ${printDistinctly(endKey)}`;
+  const what = `The region has the keys from ${printDistinctly(startKey)} ${end}. A snapshot was installed that has only the start key`;
+  for (const { cf, key, value } of old) {
+    const isInside = contains(rangeOf(region), key);
+    const expected = !isInside ? value : equalBytes(key, startKey) ? bytesOf('new') : undefined;
+    const where = `${cf}/${printDistinctly(key)}, which is ${isInside ? 'in' : 'outside of'} the region`;
+    checkBytes(tree.get(cf, key), expected, PROPERTY, `${what}. The disk at ${where}`);
+  }
 }
 
 /** Without the shortening of long values. */

@@ -11,7 +11,7 @@ import { printDatum, readData } from '#grader/scenarios/store/read-disk';
 
 /** The two regions of a store. The tests change the first; the second must stay unchanged. */
 export const REGION: Region = regionOf(1, 'b', 'm');
-const NEIGHBOUR: Region = regionOf(2, 'm', 'x');
+export const NEIGHBOUR: Region = regionOf(2, 'm', 'x');
 
 function regionOf(id: number, start: string, end: string): Region {
   const peers = [1, 2, 3].map((storeId) => ({ id: 10 * (id - 1) + storeId, storeId }));

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardValues } from '#grader/scenarios/awkward-data';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check, checkBytes } from '#harness/scenario/check';
@@ -19,13 +20,13 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change',
   async run(context) {
-    for (const part of [entryOfChange, onlyLeader, withoutEffect, lastMember, groupOfTwo, possibleChanges]) await context.part(part);
+    for (const data of [bytesOf('the command of the host'), ...awkwardValues()]) await context.part(() => entryOfChange(context, data));
+    for (const part of [onlyLeader, withoutEffect, lastMember, groupOfTwo, possibleChanges]) await context.part(part);
   },
 });
 
-async function entryOfChange(context: ScenarioContext): Promise<void> {
+async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
-  const data = bytesOf('the command of the host');
   const { lastIndex, term, members } = node.status;
   const entry = node.node.proposeConfChange(addNode(4), data);
   check(

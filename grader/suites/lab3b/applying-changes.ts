@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { expectIndex } from '#grader/scenarios/store/applied-state';
 import { printRegion, readRegion } from '#grader/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
@@ -36,8 +37,7 @@ interface Case {
   readonly change: string;
 }
 
-function cases(): readonly Case[] {
-  const region = makeRegion();
+function cases(region = makeRegion()): readonly Case[] {
   const epoch = { version: 4, confVer: 7 };
   const [one, two, three] = region.peers as [Region['peers'][0], Region['peers'][0], Region['peers'][0]];
   return [
@@ -55,7 +55,8 @@ function cases(): readonly Case[] {
 /** The function alone. */
 async function changesRegion(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
-  for (const { region, request, after, change } of cases()) {
+  const awkward = awkwardRanges().map(([start, end], i) => cases(makeRegion({ start, end }))[i % 2]!);
+  for (const { region, request, after, change } of [...cases(), ...awkward]) {
     const peer = await store.peer(region);
     const what = `The command to ${change} was applied`;
     const old = peer.region;

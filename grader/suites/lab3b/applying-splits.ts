@@ -1,9 +1,11 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardRanges, printDistinctly } from '#grader/scenarios/awkward-data';
 import { expectIndex } from '#grader/scenarios/store/applied-state';
 import { printRecords } from '#grader/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { bytesOf, concatBytes } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import { putInitialPeer } from '#kit/store/initial-peer';
 import { encodeCommand } from '#kit/store/command';
@@ -41,12 +43,16 @@ export const applyingSplits = gradedTest('lab3b', 'apply-split', {
 /** The function alone. */
 async function bothHalves(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
-  for (const region of [makeRegion(), makeRegion({ start: '', end: '' }), makeRegion({ stores: [3, 1], version: 1, confVer: 9 })]) {
+  const regions = [makeRegion(), makeRegion({ start: '', end: '' }), makeRegion({ stores: [3, 1], version: 1, confVer: 9 })];
+  for (const [region, key] of [
+    ...regions.map((plain) => [plain, bytesOf('g')] as const),
+    ...awkwardRanges().map(([start, next]) => [makeRegion({ start, end: concatBytes(next, Uint8Array.of(0xff)) }), next] as const),
+  ]) {
     const peer = await store.peer(region);
     const { stores } = { stores: region.peers.map(({ storeId }) => storeId) };
-    const request = splitAt('g', 8, stores);
+    const request = splitAt(key, 8, stores);
     const [left, right] = halvesOf(region, request.split!);
-    const what = 'A region was split at "g" into regions 7 and 8';
+    const what = `A region was split at ${printDistinctly(key)} into regions 7 and 8`;
     const { batch, tree, response, finish } = store.apply(peer, request);
     expectRegion(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
     expectRegion(expectRecord(tree, 7, 'normal', PROPERTY, `${what}. The batch`), left, PROPERTY, `${what}. The record of the left half`);

@@ -1,14 +1,16 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardKeys, awkwardRanges, printDistinctly } from '#grader/scenarios/awkward-data';
 import { deleteOperation, putOperation } from '#grader/scenarios/store/commands';
+import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf, compareBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
-import { adminFor, compactTo, deleteFor, headerFor, makeRegion, putFor, readFor, splitAt, writeFor } from './regions';
+import { adminFor, compactTo, headerFor, makeRegion, readFor, splitAt, writeFor } from './regions';
 import { RegionStore } from './region-store';
 
 const PROPERTY = 'keys of a region';
@@ -26,12 +28,13 @@ export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   },
 });
 
-function outsideOf(region: Region, key: string): readonly [string, RaftCmdRequest][] {
+function outsideOf(region: Region, data: Data): readonly [string, RaftCmdRequest][] {
+  const [key, value] = [dataBytes(data), bytesOf('1')];
   return [
-    ['put', putFor(region, key, '1')],
-    ['put to the family "lock"', writeFor(region, putOperation(key, '1', 'lock'))],
-    ['delete', deleteFor(region, key)],
-    ['delete from the family "write"', writeFor(region, deleteOperation(key, 'write'))],
+    ['put', writeFor(region, { type: 'put', cf: 'default', key, value })],
+    ['put to the family "lock"', writeFor(region, { type: 'put', cf: 'lock', key, value })],
+    ['delete', writeFor(region, { type: 'delete', cf: 'default', key })],
+    ['delete from the family "write"', writeFor(region, { type: 'delete', cf: 'write', key })],
     ['split', adminFor(region, splitAt(key, 8))],
   ];
 }
@@ -58,22 +61,18 @@ async function withoutEnd(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Keys are compared as bytes. As text, the bytes 0x80 to 0xff are all the same. */
+/** Keys are compared as bytes. */
 async function binaryKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
-  const region = { ...makeRegion(), startKey: Uint8Array.of(0x80), endKey: Uint8Array.of(0xc0, 0x01) };
-  for (const [key, isInside] of [
-    [[0x80], true],
-    [[0xc0], true],
-    [[0xc0, 0x00, 0xff], true],
-    [[0x7f, 0xff], false],
-    [[0xc0, 0x01], false],
-    [[0xff], false],
-  ] as const) {
-    const bytes = Uint8Array.of(...key);
-    const command = writeFor(region, { type: 'put', cf: 'default', key: bytes, value: bytesOf('1') });
-    const expect = isInside ? expectInside : expectOutside;
-    expect(store, region, bytes, 'put', command);
+  const keys = awkwardKeys();
+  // A key of one byte below 0x10 has one hexadecimal digit if a solution omits leading zeros.
+  const ranges = [...awkwardRanges(), [Uint8Array.of(0x02), Uint8Array.of(0x80)] as const];
+  for (const [start, end] of ranges) {
+    const region = makeRegion({ start, end });
+    for (const key of keys) {
+      const expect = compareBytes(start, key) <= 0 && compareBytes(key, end) < 0 ? expectInside : expectOutside;
+      for (const [what, command] of outsideOf(region, key)) expect(store, region, key, what, command);
+    }
   }
 }
 
@@ -132,9 +131,9 @@ async function withoutKeys(context: ScenarioContext): Promise<void> {
 
 /** @param key `undefined` if `what` says which keys the command has, or if it has none */
 function describe(region: Region, key: string | Uint8Array | undefined, what: string): string {
-  const text = typeof key === 'string' ? JSON.stringify(key) : key && printBytes(key);
-  const end = region.endKey.length === 0 ? 'without an end' : `to ${printBytes(region.endKey)}`;
-  return `The region has the keys from ${printBytes(region.startKey)} ${end}. A ${what}${text === undefined ? '' : `, key ${text}`}`;
+  const text = typeof key === 'string' ? JSON.stringify(key) : key && printDistinctly(key);
+  const end = region.endKey.length === 0 ? 'without an end' : `to ${printDistinctly(region.endKey)}`;
+  return `The region has the keys from ${printDistinctly(region.startKey)} ${end}. A ${what}${text === undefined ? '' : `, key ${text}`}`;
 }
 
 function expectInside(

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardRanges, printDistinctly } from '#grader/scenarios/awkward-data';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -30,6 +31,10 @@ async function possibleSplits(context: ScenarioContext): Promise<void> {
     [makeRegion({ end: '' }), splitAt('zzz', 8), 'A split of a region without an end'],
     [makeRegion({ stores: [1] }), splitAt('e', 8, [1]), 'A split of a region with one peer'],
     [makeRegion({ stores: [1, 2, 3, 4, 5] }), splitAt('e', 8, [1, 2, 3, 4, 5]), 'A split of a region with five peers'],
+    ...awkwardRanges().map(([start, key]) => {
+      const what = `A split at ${printDistinctly(key)} of a region that starts at ${printDistinctly(start)}`;
+      return [makeRegion({ start, end: '' }), splitAt(key, 8), what] as const;
+    }),
   ] as const) {
     const store = await RegionStore.start(context);
     const peer = await store.peer(region);
@@ -56,10 +61,10 @@ async function possibleSplits(context: ScenarioContext): Promise<void> {
 }
 
 async function atStartKey(context: ScenarioContext): Promise<void> {
-  for (const start of ['d', '']) {
+  for (const start of ['d', '', ...awkwardRanges().map(([key]) => key)]) {
     const store = await RegionStore.start(context);
-    const peer = await store.peer(makeRegion({ start }));
-    const what = `A split at ${JSON.stringify(start)}, the start key of the region`;
+    const peer = await store.peer(makeRegion({ start, end: typeof start === 'string' ? 'm' : '' }));
+    const what = `A split at ${printDistinctly(peer.region.startKey)}, the start key of the region`;
     const callback = store.proposeSplit(peer, adminFor(peer.region, splitAt(start, 8)), what, PROPERTY);
     callback.expectAdminRefused('the left half would be empty');
     expectNothingProposed(peer, 0, PROPERTY, what);

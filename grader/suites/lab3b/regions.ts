@@ -1,6 +1,6 @@
 /** Regions and commands of the tests. */
 import { deleteOperation, putOperation } from '#grader/scenarios/store/commands';
-import { bytesOf } from '#kit/bytes';
+import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import type { WriteOperation } from '#kit/engine';
 import { adminCommand, readCommand, writeCommand } from '#kit/store/command';
 import type { Peer, Region, RegionEpoch } from '#kit/wire/meta';
@@ -9,8 +9,8 @@ import { AdminCmdType, type AdminRequest, type RaftCmdRequest, type RaftRequestH
 
 export interface RegionOptions {
   readonly id?: number;
-  readonly start?: string;
-  readonly end?: string;
+  readonly start?: Data;
+  readonly end?: Data;
   readonly version?: number;
   readonly confVer?: number;
   /** The stores with a peer. The id of the peer on a store is ten times the region's id plus the store's id. Default 1 to 3. */
@@ -20,7 +20,7 @@ export interface RegionOptions {
 /** A region with the keys from d to m. */
 export function makeRegion({ id = 7, start = 'd', end = 'm', version = 4, confVer = 6, stores = [1, 2, 3] }: RegionOptions = {}): Region {
   const peers = stores.map((storeId) => peerOf(id, storeId));
-  return { id, startKey: bytesOf(start), endKey: bytesOf(end), regionEpoch: { confVer, version }, peers };
+  return { id, startKey: dataBytes(start), endKey: dataBytes(end), regionEpoch: { confVer, version }, peers };
 }
 
 export function peerOf(regionId: number, storeId: number): Peer {
@@ -56,9 +56,9 @@ export function removePeer(peer: Peer): AdminRequest {
 }
 
 /** @param stores those of the new peers. Default 1 to 3 */
-export function splitAt(key: string, newRegionId: number, stores: readonly number[] = [1, 2, 3]): AdminRequest {
+export function splitAt(key: Data, newRegionId: number, stores: readonly number[] = [1, 2, 3]): AdminRequest {
   const newPeerIds = stores.map((storeId) => peerOf(newRegionId, storeId).id);
-  return { cmdType: AdminCmdType.Split, split: { splitKey: bytesOf(key), newRegionId, newPeerIds } };
+  return { cmdType: AdminCmdType.Split, split: { splitKey: dataBytes(key), newRegionId, newPeerIds } };
 }
 
 export function transferTo(peer: Peer): AdminRequest {

@@ -1,10 +1,10 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
 
 import { manyReplaced } from './large-clusters';
-import { ReportedCluster } from './reported-cluster';
+import { type HeartbeatOptions, ReportedCluster, heartbeatOf } from './reported-cluster';
 
 const PROPERTY = 'region heartbeats';
 
@@ -15,7 +15,7 @@ export const overlappingRegions = gradedTest('lab3c', 'overlapping-regions', {
   references: tidb('section 3.1'),
   docsAnchor: 'accepted-heartbeats',
   async run(context) {
-    for (const part of [split, wider, partly, unknownRegions, manyReplaced]) await context.part(part);
+    for (const part of [split, wider, partly, similarBounds, unknownRegions, manyReplaced]) await context.part(part);
   },
 });
 
@@ -24,10 +24,15 @@ const P = { id: 2, range: ['g', 'p'], version: 2, stores: [2, 3, 4] } as const;
 const Z = { id: 3, range: ['p', ''], version: 2, stores: [3, 4, 5] } as const;
 
 /** Handles a heartbeat, after which the scheduler knows these regions. */
-async function after(context: ScenarioContext, known: readonly SampleOptions[], next: SampleOptions, expected: readonly SampleOptions[]) {
+async function after(
+  context: ScenarioContext,
+  known: readonly HeartbeatOptions[],
+  next: HeartbeatOptions,
+  expected: readonly HeartbeatOptions[],
+) {
   const cluster = await ReportedCluster.knowing(context, ...known);
   cluster.expectAccepted(next, PROPERTY, 'its epoch is not lower than that of a region that it overlaps');
-  const regions = expected.map((options) => sampleInfo(options));
+  const regions = expected.map(heartbeatOf);
   cluster.expectRegions(regions, PROPERTY, `The heartbeat of region ${next.id} was accepted`);
 }
 
@@ -58,6 +63,15 @@ async function partly(context: ScenarioContext): Promise<void> {
   await after(context, [G, P, Z], inside, [G, inside, Z]);
   const moved = { id: 1, range: ['q', ''], version: 3 } as const;
   await after(context, [G, P, Z], moved, [P, moved]);
+}
+
+/** Three regions meet at two similar keys. Only the one in the middle is replaced. */
+async function similarBounds(context: ScenarioContext): Promise<void> {
+  for (const [start, end] of awkwardRanges()) {
+    const [left, right] = [{ ...G, range: ['', start] } as const, { ...Z, range: [end, ''] } as const];
+    const middle = { id: 4, range: [start, end], version: 3 } as const;
+    await after(context, [left, { ...P, range: [start, end] }, right], middle, [left, middle, right]);
+  }
 }
 
 /** A restarted scheduler knows none. The stores may have not registered either. */

@@ -1,3 +1,5 @@
+import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
+import { copyBytes } from '#kit/bytes';
 import type { handleRegionHeartbeat } from '#labs/lab3c/region-heartbeat';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
@@ -13,6 +15,14 @@ import { describeContent, describeCounters, describeInfo, describeInfos, describ
 
 interface HeartbeatModule {
   readonly handleRegionHeartbeat: typeof handleRegionHeartbeat;
+}
+
+/** As `SampleOptions`, but the keys of the range can also be bytes. */
+export type HeartbeatOptions = Omit<SampleOptions, 'range'> & { readonly range?: readonly [Data, Data] };
+
+export function heartbeatOf({ range: [start, end] = ['', ''], ...options }: HeartbeatOptions): RegionInfo {
+  const info = sampleInfo(options);
+  return { ...info, region: { ...info.region, startKey: copyBytes(dataBytes(start)), endKey: copyBytes(dataBytes(end)) } };
 }
 
 /** The cluster as a scheduler knows it. The test sends the heartbeats; the solution handles them. */
@@ -34,7 +44,7 @@ export class ReportedCluster {
   }
 
   /** A scheduler that has accepted these heartbeats. */
-  static async knowing(context: ScenarioContext, ...heartbeats: readonly SampleOptions[]): Promise<ReportedCluster> {
+  static async knowing(context: ScenarioContext, ...heartbeats: readonly HeartbeatOptions[]): Promise<ReportedCluster> {
     const cluster = await ReportedCluster.start(context);
     for (const options of heartbeats)
       cluster.expectAccepted(options, 'region heartbeats', 'it contradicts nothing that the scheduler knows');
@@ -85,8 +95,8 @@ export class ReportedCluster {
     return { ...Object.fromEntries(this.shown), ...Object.fromEntries([...regions, ...stores]) } as Record<string, string>;
   }
 
-  expectAccepted(options: SampleOptions, property: Property, why: string): void {
-    const [info, known] = [sampleInfo(options), this.regions];
+  expectAccepted(options: HeartbeatOptions, property: Property, why: string): void {
+    const [info, known] = [heartbeatOf(options), this.regions];
     const isAccepted = this.report(info);
     check(
       isAccepted,
@@ -97,8 +107,8 @@ export class ReportedCluster {
   }
 
   /** The heartbeat is refused, and changes nothing. */
-  expectRefused(options: SampleOptions, property: Property, why: string): void {
-    const [info, known, counters] = [sampleInfo(options), this.regions, this.counters];
+  expectRefused(options: HeartbeatOptions, property: Property, why: string): void {
+    const [info, known, counters] = [heartbeatOf(options), this.regions, this.counters];
     const refused = (): string => `because ${why}:\n${indented(describeInfo(info))}\n${knew(known)}`;
     const isAccepted = this.report(info);
     check(!isAccepted, property, () => `Expected that this heartbeat is refused, ${refused()}\nFound that it is accepted.`);

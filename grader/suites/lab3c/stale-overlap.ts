@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 
@@ -13,7 +14,7 @@ export const staleOverlap = gradedTest('lab3c', 'stale-overlap', {
   references: tidb('section 3.1'),
   docsAnchor: 'stale-heartbeats',
   async run(context) {
-    for (const part of [beforeSplit, everyNeighbour, ownRegionToo, noOverlap, orderOfBytes]) await context.part(part);
+    for (const part of [beforeSplit, everyNeighbour, ownRegionToo, noOverlap, orderOfBytes, similarBounds]) await context.part(part);
   },
 });
 
@@ -86,4 +87,19 @@ async function orderOfBytes(context: ScenarioContext): Promise<void> {
   cluster.expectAccepted({ id: 1, range: ['d', 'y'] }, PROPERTY, 'as bytes, it lies between the regions 2 and 3');
   cluster.expectAccepted({ id: 4, range: ['M', 'Z'] }, PROPERTY, 'as bytes, it lies before region 2');
   cluster.expectAccepted({ id: 5, range: ['éa', ''] }, PROPERTY, 'as bytes, it lies after region 3');
+}
+
+/** Region 2 lies between two similar keys. A comparison that takes them for equal, or swaps them, misses an overlap or finds a false one. */
+async function similarBounds(context: ScenarioContext): Promise<void> {
+  for (const [start, end] of awkwardRanges()) {
+    const cluster = await ReportedCluster.knowing(context, { id: 2, range: [start, end], version: 9, confVer: 9 });
+    for (const range of [
+      ['', end],
+      [start, end],
+      [start, ''],
+    ] as const)
+      cluster.expectRefused({ id: 1, range }, PROPERTY, 'as bytes, it overlaps region 2');
+    cluster.expectAccepted({ id: 1, range: ['', start] }, PROPERTY, 'as bytes, it lies before region 2');
+    cluster.expectAccepted({ id: 3, range: [end, ''] }, PROPERTY, 'as bytes, it lies after region 2');
+  }
 }

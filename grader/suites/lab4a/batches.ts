@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries, printDistinctly } from '#grader/scenarios/awkward-data';
 import { percolator } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/scenario/property';
@@ -10,7 +11,7 @@ import { WriteKind } from '#kit/mvcc/write';
 import { describeBatch } from '#kit/store/describe-record';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
-import { committedPut, lockedBy } from '#grader/scenarios/mvcc/records';
+import { committedPut, lockedBy, removedValue, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import { type MvccFunctions, ScriptedTransaction } from './scripted-transaction';
 
 /** A call with its name in messages, and the operation that it adds: column family, key and value as hexadecimal digits. No value: a delete. */
@@ -95,8 +96,31 @@ export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
       expectBatch(scripted.transaction.batch, [expected], 'records on disk', `${name} in transaction ${START}, with an empty batch`);
       scripted.end();
     }
+    writesAnyBytes(region);
   },
 });
+
+function writesAnyBytes(region: MvccRegion): void {
+  for (const { key, value } of awkwardEntries()) {
+    const scripted = new ScriptedTransaction(region, START);
+    const { functions, transaction } = scripted;
+    const expectAdded = (name: string, expected: WriteOperation): void => {
+      const when = `${name} ${printDistinctly(key)} in transaction ${START}, with an empty batch`;
+      expectBatch(transaction.batch.splice(0), [expected], 'records on disk', when);
+    };
+    functions.putValue(transaction, key, value);
+    expectAdded('putValue', storedValue(key, value, START));
+    functions.putLock(transaction, key, { primary: key, startTimestamp: START, ttlMs: 3000, kind: WriteKind.Put });
+    expectAdded('putLock', lockedBy(key, START));
+    functions.putWrite(transaction, key, START, { kind: WriteKind.Rollback, startTimestamp: START });
+    expectAdded('putWrite', rolledBack(key, START));
+    functions.deleteValue(transaction, key);
+    expectAdded('deleteValue', removedValue(key, START));
+    functions.deleteLock(transaction, key);
+    expectAdded('deleteLock', unlocked(key));
+    scripted.end();
+  }
+}
 
 export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
   title: 'The functions that read do not see the batch, and those that write keep the operations that it has',
@@ -152,8 +176,15 @@ function expectBatch(found: WriteBatch, expected: WriteBatch, property: Property
 /** All bytes of a batch: equal texts mean equal batches. */
 function printBytesOf(batch: WriteBatch): string {
   const print = (operation: WriteOperation): string =>
-    `${operation.type} ${operation.cf} ${toHex(operation.key)}${operation.type === 'put' ? `=${toHex(operation.value)}` : ''}`;
+    `${operation.type} ${operation.cf} ${toHex(operation.key)}${operation.type === 'put' ? `=${printHex(operation.value)}` : ''}`;
   return batch.map(print).join('; ') || 'no operations';
+}
+
+/** Longer values are shortened in messages. */
+const HEX_BYTES_MAX = 100;
+
+function printHex(bytes: Uint8Array): string {
+  return bytes.length > HEX_BYTES_MAX ? printDistinctly(bytes) : toHex(bytes);
 }
 
 function fromHex(digits: string): Uint8Array {

@@ -1,6 +1,8 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import type { Data } from '#grader/scenarios/store/simulated-raw-client';
 import { percolator } from '#grader/suites/references';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { Lock } from '#kit/mvcc/lock';
 import { WriteKind } from '#kit/mvcc/write';
@@ -28,6 +30,7 @@ export const locks = gradedTest('lab4a', 'locks', {
       for (const key of ['a\0', 'abcdefg', 'written', 'z']) await transaction.expectLock(key, undefined);
       transaction.end();
     }
+    await context.part(() => anyBytes(context));
   },
 });
 
@@ -39,3 +42,15 @@ const LOCKS: readonly (readonly [Data, Lock])[] = [
   ['abcdefgh', { primary: bytesOf('a'), startTimestamp: LARGE + 1n, ttlMs: 3000, kind: WriteKind.Put }],
   [Uint8Array.of(0xff, 0x00), { primary: Uint8Array.of(0x00), startTimestamp: LARGE, ttlMs: 3000, kind: WriteKind.Put }],
 ];
+
+/** Each key is locked by another transaction. */
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  const all = awkwardUserKeys().map((key, i): Lock => ({ primary: key, startTimestamp: BigInt(i + 1), ttlMs: 3000, kind: WriteKind.Put }));
+  const region = await MvccRegion.start(
+    context,
+    all.map((lock) => lockedBy(lock.primary, lock.startTimestamp, lock)),
+  );
+  const transaction = new ScriptedTransaction(region, 7n);
+  for (const lock of all) await transaction.expectLock(lock.primary, lock);
+  transaction.end();
+}

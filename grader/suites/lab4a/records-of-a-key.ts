@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { WriteKind } from '#kit/mvcc/write';
@@ -35,6 +36,7 @@ export const newestRecord = gradedTest('lab4a', 'newest-record', {
       for (const key of ['locked', 'pu', 'put\0', '']) await transaction.expectMostRecentWrite(key, undefined);
       transaction.end();
     }
+    await context.part(() => similarKeysApart(context, 'expectMostRecentWrite'));
   },
 });
 
@@ -48,8 +50,25 @@ export const ownRecord = gradedTest('lab4a', 'own-record', {
     for (const base of [0n, LARGE]) await context.part(() => ownRecords(context, base));
     await context.part(() => manyNewer(context));
     await context.part(() => committedLongAfter(context));
+    await context.part(() => similarKeysApart(context, 'expectCurrentWrite'));
   },
 });
+
+/** Every second key has a record, so each key without one is beside a similar key that has one. */
+async function similarKeysApart(context: ScenarioContext, expect: 'expectCurrentWrite' | 'expectMostRecentWrite'): Promise<void> {
+  const keys = awkwardUserKeys();
+  const write = { kind: WriteKind.Delete, startTimestamp: 3n, commitTimestamp: 5n };
+  for (const parity of [0, 1]) {
+    const written = keys.filter((_, i) => i % 2 === parity);
+    const region = await MvccRegion.start(
+      context,
+      written.map((key) => committed(key, WriteKind.Delete, 3n, 5n)),
+    );
+    const transaction = new ScriptedTransaction(region, 3n);
+    for (const key of keys) await transaction[expect](key, written.includes(key) ? write : undefined);
+    transaction.end();
+  }
+}
 
 /** The record of the transaction is the last one that it finds. */
 async function manyNewer(context: ScenarioContext): Promise<void> {

@@ -1,7 +1,8 @@
+import { printDistinctly } from '#grader/scenarios/awkward-data';
 import type * as mvcc from '#labs/lab4a/mvcc';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { indented } from '#grader/scenarios/describe';
-import { check, printValue } from '#harness/scenario/check';
+import { check } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
 import type { Property } from '#harness/scenario/property';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
@@ -41,7 +42,13 @@ export class ScriptedTransaction {
   /** @param property that a wrong value violates */
   async expectValue(key: Data, expected: Data | undefined, property: Property = 'visible version'): Promise<void> {
     const found = await this.functions.getValue(this.transaction, dataBytes(key));
-    this.expect('getValue', key, property, printValue(expected === undefined ? undefined : dataBytes(expected)), printFoundValue(found));
+    this.expect(
+      'getValue',
+      key,
+      property,
+      printFoundValue(expected === undefined ? undefined : dataBytes(expected)),
+      printFoundValue(found),
+    );
   }
 
   async expectCurrentWrite(key: Data, expected: CommittedWrite | undefined): Promise<void> {
@@ -57,7 +64,7 @@ export class ScriptedTransaction {
   private expect(name: string, key: Data, property: Property, expected: string, found: string): void {
     check(found === expected, property, () => {
       const records = this.region.recordsOf(dataBytes(key)).join('\n') || 'nothing';
-      const call = `${name} ${printBytes(dataBytes(key))} in transaction ${printTimestamp(this.transaction.startTimestamp)}`;
+      const call = `${name} ${printDistinctly(dataBytes(key))} in transaction ${printTimestamp(this.transaction.startTimestamp)}`;
       return `${call}: expected ${expected}, found ${found}. The region has of this key:\n${indented(records)}`;
     });
   }
@@ -78,7 +85,7 @@ function printWrite(write: CommittedWrite | undefined): string {
 }
 
 function printFoundValue(value: Uint8Array | undefined): string {
-  return printFound(value, (found) => printBytes(found));
+  return printFound(value, printDistinctly);
 }
 
 function printFound<Found>(found: Found | undefined, describe: (found: Found) => string): string {

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { WriteBatch } from '#kit/engine';
@@ -41,6 +42,7 @@ export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
       );
     }
     await context.part(() => otherKeys(context));
+    await context.part(() => anyBytes(context));
   },
 });
 
@@ -56,6 +58,21 @@ async function otherKeys(context: ScenarioContext): Promise<void> {
   for (const key of ['a', 'ab', 'abc']) await transaction.expectValue(key, undefined);
   await transaction.expectValue('a\0', 'of a longer key');
   transaction.end();
+}
+
+/** Every second key has a value, so each key without one is beside a similar key that has one. */
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  for (const parity of [0, 1]) {
+    const entries = awkwardEntries();
+    const stored = entries.filter((_, i) => i % 2 === parity);
+    const region = await MvccRegion.start(
+      context,
+      stored.flatMap(({ key, value }) => committedPut(key, value, 3n, 5n)),
+    );
+    const transaction = new ScriptedTransaction(region, 7n);
+    for (const entry of entries) await transaction.expectValue(entry.key, stored.includes(entry) ? entry.value : undefined);
+    transaction.end();
+  }
 }
 
 export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {

@@ -1,7 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { percolator } from '#grader/suites/references';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { WriteKind } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
 
@@ -49,8 +51,20 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
     );
     const writes = MANY_KEYS.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
     await many.expectCommit(commitOf(7n, 9n, ...MANY_KEYS), writes);
+    await context.part(() => anyBytes(context));
   },
 });
+
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  const entries = awkwardEntries();
+  const region = await CheckedRegion.start(
+    context,
+    entries.flatMap(({ key, value }) => [lockedBy(key, 7n), storedValue(key, value, 7n)]),
+  );
+  const keys = entries.map(({ key }) => key);
+  const writes = keys.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
+  await region.expectCommit(commitOf(7n, 9n, ...keys), writes);
+}
 
 export const commitRefused = gradedTest('lab4b', 'commit-refused', {
   title: 'kvCommit fails with abort if the transaction was rolled back or has no lock, and leaves the lock of another transaction',

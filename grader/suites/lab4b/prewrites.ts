@@ -1,6 +1,8 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries, awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
+import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
@@ -42,8 +44,18 @@ export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
       });
     }
     await context.part(() => manyKeys(context));
+    await context.part(() => anyBytes(context));
   },
 });
+
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  const entries = awkwardEntries();
+  const primary = entries.at(-1)!.key;
+  const region = await CheckedRegion.start(context);
+  const mutations = entries.map(({ key, value }) => put(key, value));
+  const writes = entries.flatMap(({ key, value }) => [lockedBy(key, 7n, { primary }), storedValue(key, value, 7n)]);
+  await region.expectPrewrite(prewriteOf(7n, mutations, { primary }), writes);
+}
 
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const region = await CheckedRegion.start(context);
@@ -55,8 +67,8 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
 }
 
 /** The conflict of transaction `start` with a record at `commit`. */
-function conflict(key: string, start: bigint, commit: bigint): KeyError {
-  return writeConflict({ startTs: start, conflictTs: commit, key: bytesOf(key), primary: EMPTY_BYTES });
+function conflict(key: Data, start: bigint, commit: bigint): KeyError {
+  return writeConflict({ startTs: start, conflictTs: commit, key: dataBytes(key), primary: EMPTY_BYTES });
 }
 
 export const prewriteConflicts = gradedTest('lab4b', 'prewrite-conflicts', {
@@ -149,6 +161,14 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
     );
     const conflicts = MANY_KEYS.map((key) => conflict(key, 7n, 9n));
     await many.expectPrewriteRefused(prewriteOf(7n, MANY_KEYS.map(remove)), conflicts, 'all or nothing');
+    // Each key has a conflict at another timestamp, so a message shows whose error is missing.
+    const keys = awkwardUserKeys();
+    const similar = await CheckedRegion.start(
+      context,
+      keys.map((key, i) => rolledBack(key, BigInt(10 + i))),
+    );
+    const ofEachKey = keys.map((key, i) => conflict(key, 7n, BigInt(10 + i)));
+    await similar.expectPrewriteRefused(prewriteOf(7n, keys.map(remove)), ofEachKey, 'all or nothing');
   },
 });
 

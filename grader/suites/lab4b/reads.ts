@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { committed, committedPut, lockedBy, rolledBack } from '#grader/scenarios/mvcc/records';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { percolator } from '#grader/suites/references';
@@ -17,8 +18,18 @@ export const getVersions = gradedTest('lab4b', 'get-versions', {
   docsAnchor: 'reads',
   async run(context) {
     for (const base of [0n, LARGE]) await context.part(() => versions(context, base));
+    await context.part(() => anyBytes(context));
   },
 });
+
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  const entries = awkwardEntries();
+  const region = await CheckedRegion.start(
+    context,
+    entries.flatMap(({ key, value }) => committedPut(key, value, 2n, 4n)),
+  );
+  for (const { key, value } of entries) await region.expectGet(5n, key, value);
+}
 
 async function versions(context: ScenarioContext, base: bigint): Promise<void> {
   const region = await CheckedRegion.start(context, [

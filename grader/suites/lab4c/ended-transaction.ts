@@ -1,7 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
@@ -44,5 +46,26 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
             { property: 'status of a transaction', response, why },
           );
       });
+    await context.part(() => anyPrimaryKey(context));
   },
 });
+
+/** Each key is the primary key of another transaction. */
+async function anyPrimaryKey(context: ScenarioContext): Promise<void> {
+  const keys = awkwardUserKeys();
+  const region = await CheckedRegion.start(
+    context,
+    keys.map((key, i) => committed(key, WriteKind.Delete, BigInt(20 + i), BigInt(100 + i))),
+  );
+  for (const [i, primaryKey] of keys.entries())
+    await expectRequest(
+      region,
+      'kvCheckTxnStatus',
+      { primaryKey, lockTs: BigInt(20 + i), currentTs: 200n },
+      {
+        property: 'status of a transaction',
+        response: `lockTtl 0, commitVersion ${100 + i}, action NoAction`,
+        why: `Transaction ${20 + i} has committed its primary key at ${100 + i}.`,
+      },
+    );
+}

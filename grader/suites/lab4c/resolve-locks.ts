@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { COMMITTED } from '#grader/scenarios/transactions/describe-responses';
@@ -46,7 +47,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
   references: percolator('section 2.2'),
   docsAnchor: 'resolving-locks',
   async run(context) {
-    for (const part of [commits, rollsBack, nothingLocked, manyLocks]) await context.part(part);
+    for (const part of [commits, rollsBack, nothingLocked, manyLocks, anyBytes]) await context.part(part);
   },
 });
 
@@ -102,6 +103,16 @@ async function manyLocks(context: ScenarioContext): Promise<void> {
   const why = `All ${MANY_KEYS.length} locks of transaction 20 must be resolved, however many there are.`;
   const commits = MANY_KEYS.map((key) => committed(key, kind, 20n, 25n));
   await expectResolved(context, [...others, ...locks], 25n, [...others, ...commits], why);
+}
+
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  const entries = awkwardEntries();
+  const before = entries.flatMap(({ key, value }) => [lockedBy(key, 20n, { primary: 'a' }), storedValue(key, value, 20n)]);
+  const why = 'The locked keys are similar, but all are different. Each must be resolved, whatever its bytes are.';
+  const commits = entries.flatMap(({ key, value }) => committedPut(key, value, 20n, 25n));
+  await expectResolved(context, before, 25n, commits, why);
+  const rollbacks = entries.map(({ key }) => rolledBack(key, 20n));
+  await expectResolved(context, before, 0n, rollbacks, why);
 }
 
 async function nothingLocked(context: ScenarioContext): Promise<void> {

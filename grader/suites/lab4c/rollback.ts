@@ -1,10 +1,11 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
+import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { COMMITTED } from '#grader/scenarios/transactions/describe-responses';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
@@ -17,13 +18,13 @@ export const rollback = gradedTest('lab4c', 'rollback', {
   references: percolator('section 2.2'),
   docsAnchor: 'rollback',
   async run(context) {
-    for (const part of [ownLocks, notLocked, lockOfAnother, severalKeys, manyKeys, repeated]) await context.part(part);
+    for (const part of [ownLocks, notLocked, lockOfAnother, severalKeys, manyKeys, anyBytes, repeated]) await context.part(part);
   },
 });
 
 interface Rollback {
   readonly before: WriteBatch;
-  readonly keys: readonly string[];
+  readonly keys: readonly Data[];
   readonly after: WriteBatch;
   readonly why: string;
 }
@@ -36,7 +37,7 @@ async function expectRollback(context: ScenarioContext, { before, keys, after, w
 }
 
 function repeat(region: CheckedRegion, { keys, after, why }: Omit<Rollback, 'before'>): Promise<void> {
-  const request = { startVersion: 20n, keys: keys.map(bytesOf) };
+  const request = { startVersion: 20n, keys: keys.map(dataBytes) };
   return expectRequest(region, 'kvBatchRollback', request, { property: 'rollback', response: COMMITTED, after, why });
 }
 
@@ -83,6 +84,14 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
     after,
     why: `All ${MANY_KEYS.length} keys of the request must be rolled back.`,
   });
+}
+
+async function anyBytes(context: ScenarioContext): Promise<void> {
+  const entries = awkwardEntries();
+  const keys = entries.map(({ key }) => key);
+  const before = entries.flatMap(({ key, value }) => [lockedBy(key, 20n), storedValue(key, value, 20n)]);
+  const why = 'The keys of the request are similar, but all are different. Each must be rolled back, whatever its value is.';
+  await expectRollback(context, { before, keys, after: keys.map((key) => rolledBack(key, 20n)), why });
 }
 
 async function repeated(context: ScenarioContext): Promise<void> {

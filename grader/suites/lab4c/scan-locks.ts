@@ -1,8 +1,10 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
-import { bytesOf } from '#kit/bytes';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { bytesOf, printBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
@@ -84,5 +86,20 @@ export const scanLocks = gradedTest('lab4c', 'scan-locks', {
       const request = { startKey: bytesOf(start), limit, version };
       await expectRequest(region, 'kvScan', request, { property: 'locks in a scan', response: pairs.join('; '), why });
     }
+    for (const parity of [0, 1]) await context.part(() => similarKeysInOrder(context, parity));
   },
 });
+
+/** Every second key has only a lock, and the others have only a version. So the scan has to compare similar keys of two column families. */
+async function similarKeysInOrder(context: ScenarioContext, parity: number): Promise<void> {
+  const keys = awkwardUserKeys();
+  const isLocked = (i: number): boolean => i % 2 === parity;
+  const records = keys.flatMap((key, i) => (isLocked(i) ? [lockedBy(key, 10n, { primary: 'p' })] : committedPut(key, 'v', 1n, 2n)));
+  const pairs = keys.map(
+    (key, i) => `${printBytes(key)}${isLocked(i) ? ' is locked by transaction 10, primary key "p", TTL 3000 ms' : '="v"'}`,
+  );
+  const why = 'Locked keys and keys with a value alternate. The scan must return all of them, in the order of their bytes.';
+  const request = { startKey: bytesOf(''), limit: 100, version: 25n };
+  const region = await CheckedRegion.start(context, records);
+  await expectRequest(region, 'kvScan', request, { property: 'locks in a scan', response: pairs.join('; '), why });
+}

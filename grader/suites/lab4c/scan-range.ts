@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { MANY_KEYS, committed, committedPut } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
@@ -9,22 +10,10 @@ import { WriteKind } from '#kit/mvcc/write';
 
 import { expectRequest } from './expect-request';
 
-/** In ascending order. Some are the beginning of the next one, also at the length of a group of the encoding, 8 bytes. */
-const KEYS = [
-  '',
-  '\0',
-  'a',
-  'a\0',
-  'ab',
-  'abcdefgh',
-  'abcdefgh\0',
-  'abcdefghi',
-  'b',
-  Uint8Array.of(0xff),
-  Uint8Array.of(0xff, 0xff),
-] as const;
+const ENTRIES = awkwardEntries();
+const KEYS = ENTRIES.map(({ key }) => key);
 /** Keys that do not exist: before, between and after the others. */
-const OTHER_STARTS = ['\0\0', 'aa', 'abcdefg', 'c', Uint8Array.of(0xff, 0xff, 0)] as const;
+const OTHER_STARTS = ['\0\0\0', 'aa', 'abcdefg', 'c', Uint8Array.of(0xff, 0xff, 0)] as const;
 
 export const scanRange = gradedTest('lab4c', 'scan-range', {
   title: 'A scan returns the first keys from the start key on, in ascending order, as many as the limit',
@@ -44,7 +33,8 @@ async function limits(context: ScenarioContext): Promise<void> {
 
 async function starts(context: ScenarioContext): Promise<void> {
   const region = await start(context);
-  for (const key of [...KEYS, ...OTHER_STARTS]) for (const limit of [1, 2, 1000]) await scan(region, key, limit);
+  for (const key of KEYS) for (const limit of [1, 2]) await scan(region, key, limit);
+  for (const key of OTHER_STARTS) for (const limit of [1, 2, 1000]) await scan(region, key, limit);
 }
 
 /** As many keys that were deleted are before those that exist. */
@@ -65,14 +55,14 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
 
 /** Each key was put twice: a scan must not return it twice. */
 function start(context: ScenarioContext): Promise<CheckedRegion> {
-  const records = KEYS.flatMap((key, i) => [...committedPut(key, 'old', 10n, 11n), ...committedPut(key, `${i}`, 12n, 13n)]);
+  const records = ENTRIES.flatMap(({ key, value }) => [...committedPut(key, 'old', 10n, 11n), ...committedPut(key, value, 12n, 13n)]);
   return CheckedRegion.start(context, records);
 }
 
 async function scan(region: CheckedRegion, from: string | Uint8Array, limit: number): Promise<void> {
   const startKey = dataBytes(from);
-  const inRange = KEYS.map((key, i) => ({ key: dataBytes(key), value: `${i}` })).filter(({ key }) => compareBytes(key, startKey) >= 0);
-  const pairs = inRange.slice(0, limit).map(({ key, value }) => `${printBytes(key)}="${value}"`);
+  const inRange = ENTRIES.filter(({ key }) => compareBytes(key, startKey) >= 0);
+  const pairs = inRange.slice(0, limit).map(({ key, value }) => `${printBytes(key)}=${printBytes(value)}`);
   await expectRequest(
     region,
     'kvScan',
