@@ -4,6 +4,8 @@ import { quantity } from '#kit/quantity';
 
 const LINES_MAX = 40;
 const LENGTH_MAX = 1_500;
+/** A reader does not find the difference between two longer lists. */
+const PARTS_MAX = 12;
 
 /** The first lines of a list, and how many follow. An empty list is `nothing`. */
 export function indentedSome(lines: readonly string[]): string {
@@ -18,8 +20,9 @@ export function shortened(text: string): string {
 
 /** Two responses in words, whose parts are separated by semicolons. */
 export function compareResponses(expected: string, found: string): string {
-  if (expected.length <= LENGTH_MAX && found.length <= LENGTH_MAX) return `Expected ${expected}.\nFound ${found}.`;
   const [left, right] = [expected.split('; '), found.split('; ')];
+  const isShort = expected.length <= LENGTH_MAX && found.length <= LENGTH_MAX && left.length <= PARTS_MAX;
+  if (isShort) return `Expected ${expected}.\nFound ${found}.`;
   const same = left.findIndex((part, i) => part !== right[i]);
   const first = same < 0 ? left.length : same;
   return (
