@@ -72,7 +72,10 @@ async function changesManyKeys({ storage }: RawNode, client: AnsweredClient): Pr
   await client.expectGet(MANY.at(-1)!, undefined);
 }
 
-/** @param keys those that exist, in ascending order @param batch what the last batch has done with the keys of each pair */
+/**
+ * @param keys those that exist, in ascending order
+ * @param batch what the last batch has done with the keys of each pair
+ */
 async function expectAll(client: AnsweredClient, cf: string, keys: readonly Uint8Array[], value: string, batch: string): Promise<void> {
   const entries = keys.map((key) => ({ key, value: bytesOf(value) }));
   const found = await client.scan('', 2 * PAIRS.length, cf);
