@@ -77,7 +77,7 @@ const MISTAKES: readonly Mistake[] = [
     code: 'while (pairs.length < request.limit)',
     wrong: 'while (pairs.length < Infinity)',
     test: 'binary-data',
-    says: /^scan: scan from .*, limit 1: expected a response with at most as many entries as the limit, found 2 entries\./,
+    says: /^scan: scan from .*, limit 1: expected a response with at most as many entries as the limit, found 25 entries\./,
   },
   {
     name: 'a reader that stays open',
