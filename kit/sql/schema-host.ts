@@ -31,7 +31,7 @@ export interface SchemaHost {
   liveNodes(): Promise<readonly string[]>;
 }
 
-/** A transaction of a backfill, with snapshot isolation. It must end with `commit`. */
+/** A transaction of a backfill, with snapshot isolation. It must end with `commit`. If a call rejects, the batch is over, and nothing is written. */
 export interface BackfillBatch {
   /** The first `limit` entries from `start` on, in ascending order of keys. `end` is exclusive; missing: no end. */
   scan(range: { readonly start: Uint8Array; readonly end?: Uint8Array; readonly limit: number }): Promise<readonly KeyValue[]>;

@@ -2,6 +2,7 @@ import { Backoff } from '#cluster/client/backoff';
 import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import { SqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
+import type { Table } from '#kit/sql/table';
 import { nodesBehind } from '#labs/lab6b/nodes-behind';
 
 import { withFormat } from './row-format';
@@ -37,7 +38,7 @@ async function attempt(node: SchemaNode, edit: (schema: Schema) => Schema): Prom
     transaction.rollback();
     return true;
   }
-  const changed = old.tables.filter((table) => !edited.tables.includes(table));
+  const changed = old.tables.filter((table) => !edited.tables.some((other) => isSameDefinition(table, other)));
   const leases = await readLeases(transaction);
   const now = { nowMs: nowOf(transaction), commitMs: node.times.commitMs };
   if (changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
@@ -51,6 +52,18 @@ async function attempt(node: SchemaNode, edit: (schema: Schema) => Schema): Prom
   await node.refresh();
   await untilLoaded(node, old.version + 1);
   return true;
+}
+
+/** `edit` may return copies of the tables that it does not change. The order of the fields in a copy does not matter. */
+function isSameDefinition(left: Table, right: Table): boolean {
+  return left === right || (left.id === right.id && sortedJson(left) === sortedJson(right));
+}
+
+function sortedJson(table: Table): string {
+  return JSON.stringify(table, (_, value: unknown) => {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+    return Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)));
+  });
 }
 
 /** Waits until every node knows the version. So a client sees the change, whichever server it asks next. */

@@ -49,12 +49,25 @@ export class NodeHost implements SchemaHost {
       throw new Unavailable(`the definition of ${name} has changed`);
     }
     use.willWrite(table, use.schema);
-    // lab6b may call `addEntries` several times at once. The calls run in turn, so that each one sees the unique entries of those before it.
-    let added = Promise.resolve();
+    return this.batch(use, table);
+  }
+
+  private batch(use: TransactionUse, table: Table): BackfillBatch {
+    // lab6b may make several calls at once. They run in turn, so that each `addEntries` sees the unique entries of those before it.
+    let previous: Promise<unknown> = Promise.resolve();
+    const inTurn = <Result>(call: () => Promise<Result>): Promise<Result> => {
+      const result = previous.then(call);
+      previous = result;
+      return result.catch((error: unknown) => {
+        // No commit follows an error. An open batch would delay the next changes of the table.
+        this.node.end(use);
+        throw error;
+      });
+    };
     return {
-      scan: (range) => use.transaction.scan(range),
-      addEntries: (index, rows) => (added = added.then(() => addEntries(use, { ...table, indexes: [index] }, rows))),
-      commit: () => this.commit(use, name),
+      scan: (range) => inTurn(() => use.transaction.scan(range)),
+      addEntries: (index, rows) => inTurn(() => addEntries(use, { ...table, indexes: [index] }, rows)),
+      commit: () => inTurn(() => this.commit(use, table.name)),
     };
   }
 
