@@ -152,6 +152,19 @@ export const updates = changesTest(
       await people.update(ann, people.row(1n, 'eve@x.org', 'Rome', 118n));
       await people.update(bob, people.row(2n, 'bob@x.org', 'Rome', 119n));
     },
+    async (people) => {
+      // Each row has other values than the one before, and the same text if its values are printed or joined.
+      const rows = [
+        people.row(1n, 'a,b', 'c1', 1n),
+        people.row(1n, 'a,b', 'c', 11n),
+        people.row(1n, 'a', 'b,c', 11n),
+        people.row(1n, null, null, 11n),
+        people.row(1n, 'null', '', 11n),
+      ];
+      await people.insert(rows[0]!);
+      for (let i = 1; i < rows.length; i++) await people.update(rows[i - 1]!, rows[i]!);
+      await people.update(rows.at(-1)!, rows.at(-1)!);
+    },
   ],
   {
     async goods(goods) {

@@ -12,7 +12,7 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 import type { Value } from '#kit/sql/value';
 
 import { MemoryTransaction } from './memory-transaction';
-import { printKey, printRow } from './print-values';
+import { isSameValue, printKey, printRow } from './print-values';
 import { type RowCode, loadRowCode, printConflict, storedRow } from './row-code';
 import { TableModel } from './table-model';
 
@@ -31,6 +31,11 @@ export class CheckedTable {
 
   static async start(context: ScenarioContext, table: Table): Promise<CheckedTable> {
     return new CheckedTable(await loadRowCode(context), table);
+  }
+
+  /** An empty table with another definition. The modules of the solution are not loaded again, so they keep their variables. */
+  redefined(table: Table): CheckedTable {
+    return new CheckedTable(this.code, table);
   }
 
   row(...values: Value[]): StoredRow {
@@ -128,7 +133,7 @@ function copyOfRow({ handle, row }: StoredRow): StoredRow {
   return { handle: copyBytes(handle), row: Object.freeze(row.map(copyOfValue)) };
 }
 
-function copyOfValue(value: Value): Value {
+export function copyOfValue(value: Value): Value {
   if (value instanceof Decimal) return new Decimal(value.unscaled, value.scale);
   return value instanceof Uint8Array ? copyBytes(value) : value;
 }
@@ -160,8 +165,10 @@ export function compareKeys(code: RowCode, model: TableModel, entries: readonly 
       return equalBytes(wanted.value, value)
         ? []
         : `wrong: ${wanted.what} leads to ${printKey(value)} instead of ${printKey(wanted.value)}`;
-    const row = printRow(code.decodeRow(value));
-    return row === printRow(wanted.stored.row) ? [] : `wrong: ${wanted.what} is stored as ${row}`;
+    const [row, decoded] = [wanted.stored.row, code.decodeRow(value)];
+    // Dropped columns at the end may be missing.
+    const isSame = [...(decoded.length > row.length ? decoded : row).keys()].every((id) => isSameValue(row[id], decoded[id]));
+    return isSame ? [] : `wrong: ${wanted.what} is stored as ${printRow(decoded)}`;
   });
   return [...missing, ...others];
 }

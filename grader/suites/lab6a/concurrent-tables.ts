@@ -26,6 +26,7 @@ async function runClients(context: ScenarioContext, { stores, ...options }: Conc
   const cluster = await startTransactions(context, { stores: context.storeCount(stores, 1), bounds: BOUNDS });
   const code = await loadRowCode(context);
   const clients = new TableClients(context, cluster, code, options);
+  await context.within(HEALED_WITHIN_MS, 'A transaction that writes other tables commits', clients.writeNeighbours());
   context.injectFaults([...cluster.group.nodes, cluster.scheduler.node], { untilMs: options.untilMs, longestMs: 200 });
   await clients.run();
   context.heal();

@@ -4,11 +4,12 @@ import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { compareBytes, equalBytes } from '#kit/bytes';
+import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { StoredRow } from '#kit/sql/row-change';
 import type { Value } from '#kit/sql/value';
 
-import { printKey, printRow } from './print-values';
+import { drawTable } from './drawn-table';
+import { printKey, printRow, printType } from './print-values';
 import { type RowCode, loadRowCode, storedRow } from './row-code';
 import { PEOPLE, sampleTable } from './sample-table';
 import { TableModel } from './table-model';
@@ -85,8 +86,29 @@ export const columnsInKeys = gradedTest('lab6a', 'columns-in-keys', {
     const draws = new Draws(context, COLUMNS);
     const pairs = Array.from({ length: 30 }, () => [drawPlaces(draws), drawPlaces(draws)] as const);
     for (const pair of pairs) await context.part((part) => expectOrder(part, ...pair));
+    await context.part(async (part) => {
+      const code = await loadRowCode(part);
+      for (let i = 0; i < 5; i++) expectConcatenation(code, draws);
+    });
   },
 });
+
+/** The server builds the bounds of a range from single values. */
+function expectConcatenation(code: RowCode, draws: Draws): void {
+  const { table, values } = drawTable(draws);
+  const row = Object.freeze(values.map((some) => draws.oneOf(some)));
+  const ids = Object.freeze(draws.some(table.order, draws.between(1, 3)));
+  const types = ids.map((id) => table.columns[id]!.type);
+  const expected = concatBytes(...ids.map((id, i) => code.encodeKeyValue(row[id]!, types[i]!)));
+  const found = code.encodeColumns(table, ids, row);
+  check(
+    equalBytes(found, expected),
+    'order of keys',
+    () =>
+      `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ')}, which have the types ${types.map(printType).join(', ')}. ` +
+      `Expected the results of encodeKeyValue, one after the other: ${printKey(expected)}. Found ${printKey(found)}.`,
+  );
+}
 
 /** The place of each value in its list. */
 function drawPlaces(draws: Draws): readonly number[] {

@@ -19,6 +19,10 @@ interface KeyCodec {
 const AFTER_SMALLER = Uint8Array.of(0xff, 0xff, 0xff);
 const AFTER_GREATER = Uint8Array.of(0);
 
+/** What comes before and after a value that is decoded. The last column of a key has nothing behind it. */
+const BEFORE = Uint8Array.of(0x74, 0, 0xff);
+const RESTS = [Uint8Array.of(7, 0, 255), new Uint8Array(0), Uint8Array.of(255, 0), Uint8Array.of(0, 0, 1)];
+
 /** Encodes values with the solution, and checks the keys. */
 export class KeyChecks {
   private constructor(
@@ -48,20 +52,29 @@ export class KeyChecks {
         describeOrder(type, [values[i - 1]!, values[i]!], [smaller, greater]),
       );
     }
-    for (const [i, value] of values.entries()) this.expectDecoded(type, value, keys[i]!);
+    for (const [i, value] of values.entries()) this.expectDecoded(type, value, keys[i]!, RESTS[i % RESTS.length]!);
   }
 
-  private expectDecoded(type: ColumnType, value: Value, key: Uint8Array): void {
-    const rest = Uint8Array.of(7, 0, 255);
-    this.notes.call(() => `decodeKeyValue(${printKey(concatBytes(key, rest))}, ${printType(type)})`);
-    const found = this.codec.decodeKeyValue(concatBytes(key, rest), type);
+  private expectDecoded(type: ColumnType, value: Value, key: Uint8Array, rest: Uint8Array): void {
+    const given = concatBytes(key, rest);
+    // As in a key of the store, other bytes come before the value.
+    const bytes = concatBytes(BEFORE, given, BEFORE).subarray(BEFORE.length, -BEFORE.length);
+    this.notes.call(() => `decodeKeyValue(${printKey(given)}, ${printType(type)})`);
+    const found = this.codec.decodeKeyValue(bytes, type);
     this.notes.result(() => `returns ${printValue(found.value)} and the rest ${printKey(found.rest)}`);
+    const what = (): string =>
+      `The key of ${printValue(value)} in a column ${printType(type)}, with ${rest.length > 0 ? printKey(rest) : 'nothing'} behind it, was decoded.`;
     check(
       isSameValue(found.value, value) && equalBytes(found.rest, rest),
       'values in keys',
       () =>
-        `The key of ${printValue(value)} in a column ${printType(type)}, with ${printKey(rest)} behind it, was decoded. ` +
+        `${what()} The bytes were in the middle of a larger buffer. ` +
         `Expected ${printValue(value)} and the rest ${printKey(rest)}, found ${printValue(found.value)} and the rest ${printKey(found.rest)}.`,
+    );
+    check(
+      equalBytes(bytes, given),
+      'values in keys',
+      () => `${what()} Expected that the bytes stay ${printKey(given)}, found ${printKey(bytes)} afterwards. Change a copy of them.`,
     );
   }
 

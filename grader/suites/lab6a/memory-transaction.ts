@@ -13,6 +13,8 @@ export class MemoryTransaction implements SqlTransaction {
   private readonly data = new Map<string, KeyValue>();
   /** The keys of all writes since `forget`, in their order. */
   readonly written: Uint8Array[] = [];
+  /** The error of the read that fails. */
+  readonly failure = new Unavailable('the store does not answer');
   /** The reads until one fails. */
   private readsLeft = Infinity;
 
@@ -46,7 +48,7 @@ export class MemoryTransaction implements SqlTransaction {
   private async answered(): Promise<void> {
     const steps = FIRST_ANSWER_STEPS - STEPS_BETWEEN_ANSWERS * this.reads++;
     for (let step = 0; step < Math.max(1, steps); step++) await Promise.resolve();
-    if (--this.readsLeft === 0) throw new Unavailable('the store does not answer');
+    if (--this.readsLeft === 0) throw this.failure;
   }
 
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {

@@ -9,18 +9,20 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 
 import { KeyChecks } from './key-checks';
-import { DATES, NUMBERS, type SampleType, TEXTS, drawAscending } from './sample-values';
+import { DATES, NUMBERS, OTHER_DATES, OTHER_NUMBERS, OTHER_TEXTS, type SampleType, TEXTS, drawAscending } from './sample-values';
 
 const VALUES = purpose('sql: values in keys');
 const VALUES_PER_TYPE = 20;
+const VALUES_PER_OTHER_TYPE = 4;
 
-function keyTest(
-  name: string,
-  title: string,
-  points: number,
-  types: readonly SampleType[],
-  special?: (keys: KeyChecks) => void,
-): SimulatedTest {
+interface Types {
+  /** Every run has many values of each. */
+  readonly main: readonly SampleType[];
+  /** They differ from a main type only in their names or sizes. Each is in a quarter of the runs, with few values. */
+  readonly others: readonly SampleType[];
+}
+
+function keyTest(name: string, title: string, points: number, { main, others }: Types, special?: (keys: KeyChecks) => void): SimulatedTest {
   return gradedTest('lab6a', name, {
     title,
     points,
@@ -30,10 +32,16 @@ function keyTest(
     docsAnchor: 'order-of-keys',
     async run(context) {
       const draws = new Draws(context, VALUES);
-      for (const sample of types) {
+      for (const sample of main) {
         const values = drawAscending(sample, draws, VALUES_PER_TYPE);
         await context.part(async (part: ScenarioContext) => (await KeyChecks.start(part)).expectAscending(sample.type, values));
       }
+      const some = others.filter(() => draws.oneIn(4));
+      const drawn = some.map((sample) => [sample.type, drawAscending(sample, draws, VALUES_PER_OTHER_TYPE)] as const);
+      await context.part(async (part) => {
+        const keys = await KeyChecks.start(part);
+        for (const [type, values] of drawn) keys.expectAscending(type, values);
+      });
       if (special !== undefined) await context.part(async (part) => special(await KeyChecks.start(part)));
     },
   });
@@ -43,7 +51,7 @@ export const numbersInKeys = keyTest(
   'numbers-in-keys',
   'The keys of integers, decimals and doubles sort as the numbers do, after NULL, and give the numbers back',
   8,
-  NUMBERS,
+  { main: NUMBERS, others: OTHER_NUMBERS },
   (keys) => keys.expectEqual({ name: 'double' }, 0, -0),
 );
 
@@ -51,12 +59,12 @@ export const textsInKeys = keyTest(
   'texts-in-keys',
   'The keys of texts sort by code points, those of binary values by bytes, whatever follows them in the key',
   8,
-  TEXTS,
+  { main: TEXTS, others: OTHER_TEXTS },
 );
 
 export const datesInKeys = keyTest(
   'dates-in-keys',
   'The keys of dates and times sort as the dates and times do, also for negative and very long times',
   6,
-  DATES,
+  { main: DATES, others: OTHER_DATES },
 );

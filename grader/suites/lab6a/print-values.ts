@@ -1,4 +1,4 @@
-import { printBytes, toHex } from '#kit/bytes';
+import { equalBytes, printBytes, toHex } from '#kit/bytes';
 import type { ColumnType } from '#kit/sql/column-type';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
@@ -36,5 +36,8 @@ export function printKey(bytes: unknown): string {
 
 /** Whether two values are the same, also in their kind. Unlike in SQL, NULL is the same as NULL. */
 export function isSameValue(left: Value | undefined, right: Value | undefined): boolean {
+  // Long values take long to print.
+  if (typeof left === 'string' && typeof right === 'string') return left === right;
+  if (left instanceof Uint8Array && right instanceof Uint8Array) return equalBytes(left, right);
   return printValue(left) === printValue(right);
 }

@@ -11,12 +11,14 @@ import type { Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
 
 import { CheckedTable, describeChange } from './checked-table';
+import { type TableWithValues, drawTable } from './drawn-table';
 import { sampleTable } from './sample-table';
 
 const CHANGES = purpose('sql: random changes');
 const FAILURES = purpose('sql: reads that fail');
 const REFERENCES = 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3';
 const CHANGES_PER_TABLE = 40;
+const CHANGES_PER_DRAWN_TABLE = 25;
 
 const VALUES: readonly (readonly Value[])[] = [
   ['a', 'ab', 'b'],
@@ -57,6 +59,7 @@ class RandomChanges {
   constructor(
     private readonly draws: Draws,
     private readonly checked: CheckedTable,
+    private readonly values = VALUES,
   ) {}
 
   next(): RowChange {
@@ -66,7 +69,7 @@ class RandomChanges {
     return this.draws.oneIn(3) ? { old } : { old, next: this.changed(old) };
   }
 
-  private row(values = VALUES.map((some) => this.draws.oneOf(some)), old?: StoredRow): StoredRow {
+  private row(values = this.values.map((some) => this.draws.oneOf(some)), old?: StoredRow): StoredRow {
     const { table } = this.checked;
     if (table.primaryKey.length > 0) return this.checked.row(...values);
     return { row: values, handle: old?.handle ?? encodeUint64(BigInt(++this.numbers)) };
@@ -74,9 +77,9 @@ class RandomChanges {
 
   /** Mostly one column has another value. */
   private changed(old: StoredRow): StoredRow {
-    const column = this.draws.below(VALUES.length);
+    const column = this.draws.below(this.values.length);
     return this.row(
-      old.row.map((value, id) => (id === column || this.draws.oneIn(6) ? this.draws.oneOf(VALUES[id]!) : value)),
+      old.row.map((value, id) => (id === column || this.draws.oneIn(6) ? this.draws.oneOf(this.values[id]!) : value)),
       old,
     );
   }
@@ -90,14 +93,27 @@ export const randomChanges = gradedTest('lab6a', 'random-changes', {
   references: REFERENCES,
   docsAnchor: 'rows-and-entries',
   async run(context) {
-    for (const [i, table] of TABLES.entries())
-      await context.part(async (part) => {
-        const checked = await CheckedTable.start(part, table);
-        const changes = new RandomChanges(new Draws(part, CHANGES, i), checked);
-        for (let i = 0; i < CHANGES_PER_TABLE; i++) await checked.change(changes.next());
-      });
+    await context.part(async (part) => {
+      const draws = new Draws(part, CHANGES);
+      const checked = await CheckedTable.start(part, draws.oneOf(TABLES));
+      const changes = new RandomChanges(draws, checked);
+      for (let i = 0; i < CHANGES_PER_TABLE; i++) await checked.change(changes.next());
+    });
+    await context.part(changeDrawnTables);
   },
 });
+
+/** One table has several definitions, one after the other. */
+async function changeDrawnTables(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, CHANGES, 1);
+  let checked: CheckedTable | undefined;
+  for (let definition = 0; definition < 4; definition++) {
+    const { table, values } = drawTable(draws, definition + 1);
+    checked = checked?.redefined(table) ?? (await CheckedTable.start(context, table));
+    const changes = new RandomChanges(draws, checked, values);
+    for (let i = 0; i < CHANGES_PER_DRAWN_TABLE; i++) await checked.change(changes.next());
+  }
+}
 
 export const failedReads = gradedTest('lab6a', 'failed-reads', {
   title: 'If a read fails in the middle of a change, the change fails with the same error, and has written nothing',
@@ -108,17 +124,22 @@ export const failedReads = gradedTest('lab6a', 'failed-reads', {
   references: REFERENCES,
   docsAnchor: 'refused-changes',
   async run(context) {
-    for (const [i, table] of TABLES.entries()) await context.part((part) => failSome(part, new Draws(part, FAILURES, i), table));
+    for (const [i, table] of TABLES.entries())
+      await context.part((part) => failSome(part, new Draws(part, FAILURES, i), { table, values: VALUES }));
+    await context.part((part) => {
+      const draws = new Draws(part, FAILURES, TABLES.length);
+      return failSome(part, draws, drawTable(draws));
+    });
   },
 });
 
-async function failSome(context: ScenarioContext, draws: Draws, table: Table): Promise<void> {
+async function failSome(context: ScenarioContext, draws: Draws, { table, values }: TableWithValues): Promise<void> {
   const checked = await CheckedTable.start(context, table);
-  const changes = new RandomChanges(draws, checked);
+  const changes = new RandomChanges(draws, checked, values);
   const { transaction } = checked;
   for (let i = 0; i < CHANGES_PER_TABLE; i++) {
     const change = changes.next();
-    transaction.failAt(draws.below(4));
+    transaction.failAt(draws.below(5));
     transaction.forget();
     const error = await checked.change(change).then(
       () => undefined,
@@ -135,9 +156,10 @@ async function failSome(context: ScenarioContext, draws: Draws, table: Table): P
     context.cover('a read failed');
     const what = `${describeChange(change)} was called, and a read failed with Unavailable`;
     check(
-      error?.name === 'Unavailable',
+      error === transaction.failure,
       'refused changes',
-      () => `${what}. Expected that the function rejects with this error, found ${error === undefined ? 'no error' : String(error)}.`,
+      () =>
+        `${what}. Expected that the function rejects with this error, found ${error === undefined ? 'no error' : `another one: ${String(error)}`}.`,
     );
     checked.expectNothingWritten(what);
   }

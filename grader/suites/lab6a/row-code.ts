@@ -1,5 +1,5 @@
 import type { entryOf, isUniqueEntry } from '#labs/lab6a/index-entries';
-import type { encodeColumns } from '#labs/lab6a/key-codec';
+import type { encodeColumns, encodeKeyValue } from '#labs/lab6a/key-codec';
 import type { decodeRow, encodeRow } from '#labs/lab6a/row-codec';
 import type { deleteRow, insertRow, updateRow } from '#labs/lab6a/write-rows';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
@@ -16,6 +16,7 @@ import { printKey, printRow } from './print-values';
 
 /** The functions of the part. */
 export interface RowCode {
+  readonly encodeKeyValue: typeof encodeKeyValue;
   readonly encodeColumns: typeof encodeColumns;
   readonly encodeRow: typeof encodeRow;
   readonly decodeRow: typeof decodeRow;

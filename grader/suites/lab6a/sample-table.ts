@@ -1,3 +1,4 @@
+import { frozen } from '#grader/scenarios/sql/frozen';
 import type { ColumnType } from '#kit/sql/column-type';
 import type { Column, Index, Table } from '#kit/sql/table';
 
@@ -8,12 +9,6 @@ export interface SampleTable {
   readonly primaryKey?: readonly string[];
   /** The names of the columns of each index. A name with `unique` before it belongs to a unique index. */
   readonly indexes?: Readonly<Record<string, readonly string[]>>;
-}
-
-/** A solution that changes a description would change it for all later runs. */
-function frozen<Data>(data: Data): Data {
-  if (typeof data === 'object' && data !== null) Object.values(data).forEach(frozen);
-  return Object.freeze(data);
 }
 
 /** A table as the server describes it to the part. Indexes whose names begin with `unique` are unique. */

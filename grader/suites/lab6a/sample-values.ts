@@ -1,13 +1,15 @@
 import type { Draws } from '#grader/scenarios/draws';
 import { compareBytes } from '#kit/bytes';
 import type { ColumnType } from '#kit/sql/column-type';
-import { Decimal, power } from '#kit/sql/decimal';
+import { Decimal, PRECISION_MAX, SCALE_MAX, power } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
 /** A type, and values that a column of the type can have. */
 export interface SampleType {
   readonly type: ColumnType;
   readonly draw: (draws: Draws) => Exclude<Value, null>;
+  /** Values that every run has: the limits of the type, and pairs that are easy to confuse. */
+  readonly edgeCases?: readonly Exclude<Value, null>[];
   /** The order of two values in SQL. Written as simply as possible: it is what the keys are compared with. */
   readonly compare: (left: never, right: never) => number;
 }
@@ -19,7 +21,13 @@ function integers(type: ColumnType, min: bigint, max: bigint): SampleType {
     const near = draws.oneOf([min, max, 0n, 255n, 65_536n, min / 2n, max / 2n]) + BigInt(draws.between(-3, 3));
     return near < min ? min : near > max ? max : near;
   };
-  return { type, draw, compare: compareNumbers };
+  return { type, draw, edgeCases: [min, max], compare: compareNumbers };
+}
+
+/** The signed and the unsigned type. */
+function integersOf(name: ColumnType['name'], bits: bigint): readonly SampleType[] {
+  const half = 2n ** (bits - 1n);
+  return [integers({ name }, -half, half - 1n), integers({ name, isUnsigned: true }, 0n, 2n * half - 1n)];
 }
 
 function decimals(precision: number, scale: number): SampleType {
@@ -31,6 +39,7 @@ function decimals(precision: number, scale: number): SampleType {
   return {
     type: { name: 'decimal', precision, scale },
     draw,
+    edgeCases: [1n - power(precision), power(precision) - 1n].map((unscaled) => new Decimal(unscaled, scale)),
     compare: (left: Decimal, right: Decimal) => compareNumbers(left.unscaled, right.unscaled),
   };
 }
@@ -42,8 +51,19 @@ function drawDouble(draws: Draws): number {
   return size === 0 || draws.oneIn(5) ? 0 : draws.oneIn(2) ? size : -size;
 }
 
+/** These differ only in the last bit, or only in the sign. */
+const CLOSE_DOUBLES = [Number.MIN_VALUE, 1, 1 + Number.EPSILON, Number.MAX_VALUE].flatMap((size) => [size, -size]);
+
+/** The server rounds the values of a FLOAT column to 32 bits. */
+function drawFloat(draws: Draws): number {
+  return Math.fround(draws.oneOf([1e-40, 0.3, 1, 2 ** 24, 1e38]) * draws.between(-3, 3));
+}
+
 /** One, two, three and four bytes in UTF-8. The last two are in another order in UTF-16. Some decoders remove the one before them. */
 const CHARACTERS = ['\0', '\u0001', ' ', 'A', 'a', 'b', 'é', '\ufeff', '\uffee', '😀'];
+
+/** Pairs of these become equal if they are normalized, trimmed, or cut after 255 bytes. The last two are in another order in UTF-16. */
+const SIMILAR_TEXTS = ['', 'é', 'e\u0301', 'a', 'a ', 'a\0', '\ufeffa', `${'é'.repeat(150)}a`, `${'é'.repeat(150)}b`, '\uffee', '😀'];
 
 /** By their code points. */
 function compareTexts(left: string, right: string): number {
@@ -57,7 +77,8 @@ function drawLength(draws: Draws): number {
 }
 
 const TEXT: SampleType = {
-  type: { name: 'varchar', length: 40 },
+  type: { name: 'varchar', length: 200 },
+  edgeCases: SIMILAR_TEXTS,
   draw: (draws) => {
     // Often texts have the same beginning.
     const start = 'aaaaaaaaaaaaaaaaa'.slice(0, drawLength(draws));
@@ -67,9 +88,10 @@ const TEXT: SampleType = {
 };
 
 const BINARY: SampleType = {
-  type: { name: 'varbinary', length: 40 },
+  type: { name: 'varbinary', length: 400 },
   draw: (draws) => {
-    const fill = draws.oneOf([0, 0, 7, 255]);
+    const fill = draws.oneOf([0, 0, 1, 7, 255]);
+    if (draws.oneIn(8)) return new Uint8Array(300).fill(7).fill(fill, 299);
     return Uint8Array.from({ length: drawLength(draws) }, () => (draws.oneIn(9) ? draws.below(256) : fill));
   },
   compare: compareBytes,
@@ -77,7 +99,11 @@ const BINARY: SampleType = {
 
 const padded = (value: number, length = 2): string => String(value).padStart(length, '0');
 
+/** The days around the end of a month, of a year, and of the time before 1970. */
+const ADJACENT_DAYS = ['1969-12-31', '1970-01-01', '2024-01-30', '2024-01-31', '2024-02-01', '2024-03-01', '9999-12-31'];
+
 function drawDate(draws: Draws): string {
+  if (draws.oneIn(3)) return draws.oneOf(ADJACENT_DAYS);
   return `${padded(draws.oneOf([1, 999, 1000, 1999, 2024, 9999]), 4)}-${padded(draws.between(1, 12))}-${padded(draws.between(1, 28))}`;
 }
 
@@ -114,17 +140,34 @@ function datetimes(type: ColumnType): SampleType {
 }
 
 export const NUMBERS: readonly SampleType[] = [
-  integers({ name: 'tinyint' }, -128n, 127n),
-  integers({ name: 'int', isUnsigned: true }, 0n, 2n ** 32n - 1n),
-  integers({ name: 'bigint' }, -(2n ** 63n), 2n ** 63n - 1n),
-  integers({ name: 'bigint', isUnsigned: true }, 0n, 2n ** 64n - 1n),
+  ...integersOf('bigint', 64n),
   decimals(5, 2),
   decimals(20, 0),
   decimals(65, 30),
-  { type: { name: 'double' }, draw: drawDouble, compare: compareNumbers },
+  { type: { name: 'double' }, draw: drawDouble, edgeCases: CLOSE_DOUBLES, compare: compareNumbers },
+];
+
+/** Each precision can need another number of bytes. */
+export const OTHER_NUMBERS: readonly SampleType[] = [
+  ...integersOf('tinyint', 8n),
+  ...integersOf('smallint', 16n),
+  ...integersOf('mediumint', 24n),
+  ...integersOf('int', 32n),
+  { type: { name: 'float' }, draw: drawFloat, compare: compareNumbers },
+  ...Array.from({ length: PRECISION_MAX }, (_, i) => decimals(i + 1, Math.min([0, 1, i + 1][i % 3]!, SCALE_MAX))),
 ];
 
 export const TEXTS: readonly SampleType[] = [TEXT, BINARY];
+
+export const OTHER_TEXTS: readonly SampleType[] = [
+  ...(['text', 'mediumtext', 'longtext'] as const).map((name) => ({ ...TEXT, type: { name } })),
+  ...(['blob', 'mediumblob', 'longblob'] as const).map((name) => ({ ...BINARY, type: { name } })),
+  { compare: compareTexts, type: { name: 'tinytext' }, draw: (draws) => draws.oneOf(CHARACTERS) },
+  // The server removes the spaces at the end of a CHAR, and fills a BINARY with zero bytes.
+  { compare: compareTexts, type: { name: 'char', length: 2 }, draw: (draws) => draws.oneOf(['', 'a', 'a\0', 'ab', 'é', '😀😀']) },
+  { ...BINARY, type: { name: 'binary', length: 2 }, draw: (draws) => Uint8Array.of(draws.oneOf([0, 255]), draws.oneOf([0, 1, 255])) },
+  { ...BINARY, type: { name: 'tinyblob' }, draw: (draws) => new Uint8Array(drawLength(draws)).fill(draws.oneOf([0, 255])) },
+];
 
 export const DATES: readonly SampleType[] = [
   { type: { name: 'date' }, draw: drawDate, compare: compareTexts },
@@ -136,9 +179,15 @@ export const DATES: readonly SampleType[] = [
   times({ name: 'time', scale: 6 }),
 ];
 
+export const OTHER_DATES: readonly SampleType[] = [0, 1, 2, 3, 4, 5, 6].flatMap((scale) => [
+  times({ name: 'time', scale }),
+  datetimes({ name: 'datetime', scale }),
+  datetimes({ name: 'timestamp', scale }),
+]);
+
 /** Different values of a type in ascending order, after NULL. */
-export function drawAscending({ draw, compare }: SampleType, draws: Draws, count: number): readonly Value[] {
+export function drawAscending({ draw, edgeCases = [], compare }: SampleType, draws: Draws, count: number): readonly Value[] {
   const order = compare as (left: Value, right: Value) => number;
-  const sorted = Array.from({ length: count }, () => draw(draws)).sort(order);
+  const sorted = [...edgeCases, ...Array.from({ length: count }, () => draw(draws))].sort(order);
   return [null, ...sorted.filter((value, i) => i === 0 || order(sorted[i - 1]!, value) !== 0)];
 }

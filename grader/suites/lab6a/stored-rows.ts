@@ -4,7 +4,7 @@ import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { copyBytes } from '#kit/bytes';
+import { copyBytes, equalBytes } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
@@ -27,7 +27,9 @@ export const storedRows = gradedTest('lab6a', 'stored-rows', {
   async run(context) {
     const draws = new Draws(context, ROWS);
     const drawn = Array.from({ length: 10 }, () => drawRow(draws));
-    for (const row of [...SPECIAL, ...drawn]) await context.part((part) => expectSame(part, row));
+    const wide = drawRow(draws, draws.oneOf([33, 65, 300]));
+    const long = [...longValues(draws.oneOf(LENGTHS)), ...longValues(draws.oneOf(LENGTHS))];
+    for (const row of [...SPECIAL, ...drawn, wide, long]) await context.part((part) => expectSame(part, row));
   },
 });
 
@@ -46,8 +48,15 @@ const SPECIAL: readonly Columns[] = [
   Array.from({ length: 400 }, (_, id) => (id % 50 === 3 ? BigInt(id) : undefined)),
 ];
 
-function drawRow(draws: Draws): Columns {
-  return Array.from({ length: draws.between(1, 12) }, () => {
+/** In bytes. Here a length needs one more byte, if each has seven or eight bits of it. */
+const LENGTHS = [127, 128, 255, 256, 16_384, 32_768, 65_536];
+
+function longValues(length: number): Columns {
+  return [new Uint8Array(length).fill(0xfe), 'é'.repeat(length >> 1) + 'x'.repeat(length & 1)];
+}
+
+function drawRow(draws: Draws, length = draws.between(1, 12)): Columns {
+  return Array.from({ length }, () => {
     if (draws.oneIn(5)) return undefined;
     return draws.oneIn(5) ? null : draws.oneOf(SAMPLES).draw(draws);
   });
@@ -56,6 +65,13 @@ function drawRow(draws: Draws): Columns {
 async function expectSame(context: ScenarioContext, row: Columns): Promise<void> {
   const code = await loadRowCode(context);
   const encoded = code.encodeRow(row);
+  const before = copyBytes(encoded);
+  code.encodeRow(['another row']);
+  check(
+    equalBytes(encoded, before),
+    'stored rows',
+    () => `encodeRow returned the bytes of ${shortened(printRow(row))}. Then it encoded another row, and these bytes changed.`,
+  );
   expectRow(row, code.decodeRow(copyBytes(encoded)), 'decodeRow got the bytes that encodeRow had returned.');
   const [start, after] = [5, 3];
   const buffer = new Uint8Array(start + encoded.length + after).fill(0xa5);

@@ -1,6 +1,7 @@
 import { indented } from '#grader/scenarios/describe';
 import { Draws } from '#grader/scenarios/draws';
-import { check } from '#harness/scenario/check';
+import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
+import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { CrashPoint } from '#harness/scenario/transactions/crashing-client';
 import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';
@@ -14,8 +15,8 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 import type { Row, Value } from '#kit/sql/value';
 import { rangeOfPrefix } from '#kit/store/key-range';
 
-import { applyChange, compareKeys, describeChange } from './checked-table';
-import { printRow } from './print-values';
+import { applyChange, compareKeys, copyOfValue, describeChange } from './checked-table';
+import { printKey, printRow } from './print-values';
 import { type RowCode, storedRow } from './row-code';
 import { sampleTable } from './sample-table';
 import { TableModel } from './table-model';
@@ -23,12 +24,14 @@ import { TableModel } from './table-model';
 /** Few rows with few values: often two clients want the same code. */
 export const ITEMS = sampleTable({
   name: 'items',
-  columns: { id: { name: 'int' }, code: { name: 'int' }, tag: { name: 'varchar', length: 9 } },
+  columns: { id: { name: 'bigint' }, code: { name: 'varbinary', length: 9 }, tag: { name: 'varchar', length: 9 } },
   indexes: { unique_code: ['code'], by_tag: ['tag'] },
 });
-const IDS = 8;
-const CODES: readonly Value[] = [null, 1n, 2n, 3n, 4n, 5n];
-const TAGS: readonly Value[] = ['new', 'old', null];
+
+/** Some of these are equal as numbers, and some have keys that are equal as text. */
+const IDS = [-(2n ** 63n), -1n, 0n, 128n, 129n, 256n, 2n ** 63n - 2n, 2n ** 63n - 1n];
+const CODES: readonly Value[] = [null, ...[[], [0], [0x80], [0x81], [0xff, 0xff]].map((bytes) => Uint8Array.from(bytes))];
+const TAGS: readonly Value[] = ['', 'é\0', null];
 
 const STATEMENTS = purpose('sql: statements of a client');
 
@@ -59,6 +62,15 @@ export class TableClients {
     private readonly options: TableClientsOptions,
   ) {
     this.sessions = Array.from({ length: options.clients }, () => new TransactionSession(context, cluster));
+  }
+
+  /** Before any fault. */
+  async writeNeighbours(): Promise<void> {
+    const write = (): Promise<string> =>
+      this.sessions[0]!.run({ what: 'write other tables', number: 0 }, async ({ transaction }) => {
+        for (const { key, value } of neighbouringTables(ITEMS)) transaction.put(key, value);
+      });
+    while ((await write()) !== 'committed') continue;
   }
 
   async run(): Promise<void> {
@@ -158,16 +170,20 @@ export class TableClients {
   /** After all faults. A read can wait for the locks of crashed clients. */
   async checkAtEnd(): Promise<void> {
     const read = (): Promise<string> =>
-      this.sessions[0]!.run({ what: 'read the table', number: 1_000 }, ({ transaction }) => this.checkTable(transaction));
+      this.sessions[0]!.run({ what: 'read the table', number: 1_000 }, async ({ transaction }) => {
+        await this.checkTable(transaction);
+        for (const { key, value } of neighbouringTables(ITEMS))
+          checkBytes(await transaction.get(key), value, 'rows and entries', `The key ${printKey(key)} of another table`);
+      });
     while ((await read()) !== 'committed') continue;
   }
 }
 
 function drawStatement(draws: Draws): Statement {
-  const id = BigInt(draws.between(1, IDS));
+  const id = draws.oneOf(IDS);
   const kind = draws.oneOf(['insert', 'insert', 'update', 'update', 'delete'] as const);
-  const nextId = kind === 'update' && draws.oneIn(4) ? BigInt(draws.between(1, IDS)) : id;
-  return { kind, id, row: [nextId, draws.oneOf(CODES), draws.oneOf(TAGS)] };
+  const nextId = kind === 'update' && draws.oneIn(4) ? draws.oneOf(IDS) : id;
+  return { kind, id, row: [nextId, draws.oneOf(CODES), draws.oneOf(TAGS)].map(copyOfValue) };
 }
 
 function describeRows(rows: readonly StoredRow[]): string {
