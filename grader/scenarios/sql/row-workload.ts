@@ -1,11 +1,15 @@
 import { Draws } from '#grader/scenarios/draws';
+import { checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { checkIndex } from '#harness/scenario/sql/check-index';
 import type { SqlCluster, SqlNode } from '#harness/scenario/sql/sql-cluster';
-import type { TableTransaction } from '#harness/scenario/sql/table-transaction';
+import { TableTransaction } from '#harness/scenario/sql/table-transaction';
 import { purpose } from '#harness/simulation/choices/choices';
+import { toHex } from '#kit/bytes';
 import { SqlError } from '#kit/sql/errors';
 import { Unavailable } from '#kit/unavailable';
+
+import { neighbouringTables } from './neighbouring-tables';
 
 const WRITES = purpose('sql: writes of a client');
 
@@ -15,11 +19,13 @@ const FIRST_CLIENT = 2_000;
 /** More than any client begins in a run. */
 const TRANSACTIONS_MAX = 100_000;
 
+/** In ascending order. The handles have the smallest and the greatest bytes, and some are equal as text. */
+export const ROW_IDS = [0, 1, 0x80, 0x81, 0xff, 0x100, 0xff00, 0xfffe, 0xffff];
+
+/** The keys of the last two can be equal as text. */
+const VALUES = [null, 0, 128, 129];
+
 export interface RowWorkloadOptions {
-  /** The ids of the rows are below this number. */
-  readonly rows: number;
-  /** The number of different values of `v`. */
-  readonly values: number;
   /** The longest pause within a transaction and between two, in milliseconds. */
   readonly pauseMs: number;
   /** The longest pause within one of ten transactions. */
@@ -40,12 +46,21 @@ export class RowWorkload {
     this.isOver = true;
   }
 
-  /** Inserts the first rows. */
+  /** Inserts the first rows, and the keys of the tables before and after this one. */
   async fill(node: SqlNode): Promise<void> {
-    const { rows, values } = this.options;
     await this.cluster.write(node, async (transaction) => {
-      for (let id = 0; id < rows; id++) await transaction.put({ id, v: id % values, written: this.cluster.nextWrite() });
+      for (const [i, id] of ROW_IDS.entries())
+        await transaction.put({ id, v: VALUES[i % VALUES.length]!, written: this.cluster.nextWrite() });
+      for (const { key, value } of neighbouringTables(transaction.table)) transaction.transaction.put(key, value);
     });
+  }
+
+  /** No change of the index has touched the other tables. */
+  async checkNeighbours(node: SqlNode): Promise<void> {
+    const reader = await TableTransaction.begin(node.service!);
+    for (const { key, value } of neighbouringTables(reader.table))
+      checkBytes(await reader.transaction.get(key), value, 'steps of a job', `The key 0x${toHex(key)} of another table`);
+    reader.rollback();
   }
 
   /** One client: it uses its node until `stop`. If the node crashes, the client waits until it is up again. */
@@ -80,12 +95,12 @@ export class RowWorkload {
   }
 
   private async writeSome(transaction: TableTransaction, draws: Draws, ids: number[]): Promise<void> {
-    const { rows, values, pauseMs, longPauseMs } = this.options;
+    const { pauseMs, longPauseMs } = this.options;
     for (let left = 1 + draws.below(2); left > 0; left--) {
-      const id = draws.below(rows);
+      const id = draws.oneOf(ROW_IDS);
       ids.push(id);
       if (draws.oneIn(3)) await transaction.delete(id);
-      else await transaction.put({ id, v: draws.below(values), written: this.cluster.nextWrite() });
+      else await transaction.put({ id, v: draws.oneOf(VALUES), written: this.cluster.nextWrite() });
       await this.context.simulation.sleep(draws.below(draws.oneIn(10) ? longPauseMs : pauseMs));
     }
   }

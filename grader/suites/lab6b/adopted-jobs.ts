@@ -1,64 +1,144 @@
+import { frozen } from '#grader/scenarios/sql/frozen';
 import { check } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/scenario/code-source';
-import { type IndexJob, type Schema, findJob, replaceJob } from '#kit/sql/schema';
+import { numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
+import { type Schema, type SchemaJob, findJob, replaceJob } from '#kit/sql/schema';
 import type { SchemaHost } from '#kit/sql/schema-host';
+import { Unavailable } from '#kit/unavailable';
 import type * as IndexJobs from '#labs/lab6b/index-jobs';
 
-const JOB: IndexJob = { kind: 'addIndex', owner: 'dead', tableId: 1, indexId: 1 };
-const OF_LIVING: IndexJob = { ...JOB, owner: 'c', indexId: 2 };
-const DONE: IndexJob = { ...JOB, indexId: 3 };
-const DONE_MEANWHILE: IndexJob = { ...JOB, indexId: 4 };
+/** The id of the dead node is the beginning of the ids of the others. */
+const DEAD = 'node 1';
+const [FIRST, SECOND, THIRD] = ['node 10', 'node 11', 'node 12'];
 
-/** Nodes a, b and c are alive. Two of them try to take jobs, with one schema in memory. */
-export async function checkAdoption(code: ModuleScope): Promise<void> {
-  const { adoptJob } = code.load<typeof IndexJobs>('#labs/lab6b/index-jobs');
-  let schema: Schema = { version: 1, databases: [], tables: [], nextTableId: 2, jobs: [JOB, OF_LIVING, DONE_MEANWHILE] };
-  let isDone = false;
-  const hostOf = (id: string): SchemaHost => {
+/** All belong to the dead node. The index of the third job is absent already, and so is the table of the last one. */
+const JOBS: readonly SchemaJob[] = [
+  { kind: 'addIndex', owner: DEAD, tableId: 1, indexId: 1 },
+  { kind: 'addIndex', owner: DEAD, tableId: 1, indexId: 2 },
+  { kind: 'dropIndex', owner: DEAD, tableId: 1, indexId: 3 },
+  { kind: 'addColumn', owner: DEAD, tableId: 1, column: 1, after: 0 },
+  { kind: 'dropColumn', owner: DEAD, tableId: 1, column: 2 },
+  { kind: 'deleteTable', owner: DEAD, tableId: 2 },
+];
+
+const TABLE = numbersTable(1, [valueIndex('write-only'), valueIndex('backfill', { id: 2 })]);
+const SCHEMA: Schema = frozen({ version: 1, databases: ['test'], tables: [TABLE], nextTableId: 3, jobs: JOBS });
+
+type Edit = (schema: Schema) => Schema;
+
+/** A change by somebody else, after which no node may take the job. */
+const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edit])[] = [
+  ['its owner comes back and finishes it', (job) => (schema) => replaceJob(schema, job)],
+  [`${THIRD} takes it`, (job) => (schema) => replaceJob(schema, job, { ...job, owner: THIRD })],
+  [
+    'its owner comes back and replaces it by another job',
+    (job) => (schema) => replaceJob(schema, job, job.kind === 'addIndex' ? { ...job, kind: 'dropIndex' } : { ...job, tableId: 9 }),
+  ],
+];
+
+/** A schema in memory, and nodes that try to take its jobs. */
+class Adoption {
+  /** Happens between the two calls of `edit`. */
+  meanwhile: Edit = (schema) => schema;
+
+  constructor(
+    private readonly code: ModuleScope,
+    public schema = SCHEMA,
+  ) {}
+
+  adopt(id: string, job: SchemaJob): Promise<SchemaJob | undefined> {
     const host: Partial<SchemaHost> = {
       id,
-      readSchema: async () => schema,
-      liveNodes: async () => ['a', 'b', 'c'],
-      // The first attempt conflicts with that of the other node.
+      readSchema: async () => this.schema,
+      liveNodes: async () => [FIRST, SECOND, THIRD],
+      // The first attempt conflicts with another change.
       changeSchema: async (edit) => {
-        edit(schema);
+        edit(frozen(this.schema));
         await Promise.resolve();
-        if (isDone) schema = replaceJob(schema, DONE_MEANWHILE);
-        schema = edit(schema);
+        this.schema = this.meanwhile(this.schema);
+        this.schema = edit(frozen(this.schema));
       },
     };
-    return host as SchemaHost;
-  };
-  const adopt = (job: IndexJob): Promise<(IndexJob | undefined)[]> => Promise.all(['a', 'b'].map((id) => adoptJob(hostOf(id), job)));
-  const ownerOf = (job: IndexJob): string => findJob(schema, job)?.owner ?? 'nobody';
+    return this.code.load<typeof IndexJobs>('#labs/lab6b/index-jobs').adoptJob(host as SchemaHost, frozen({ ...job }));
+  }
 
-  const taken = (await adopt(JOB)).flatMap((job) => job?.owner ?? []);
-  const owner = ownerOf(JOB);
+  expectSchema(expected: Schema, what: string): void {
+    const [wanted, found] = [expected, this.schema].map(printSchema);
+    check(wanted === found, 'adopted jobs', () => `${what} Afterwards, the schema is wrong.\nExpected ${wanted}.\nFound    ${found}.`);
+  }
+}
+
+/** The order of the jobs does not matter. */
+function printSchema({ databases, tables, jobs }: Schema): string {
+  const states = tables.flatMap(({ indexes }) => indexes.map(({ state }) => state));
+  return `the databases ${databases.join(', ')}; indexes in the states ${states.join(', ')}; the jobs ${jobs.map(printJob).sort().join(', ')}`;
+}
+
+function printJob(job: SchemaJob | undefined): string {
+  return job === undefined ? 'undefined' : JSON.stringify(job, Object.keys(job).sort());
+}
+
+/** Each kind of job is taken by one of two nodes, and by none if something is in the way. */
+export async function checkAdoption(code: ModuleScope): Promise<void> {
+  for (const job of JOBS) {
+    await takenOnce(code, job);
+    await notTaken(code, job);
+    await notStored(code, job);
+  }
+}
+
+async function takenOnce(code: ModuleScope, job: SchemaJob): Promise<void> {
+  const adoption = new Adoption(code);
+  const withDatabase: Edit = (schema) => ({ ...schema, databases: ['test', 'other'] });
+  adoption.meanwhile = withDatabase;
+  const taken = (await Promise.all([FIRST, SECOND].map((id) => adoption.adopt(id, job)))).filter((found) => found !== undefined);
+  const stored = findJob(adoption.schema, job);
+  const what = `${FIRST} and ${SECOND} try to take the job ${printJob(job)} of a dead node at the same time, while a client creates a database.`;
   check(
-    taken.length === 1 && taken[0] === owner,
+    taken.length === 1 && printJob(taken[0]) === printJob(stored) && [FIRST, SECOND].includes(stored!.owner),
     'adopted jobs',
     () =>
-      `Nodes a and b try to take the job of a dead node at the same time. Expected one of them to get it, found: ${taken.join(' and ') || 'none'}. In the schema, its owner is ${owner}.`,
+      `${what} Expected that one of them gets it, with itself as the owner. Found: ${taken.map(printJob).join(' and ') || 'none gets it'}. ` +
+      `In the schema, its owner is ${stored?.owner ?? 'nobody'}.`,
   );
-  const refused = [...(await adopt(OF_LIVING)), ...(await adopt(DONE))].filter((job) => job !== undefined);
+  adoption.expectSchema(withDatabase(replaceJob(SCHEMA, job, stored)), what);
+}
+
+async function notTaken(code: ModuleScope, job: SchemaJob): Promise<void> {
+  const expectRefusal = async (adoption: Adoption, given: SchemaJob, expected: Schema, why: string): Promise<void> => {
+    const found = await adoption.adopt(FIRST, given);
+    const what = `${FIRST} tries to take the job ${printJob(given)}. ${why}`;
+    check(found === undefined, 'adopted jobs', () => `${what} Expected undefined, found ${printJob(found)}.`);
+    adoption.expectSchema(expected, what);
+  };
+  const ofLiving = { ...job, owner: THIRD };
+  const owned = replaceJob(SCHEMA, job, ofLiving);
+  await expectRefusal(new Adoption(code, owned), ofLiving, owned, 'Its owner is alive.');
+  for (const [what, edit] of OBSTACLES) {
+    const changed = edit(job)(SCHEMA);
+    await expectRefusal(new Adoption(code, changed), job, changed, `Just before the call, ${what}.`);
+    const adoption = new Adoption(code);
+    adoption.meanwhile = edit(job);
+    await expectRefusal(adoption, job, changed, `Between two calls of edit, ${what}.`);
+  }
+}
+
+async function notStored(code: ModuleScope, job: SchemaJob): Promise<void> {
+  const adoption = new Adoption(code);
+  const failure = new Unavailable('the cluster does not answer');
+  adoption.meanwhile = () => {
+    adoption.meanwhile = (schema) => schema;
+    throw failure;
+  };
+  const found = await adoption.adopt(FIRST, job).catch((error: unknown) => {
+    if (error !== failure) throw error;
+    return undefined;
+  });
   check(
-    refused.length === 0 && ownerOf(OF_LIVING) === 'c',
+    found === undefined || findJob(adoption.schema, job)?.owner === FIRST,
     'adopted jobs',
     () =>
-      `Nodes a and b try to take a job of node c, which is alive, and a job that is done. Expected neither to get one, found ${JSON.stringify(refused)}.`,
-  );
-  isDone = true;
-  const late = (await adopt(DONE_MEANWHILE)).filter((job) => job !== undefined);
-  check(
-    late.length === 0,
-    'adopted jobs',
-    () =>
-      'Nodes a and b try to take the job of a dead node. Between two calls of edit, the owner comes back and finishes the job. Expected neither to get it, found ' +
-      `${JSON.stringify(late)}.`,
-  );
-  check(
-    schema.jobs.length === 2,
-    'adopted jobs',
-    () => `Afterwards, expected two jobs in the schema, found ${JSON.stringify(schema.jobs)}.`,
+      `${FIRST} tries to take the job of a dead node. changeSchema calls edit, and then fails with Unavailable. ` +
+      `The schema still has the old owner, and adoptJob has returned ${printJob(found)}. Let the error pass.`,
   );
 }

@@ -1,27 +1,31 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardKeys } from '#grader/scenarios/awkward-data';
+import { Draws } from '#grader/scenarios/draws';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
 import { handleOfId } from '#harness/scenario/sql/numbers-table';
+import { purpose } from '#harness/simulation/choices/choices';
 import { concatBytes } from '#kit/bytes';
+import { encodeBytes } from '#kit/codec/memcomparable';
 
 import { BackfilledTable } from './backfilled-table';
 
 /** Around the size of a batch, and none. */
 const SIZES = [0, 1, 255, 256, 257, 512, 700];
 
+const WRITES = purpose('sql: writes during a backfill');
+
+/** The server gives up after 100 conflicts in a row. */
+const CONFLICTS = 60;
+
 function range(length: number): readonly number[] {
   return Array.from({ length }, (_, id) => id);
 }
 
-/** Handles that begin with any bytes. All have the same length, because no handle of a table is a prefix of another one. */
+/** Handles of different lengths that begin with any bytes. As in a real table, no handle is a prefix of another one. */
 function awkwardHandles(): (id: number) => Uint8Array {
-  const keys = awkwardKeys();
-  const length = Math.max(...keys.map((key) => key.length));
-  return (id) => {
-    const key = keys[id % keys.length]!;
-    return concatBytes(key, new Uint8Array(length - key.length), handleOfId(id));
-  };
+  const keys = [...awkwardKeys(), new Uint8Array(40).fill(0xff)];
+  return (id) => concatBytes(encodeBytes(keys[id % keys.length]!), handleOfId(id), new Uint8Array(id % 3).fill(0xff));
 }
 
 export const backfilledRows = gradedTest('lab6b', 'backfilled-rows', {
@@ -55,8 +59,12 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
   references: f1('section 3'),
   docsAnchor: 'backfill',
   async run(context) {
-    for (const change of [updated, deleted, inserted, busy, repeatedConflicts])
+    for (const change of [updated, deleted, inserted, busy, repeatedConflicts, busyNeighbours, deletedBatch, lateConflict])
       await context.part(async () => change(new BackfilledTable(await loadCode(context))));
+    for (const [i, size] of [3, 40, 300, 1_200].entries())
+      await context.part(async () =>
+        drawnWrites(new BackfilledTable(await loadCode(context), awkwardHandles()), size, new Draws(context, WRITES, i)),
+      );
   },
 });
 
@@ -97,13 +105,64 @@ async function busy(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** Even a batch with one row can fail several times. */
+/** Even a batch with one row can fail many times. The other transactions do not change `v`, and leave the entry as it is. */
 async function repeatedConflicts(table: BackfilledTable): Promise<void> {
   const id = 0;
   let conflicts = 0;
   table.insertOld(range(20));
   table.meanwhile = (ids) => {
-    if (ids.includes(id) && conflicts < 12) table.write(id, 100 + conflicts++);
+    if (ids.includes(id) && conflicts++ < CONFLICTS) table.touch(id);
+  };
+  await table.backfill();
+}
+
+/** Together, the rows cause more conflicts than may happen in a row. */
+async function busyNeighbours(table: BackfilledTable): Promise<void> {
+  const conflicts = new Map<number, number>();
+  table.insertOld(range(40));
+  table.meanwhile = ([id]) => {
+    if (id === undefined || conflicts.get(id) === 4) return;
+    conflicts.set(id, (conflicts.get(id) ?? 0) + 1);
+    table.touch(id);
+  };
+  await table.backfill();
+}
+
+/** All rows of the first batch are deleted, so the next one begins with other rows. */
+async function deletedBatch(table: BackfilledTable): Promise<void> {
+  table.insertOld(range(300));
+  table.meanwhile = (ids) => {
+    if (ids.includes(0)) for (const id of ids) table.write(id, undefined);
+  };
+  await table.backfill();
+}
+
+/** Only the batch with the last row fails. Before it is repeated, many rows arrive behind it. So the batches can grow again. */
+async function lateConflict(table: BackfilledTable): Promise<void> {
+  const id = 300;
+  let isDone = false;
+  table.insertOld(range(id + 1));
+  table.meanwhile = (ids) => {
+    if (isDone || !ids.includes(id)) return;
+    isDone = true;
+    table.touch(id);
+    for (const more of range(900)) table.write(id + 1 + more, 99);
+  };
+  await table.backfill();
+}
+
+/** Other transactions write during batches and between them, also the row at which the backfill continues. */
+async function drawnWrites(table: BackfilledTable, size: number, draws: Draws): Promise<void> {
+  let writes = 0;
+  const write = (id: number): void => {
+    if (++writes <= 12) table.write(id, draws.oneIn(3) ? undefined : 100 + writes);
+  };
+  table.insertOld(range(size));
+  table.meanwhile = (ids) => {
+    if (ids.length > 0 && draws.oneIn(2)) write(draws.oneOf([ids[0]!, ids.at(-1)!, draws.oneOf(ids)]));
+  };
+  table.betweenBatches = (id) => {
+    if (draws.oneIn(2)) write(id);
   };
   await table.backfill();
 }

@@ -1,5 +1,6 @@
 import { check } from '#harness/scenario/check';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
+import { frozen } from '#grader/scenarios/sql/frozen';
 import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
 import { type NumberRow, handleOfId, numberRow, numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
@@ -12,17 +13,20 @@ import type * as RowCodec from '#labs/lab6a/row-codec';
 import type * as BackfillIndex from '#labs/lab6b/backfill-index';
 import type * as ReadRow from '#sql/rows/read-row';
 
-const INDEX = valueIndex('backfill');
-const TABLE = numbersTable(4, [INDEX]);
+const INDEX = valueIndex('backfill', { id: 2 });
+const TABLE = frozen({ ...numbersTable(4, [valueIndex('public'), INDEX, valueIndex('backfill', { id: 3 })]), id: 255 });
 
 const ROWS = rangeOfPrefix(rowPrefix(TABLE));
 
 /** So many batches without a commit mean that a backfill never ends. */
 const FAILED_MAX = 100;
 
+/** So many committed batches without a new row mean that a backfill never ends. */
+const REPEATED_MAX = 100;
+
 /**
  * A table in memory whose index is backfilled. The test decides what other transactions write meanwhile. They maintain the index.
- * The store also has other tables, and another index of this table.
+ * The store also has other tables, and other indexes of this table.
  */
 export class BackfilledTable {
   private readonly rows = new Map<number, NumberRow>();
@@ -32,9 +36,18 @@ export class BackfilledTable {
   private writes = 0;
   private readonly writtenAt = new Map<number, number>();
   private failed = 0;
+  private repeated = 0;
+  private readonly filled = new Set<number>();
+  private openBatches = 0;
+  /** The sorted keys of the store. They are computed again after a write. */
+  private snapshot: readonly KeyValue[] | undefined;
+  private readonly encoded = new Map<NumberRow, KeyValue>();
   private readonly notes: SubjectNotes;
   /** Is called before the commit of a batch, with the ids of its rows. */
   meanwhile: (ids: readonly number[]) => void = () => undefined;
+  /** Is called before a batch begins, with the id of the row that was read last. */
+  betweenBatches: (id: number) => void = () => undefined;
+  private lastRead: readonly KeyValue[] = [];
 
   /** @param handleOf the handle of the row with an id */
   constructor(
@@ -46,13 +59,14 @@ export class BackfilledTable {
 
   /** Rows that are older than the index. */
   insertOld(ids: readonly number[]): void {
-    for (const id of ids) this.rows.set(id, { id, v: id % 7, written: 0 });
+    for (const id of ids) this.rows.set(id, { id, v: id % 8 === 7 ? null : id % 8, written: 0 });
   }
 
   /** Another transaction writes a row, with its entry. @param v `undefined` deletes the row */
   write(id: number, v: number | undefined): void {
     this.notes.call(() => `another transaction ${v === undefined ? `deletes row ${id}` : `writes row ${id} with v = ${v}`}`);
     this.writtenAt.set(id, ++this.writes);
+    this.snapshot = undefined;
     if (v === undefined) {
       this.rows.delete(id);
       this.entries.delete(id);
@@ -62,11 +76,24 @@ export class BackfilledTable {
     }
   }
 
+  /** Another transaction writes a row, and its `v` stays the same. So it need not write the entry. */
+  touch(id: number): void {
+    this.notes.call(() => `another transaction writes row ${id}, and leaves v and the entry as they are`);
+    this.writtenAt.set(id, ++this.writes);
+  }
+
   /** Runs the backfill of the solution. Then each row must have its entry, and each entry its row. */
   async backfill(): Promise<void> {
     const { backfillIndex } = this.code.load<typeof BackfillIndex>('#labs/lab6b/backfill-index');
     const host: Partial<SchemaHost> = { beginBatch: async () => this.begin() };
     await backfillIndex(host as SchemaHost, TABLE, INDEX);
+    check(
+      this.openBatches === 0,
+      'backfill',
+      () =>
+        'backfillIndex has returned, and one of its batches is still open. Expected that each batch ends with commit, also one without rows. ' +
+        'The next change of the table waits for an open batch.',
+    );
     for (const [id, { v }] of this.rows) {
       const found = this.entries.get(id);
       const shown = found === undefined ? 'no entry' : `an entry with v = ${found}`;
@@ -85,33 +112,64 @@ export class BackfilledTable {
   }
 
   private begin(): BackfillBatch {
-    const [beganAt, snapshot] = [this.writes, this.storedKeys()];
-    const { readStoredRow } = this.code.load<typeof ReadRow>('#sql/rows/read-row');
+    const last = this.lastRead.findLast(({ key }) => contains(ROWS, key));
+    if (last !== undefined) this.betweenBatches(this.decode(last).id);
+    const [beganAt, snapshot] = [this.writes, (this.snapshot ??= this.storedKeys())];
     const added: NumberRow[] = [];
+    let isOver = false;
+    const checkOpen = (call: string): void =>
+      check(
+        !isOver,
+        'backfill',
+        () => `${call} of a batch was called after its commit, or was not awaited. Expected a new batch after each commit.`,
+      );
+    this.openBatches++;
     return {
       scan: async ({ start, end, limit }) => {
+        checkOpen('scan');
         const inRange = snapshot.filter(({ key }) => compareBytes(key, start) >= 0 && (end === undefined || compareBytes(key, end) < 0));
-        const found = inRange.slice(0, limit);
+        this.lastRead = inRange.slice(0, limit);
+        const found = this.lastRead.map(({ key, value }) => ({ key: key.slice(), value }));
         this.notes.call(() => `a batch reads ${found.length} keys, at most ${limit}`);
         return found;
       },
-      addEntries: async (_, rows) => {
+      addEntries: async (index, rows) => {
         checkOwnRows(rows);
-        added.push(...rows.map((entry) => numberRow(readStoredRow(TABLE, entry))));
+        check(
+          index.id === INDEX.id,
+          'backfill',
+          () => `backfillIndex got the index ${INDEX.id}, and called addEntries for the index ${index.id}.`,
+        );
+        await Promise.resolve();
+        checkOpen('addEntries');
+        added.push(...rows.map((entry) => this.decode(entry)));
       },
-      commit: async () => this.commit(added, beganAt),
+      commit: async () => {
+        checkOpen('commit');
+        isOver = true;
+        this.openBatches--;
+        return this.commit(added, beganAt);
+      },
     };
+  }
+
+  private decode(entry: KeyValue): NumberRow {
+    return numberRow(this.code.load<typeof ReadRow>('#sql/rows/read-row').readStoredRow(TABLE, entry));
   }
 
   private storedKeys(): readonly KeyValue[] {
     const handle = this.handleOf(0);
-    const otherEntry = { key: concatBytes(indexPrefix(TABLE, { id: INDEX.id + 1 }), handle), value: handle };
+    const otherEntry = { key: concatBytes(indexPrefix(TABLE, { id: 1 }), handle), value: handle };
     return [...this.encodedRows(), otherEntry, ...neighbouringTables(TABLE)].sort((left, right) => compareBytes(left.key, right.key));
   }
 
   private encodedRows(): readonly KeyValue[] {
     const { encodeRow } = this.code.load<typeof RowCodec>('#labs/lab6a/row-codec');
-    return [...this.rows.values()].map((row) => ({ key: rowKey(TABLE, this.handleOf(row.id)), value: encodeRow(storedRow(row).row) }));
+    return [...this.rows.values()].map((row) => {
+      if (!this.encoded.has(row))
+        this.encoded.set(row, { key: rowKey(TABLE, this.handleOf(row.id)), value: encodeRow(storedRow(row).row) });
+      return this.encoded.get(row)!;
+    });
   }
 
   private commit(added: readonly NumberRow[], beganAt: number): boolean {
@@ -133,7 +191,19 @@ export class BackfilledTable {
       () =>
         `${FAILED_MAX} batches in a row were not committed, because other transactions write one row all the time. The last batch has ${ids.length} rows.`,
     );
+    if (isCommitted) this.checkProgress(ids);
     return isCommitted;
+  }
+
+  private checkProgress(ids: readonly number[]): void {
+    this.repeated = ids.every((id) => this.filled.has(id)) ? this.repeated + 1 : 0;
+    for (const id of ids) this.filled.add(id);
+    check(
+      this.repeated < REPEATED_MAX,
+      'backfill',
+      () =>
+        `${REPEATED_MAX} batches in a row were committed without a new row. Expected that each batch begins behind the last row of the one before.`,
+    );
   }
 }
 

@@ -3,14 +3,19 @@
  * lacks it. Only the result counts: some writes may be left out, because they change nothing.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
+import { similarKeys } from '#grader/scenarios/awkward-data';
+import { frozen } from '#grader/scenarios/sql/frozen';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { printRow } from '#grader/suites/lab6a/print-values';
 import { f1 } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import { numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbers-table';
 import { toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
+import type { ColumnType } from '#kit/sql/column-type';
 import type { StoredRow } from '#kit/sql/row-change';
-import type { IndexState } from '#kit/sql/table';
+import type { Column, Index, IndexState, Table } from '#kit/sql/table';
+import type { Value } from '#kit/sql/value';
 import type * as IndexEntries from '#labs/lab6a/index-entries';
 import type * as IndexStates from '#labs/lab6b/index-states';
 
@@ -24,7 +29,13 @@ const CHANGES: readonly (readonly [what: string, old: Version, next: Version])[]
   ['updates a row from v = NULL to v = 2', [7, null], [7, 2]],
   ['updates a row, and its v stays 1', [7, 1], [7, 1]],
   ['changes the primary key of a row from 7 to 8, and its v stays 1', [7, 1], [8, 1]],
+  ['changes the primary key of a row from 7 to 8, and its v stays NULL', [7, null], [8, null]],
+  ['changes the primary key of a row from 7 to 8, and v from 1 to 2', [7, 1], [8, 2]],
+  ['updates a row from v = 0 to v = NULL', [7, 0], [7, null]],
+  ['updates a row from v = NULL to v = 0', [7, null], [7, 0]],
+  ['updates a row, and its v stays NULL', [7, null], [7, null]],
   ['deletes a row with v = 1', [7, 1], undefined],
+  ['deletes a row with v = NULL', [7, null], undefined],
 ];
 
 const STATES: readonly IndexState[] = ['delete-only', 'write-only', 'backfill'];
@@ -43,22 +54,67 @@ export const entryChanges = gradedTest('lab6b', 'entry-changes', {
     const { entryOf } = code.load<typeof IndexEntries>('#labs/lab6a/index-entries');
     for (const isUnique of [false, true]) {
       for (const state of STATES) {
-        const index = valueIndex(state, { isUnique });
-        const table = numbersTable(2, [index]);
-        for (const [what, old, next] of CHANGES) {
-          const [before, after] = [rowOf(old), rowOf(next)];
-          notes.call(() => `entryChange: the index is ${state}${isUnique ? ' and unique' : ''}, a node ${what}`);
-          const change = entryChange(table, index, { ...(before && { old: before }), ...(after && { next: after }) });
-          notes.result(() => `returns ${describeChange(change)}`);
-          const entries = { old: before && entryOf(table, index, before), next: after && entryOf(table, index, after) };
+        for (const { table, index, what, old, next } of [...numberWrites(state, isUnique), ...similarWrites(state, isUnique)]) {
           const given = `The index is ${state}${isUnique ? ' and unique' : ''}. A node ${what}.`;
-          for (const hasEntry of before === undefined ? [false] : [true, false])
-            checkResult(given, { state, hasEntry, ...entries }, change);
+          notes.call(() => `entryChange: the index is ${state}${isUnique ? ' and unique' : ''}, a node ${what}`);
+          const change = entryChange(table, index, { ...(old && { old }), ...(next && { next }) });
+          notes.result(() => `returns ${describeChange(change)}`);
+          const entries = { old: old && entryOf(table, index, old), next: next && entryOf(table, index, next) };
+          for (const hasEntry of old === undefined ? [false] : [true, false])
+            checkResult(given, { state, isUnique, hasEntry, ...entries }, change);
         }
       }
     }
   },
 });
+
+/** A write of one row. */
+interface Write {
+  readonly table: Table;
+  readonly index: Index;
+  readonly what: string;
+  readonly old: StoredRow | undefined;
+  readonly next: StoredRow | undefined;
+}
+
+function numberWrites(state: IndexState, isUnique: boolean): readonly Write[] {
+  const index = valueIndex(state, { isUnique });
+  const table = frozen(numbersTable(2, [index]));
+  return CHANGES.map(([what, old, next]) => ({ table, index, what, old: rowOf(old), next: rowOf(next) }));
+}
+
+/** Two values of a type that are easy to confuse. */
+function similarValues(): readonly (readonly [ColumnType, readonly Value[]])[] {
+  return [
+    ...similarKeys().map((pair) => [{ name: 'varbinary', length: 40 }, pair] as const),
+    [{ name: 'bigint' }, [2n ** 62n, 2n ** 62n + 1n]],
+    [{ name: 'varchar', length: 9 }, ['null', null]],
+    [{ name: 'varchar', length: 9 }, ['a', 'A']],
+  ];
+}
+
+/** The index has two columns, and is between two others that are in another state. The handle and the columns change in every combination. */
+function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
+  const index: Index = { id: 5, name: 'by_b_and_a', columns: [1, 0], isUnique, state };
+  const otherState = state === 'delete-only' ? 'write-only' : 'delete-only';
+  const indexes = [valueIndex(otherState, { id: 2, isUnique: !isUnique }), index, valueIndex(otherState, { id: 7 })];
+  const handles = similarKeys();
+  return similarValues().flatMap(([type, values], i) => {
+    const columns = ['a', 'b'].map((name): Column => ({ name, type, isNullable: true, state: 'public' }));
+    const table = frozen({ ...numbersTable(2, indexes), columns, order: [0, 1], primaryKey: [], nextIndexId: 8 });
+    // Each bit chooses one of two values.
+    const rowAt = (bits: number): StoredRow => ({
+      handle: handles[i % handles.length]![bits >> 2]!.slice(),
+      row: [values[bits & 1]!, values[(bits >> 1) & 1]!].map((value) => (value instanceof Uint8Array ? value.slice() : value)),
+    });
+    return Array.from({ length: 8 }, (_, bits): Write => {
+      const [old, next] = [rowAt(0), rowAt(bits)];
+      const [from, to] = [old, next].map(({ row, handle }) => `${printRow(row)} with the handle 0x${toHex(handle)}`);
+      const what = `updates a row (a, b) from ${from} to ${to}. The index has the columns b and a, and the table has two more indexes`;
+      return { table, index, what, old, next };
+    });
+  });
+}
 
 function rowOf(version: Version): StoredRow | undefined {
   return version && storedRow({ id: version[0], v: version[1], written: 0 });
@@ -66,15 +122,17 @@ function rowOf(version: Version): StoredRow | undefined {
 
 interface Case {
   readonly state: IndexState;
+  readonly isUnique: boolean;
   /** Whether the index has the entry of the old row. */
   readonly hasEntry: boolean;
   readonly old: KeyValue | undefined;
   readonly next: KeyValue | undefined;
 }
 
-function checkResult(given: string, { state, hasEntry, old, next }: Case, { deleted, added }: IndexStates.EntryChange): void {
+function checkResult(given: string, { state, isUnique, hasEntry, old, next }: Case, { deleted, added }: IndexStates.EntryChange): void {
   const index = new Map(hasEntry ? [printEntry(old!)] : []);
-  if (deleted !== undefined) index.delete(toHex(deleted.key));
+  // As the server does: it does not delete a unique entry that leads to another row.
+  if (deleted !== undefined && (!isUnique || index.get(toHex(deleted.key)) === toHex(deleted.value))) index.delete(toHex(deleted.key));
   if (added !== undefined) index.set(...printEntry(added));
   const before = old === undefined ? '' : ` Before, the index ${hasEntry ? 'had' : 'did not have'} the entry of the old row.`;
   const expect = (condition: boolean, expected: string): void =>
@@ -97,6 +155,7 @@ function printEntry({ key, value }: KeyValue): [key: string, value: string] {
 }
 
 function describeChange({ deleted, added }: IndexStates.EntryChange): string {
-  const parts = [deleted && `the entry ${toHex(deleted.key)} to delete`, added && `the entry ${toHex(added.key)} to write`];
+  const print = (entry: KeyValue): string => `the entry ${printEntry(entry).join(' with the value ')}`;
+  const parts = [deleted && `${print(deleted)} to delete`, added && `${print(added)} to write`];
   return parts.filter((part) => part !== undefined).join(' and ') || 'no change';
 }

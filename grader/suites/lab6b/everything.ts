@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { RegionOperator } from '#grader/scenarios/regions/region-operator';
-import { RowWorkload } from '#grader/scenarios/sql/row-workload';
+import { ROW_IDS, RowWorkload } from '#grader/scenarios/sql/row-workload';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { startTransactions } from '#grader/scenarios/transactions/transaction-cluster';
@@ -19,8 +19,8 @@ const TABLE = { id: 1 };
 const SPLIT_KEYS = [
   indexPrefix(TABLE, { id: 1 }),
   rowKey(TABLE, handleOfId(0)),
-  rowKey(TABLE, handleOfId(3)),
-  rowKey(TABLE, handleOfId(6)),
+  rowKey(TABLE, handleOfId(ROW_IDS[3]!)),
+  rowKey(TABLE, handleOfId(ROW_IDS[6]!)),
 ].map(lockKey);
 
 /** Random faults begin before this time, in virtual milliseconds. */
@@ -45,7 +45,7 @@ export const everything = gradedTest('lab6b', 'everything', {
 async function simulate(context: ScenarioContext): Promise<void> {
   const { group, scheduler } = await startTransactions(context, { stores: 3, bounds: [], storage: { readsLocally: true } });
   const cluster = await SqlCluster.start(context, { scheduler, times: [{ refreshMs: 200 }, { refreshMs: 300 }, { refreshMs: 400 }] });
-  const workload = new RowWorkload(context, cluster, { rows: 9, values: 3, pauseMs: 250, longPauseMs: 400 });
+  const workload = new RowWorkload(context, cluster, { pauseMs: 250, longPauseMs: 400 });
   const [owner] = cluster.nodes;
   await workload.fill(owner!);
   const nowMs = context.simulation.now / 1_000;

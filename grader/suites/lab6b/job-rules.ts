@@ -1,10 +1,10 @@
 import { check } from '#harness/scenario/check';
-import { type IndexJob, type Schema, indexOf } from '#kit/sql/schema';
+import { type IndexJob, type Schema, type SchemaJob, indexOf } from '#kit/sql/schema';
 import type { IndexState } from '#kit/sql/table';
 
 type State = IndexState | 'absent';
 
-export const INDEX: IndexJob = { kind: 'addIndex', owner: 'a', tableId: 1, indexId: 1 };
+export const INDEX: IndexJob = { kind: 'addIndex', owner: 'a', tableId: 3, indexId: 2 };
 
 const NEXT: Readonly<Record<IndexJob['kind'], Partial<Record<State, State>>>> = {
   addIndex: { 'delete-only': 'write-only', 'write-only': 'backfill', backfill: 'public' },
@@ -21,7 +21,11 @@ export function stateIn(schema: Schema): State {
 }
 
 export function jobsIn({ jobs }: Schema): readonly IndexJob['kind'][] {
-  return jobs.flatMap((job) => ('indexId' in job && job.tableId === INDEX.tableId && job.indexId === INDEX.indexId ? job.kind : []));
+  return jobs.filter(isOwnJob).map(({ kind }) => kind);
+}
+
+function isOwnJob(job: SchemaJob): job is IndexJob {
+  return 'indexId' in job && job.tableId === INDEX.tableId && job.indexId === INDEX.indexId;
 }
 
 export function hasTable({ tables }: Schema): boolean {
@@ -43,10 +47,19 @@ export function checkStep(before: Schema, after: Schema, progress: Progress, des
   const expect = (condition: boolean, problem: () => string): void => check(condition, 'steps of a job', () => describe(problem()));
   const [from, to] = [stateIn(before), stateIn(after)];
   const [jobs, left] = [jobsIn(before), jobsIn(after)];
+  const lost = differencesOf(othersIn(before), othersIn(after));
   expect(
-    othersIn(before) === othersIn(after),
-    () => 'The new schema lacks a change that somebody else has made. Make it from the schema that edit gets, not from an older one.',
+    lost.length === 0,
+    () =>
+      `This step has changed what does not belong to its job: ${lost.join(', ')}. The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ` +
+      'Make the new schema from the one that edit gets, not from an older one, and keep all other tables, indexes and jobs.',
   );
+  expect(
+    from === to || after.tables.find(({ id }) => id === INDEX.tableId)?.version === after.version,
+    () =>
+      'The state of the index has changed, and its table does not have the version of the new schema. So nobody waits for other nodes. Use withIndexState.',
+  );
+  expect(new Set(left).size === left.length, () => `The schema has ${listJobs(left)}. Expected each job only once.`);
   // An index that cannot be built goes back, whichever job does it.
   const kinds = [...jobs, ...left, ...(progress.isImpossible && jobs.length > 0 ? (['dropIndex'] as const) : [])];
   expect(from === to || kinds.some((kind) => NEXT[kind][from] === to), () => {
@@ -64,9 +77,9 @@ export function checkStep(before: Schema, after: Schema, progress: Progress, des
       'Remove the job in the same change.',
   );
   expect(
-    left.every((kind) => jobs.includes(kind) || (kind === 'dropIndex' && progress.isImpossible)),
+    left.every((kind) => jobs.includes(kind) || (kind === 'dropIndex' && progress.isImpossible && jobs.length > 0)),
     () =>
-      `The schema had ${listJobs(jobs)}. Now it has ${listJobs(left)}. Only an SqlError of the backfill means that the index cannot be built.`,
+      `The schema had ${listJobs(jobs)}. Now it has ${listJobs(left)}. Only an SqlError of the backfill means that the index cannot be built, and only while the schema has the job.`,
   );
   if (jobs.length === 0 || left.length > 0 || to === 'public' || !hasTable(after)) return;
   expect(to === 'absent', () => `The job was removed when the index was ${to}. So no node continues it.`);
@@ -78,11 +91,25 @@ export function checkStep(before: Schema, after: Schema, progress: Progress, des
   );
 }
 
-/** What no job of the index may change. */
-function othersIn({ databases, tables, jobs }: Schema): string {
-  const others = jobs.filter((job) => !('indexId' in job && job.indexId === INDEX.indexId));
-  const shown = tables.map((table) => ({ ...table, version: 0, indexes: table.indexes.filter(({ id }) => id !== INDEX.indexId) }));
-  return JSON.stringify([databases, shown, others]);
+/** What no job of the index may change, by a name for people. The order of jobs and of fields does not matter. */
+function othersIn({ databases, tables, jobs, nextTableId }: Schema): ReadonlyMap<string, string> {
+  const others = new Map([['the databases and nextTableId', JSON.stringify([databases, nextTableId])]]);
+  for (const { indexes, version, ...table } of tables) {
+    const isOwn = table.id === INDEX.tableId;
+    others.set(`table ${table.id}`, printFields({ ...table, version: isOwn ? 0 : version }));
+    for (const index of indexes)
+      if (!isOwn || index.id !== INDEX.indexId) others.set(`index ${index.id} of table ${table.id}`, printFields(index));
+  }
+  for (const job of jobs) if (!isOwnJob(job)) others.set(`the job ${printFields(job)}`, '');
+  return others;
+}
+
+function printFields(data: object): string {
+  return JSON.stringify(Object.fromEntries(Object.entries(data).sort(([left], [right]) => (left < right ? -1 : 1))));
+}
+
+function differencesOf(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): readonly string[] {
+  return [...new Set([...before.keys(), ...after.keys()])].filter((name) => before.get(name) !== after.get(name));
 }
 
 export function listJobs(jobs: readonly IndexJob['kind'][]): string {

@@ -7,8 +7,9 @@ import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-nod
 import { f1 } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import { numbersTable } from '#harness/scenario/sql/numbers-table';
+import { TypeKVError } from '#kit/errors';
 import { SqlError } from '#kit/sql/errors';
-import { type IndexJob, replaceJob, withTable } from '#kit/sql/schema';
+import { type IndexJob, replaceJob, withIndexState, withTable } from '#kit/sql/schema';
 import { Unavailable } from '#kit/unavailable';
 import type * as IndexJobs from '#labs/lab6b/index-jobs';
 
@@ -34,6 +35,25 @@ function giveUp(schema: SharedSchema): void {
   if (stateIn(schema.current) === 'backfill') schema.replace((old) => replaceJob(old, INDEX, REMOVAL));
 }
 
+/** As `DROP TABLE` does. */
+function dropTable(schema: SharedSchema): void {
+  schema.replace((old) => ({
+    ...old,
+    tables: old.tables.filter(({ id }) => id !== INDEX.tableId),
+    jobs: [...old.jobs, { kind: 'deleteTable', owner: 'b', tableId: INDEX.tableId }],
+  }));
+}
+
+/** The table gets a new version, and the index stays as it is. */
+function changeOtherIndex(schema: SharedSchema): void {
+  const other = { ...INDEX, indexId: INDEX.indexId - 1 };
+  schema.replace((old) => replaceJob(withIndexState(old, other, 'public'), other));
+}
+
+function failOtherwise(): never {
+  throw new TypeKVError('Stopped', 'the client is closed');
+}
+
 function fail(): never {
   throw new Unavailable('the cluster does not answer');
 }
@@ -43,19 +63,19 @@ function refuseChange(_: SharedSchema, call: string): void {
   if (call === 'changeSchema') throw new SqlError(1205, 'HY000', 'another server still uses the table');
 }
 
-const UNAVAILABLE = { what: 'the call fails with Unavailable', happen: fail };
-
 const DISTURBANCES: readonly Omit<Disturbance, 'at'>[] = [
-  UNAVAILABLE,
+  { what: 'the call fails with Unavailable', happen: fail },
+  { what: 'the call fails with a TypeKVError', happen: failOtherwise },
   { what: 'if the call is changeSchema, it fails with the SqlError 1205', happen: refuseChange },
   { what: 'another node does the next step', happen: (schema) => void schema.advance() },
   { what: 'another node finishes the job', happen: finish },
   { what: 'another node finishes the job, and a client drops the index', happen: dropAfterwards },
   { what: 'another node finds that the index cannot be built', happen: giveUp },
-  { what: 'a client drops the table', happen: (schema) => schema.replace((old) => ({ ...old, tables: [] })) },
+  { what: 'a client drops the table', happen: dropTable },
+  { what: 'another index of the table becomes public', happen: changeOtherIndex },
   {
     what: 'a client creates another table',
-    happen: (schema) => schema.replace((old) => withTable(old, { ...numbersTable(old.version + 1), id: 2, name: 'other' })),
+    happen: (schema) => schema.replace((old) => withTable(old, { ...numbersTable(old.version + 1), id: 9, name: 'other' })),
   },
 ];
 
@@ -80,7 +100,7 @@ export const jobSteps = gradedTest('lab6b', 'job-steps', {
       await context.part(async (part) => {
         const code = await loadCode(part);
         await expectFailure(code, failure);
-        await disturbEachCall(code, INDEX, UNAVAILABLE, failure);
+        for (const disturbance of DISTURBANCES) await disturbEachCall(code, INDEX, disturbance, failure);
       });
   },
 });
@@ -108,7 +128,12 @@ async function complete(code: ScriptedCode, job: IndexJob, disturbance?: Disturb
 /** As a node does: after an error, it calls the function again if the schema still has the job. */
 async function work(code: ScriptedCode, schema: SharedSchema, job: IndexJob, attempts = 3): Promise<void> {
   const error = await errorOf(code, schema, job);
-  if (error !== undefined && !['SqlError', 'Unavailable'].includes(error.name)) throw error;
+  const { pendingError } = schema;
+  schema.pendingError = undefined;
+  if (error !== undefined && error !== pendingError && !['SqlError', 'Unavailable'].includes(error.name)) throw error;
+  check(pendingError === undefined || error === pendingError, 'steps of a job', () =>
+    schema.describe(`A call of the host has failed: ${String(pendingError)}. Expected that runIndexJob rejects with this error.`),
+  );
   const isLeft = jobsIn(schema.current).includes(job.kind);
   if (error !== undefined && isLeft && attempts > 1) return work(code, schema, job, attempts - 1);
   check(!isLeft, 'steps of a job', () => schema.describe(`runIndexJob has returned, and the schema still has the job ${job.kind}.`));

@@ -1,11 +1,13 @@
 import { indented } from '#grader/scenarios/describe';
+import { frozen } from '#grader/scenarios/sql/frozen';
 import { check } from '#harness/scenario/check';
 import { handleOfId, numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { SqlError } from '#kit/sql/errors';
 import { rowKey } from '#kit/sql/keys';
-import { type IndexJob, type Schema, replaceJob, withIndexState } from '#kit/sql/schema';
+import { type IndexJob, type Schema, type SchemaJob, replaceJob, withIndexState } from '#kit/sql/schema';
 import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
+import type { Table } from '#kit/sql/table';
 import { contains } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
 
@@ -29,12 +31,40 @@ export interface BackfillFailure {
   readonly in: 'addEntries' | 'commit';
 }
 
+/** The schema also has other tables, indexes and jobs, before and after those of the job. Some have the same ids. Other nodes work on these jobs. */
+function firstSchema(job: IndexJob): Schema {
+  const { tableId, indexId } = INDEX;
+  const tableOf = (id: number, ...indexes: Table['indexes']): Table => ({
+    ...numbersTable(2, indexes),
+    id,
+    name: `t${id}`,
+    nextIndexId: 4,
+  });
+  const own = valueIndex(job.kind === 'addIndex' ? 'delete-only' : 'public', { id: indexId });
+  const tables = [
+    tableOf(tableId - 1, valueIndex('write-only', { id: indexId })),
+    tableOf(tableId, valueIndex('backfill', { id: indexId - 1 }), own, valueIndex('write-only', { id: indexId + 1 })),
+    tableOf(tableId + 1, valueIndex('delete-only', { id: indexId })),
+  ];
+  const jobs: readonly SchemaJob[] = [
+    { kind: 'addIndex', owner: 'b', tableId: tableId - 1, indexId },
+    { kind: 'addIndex', owner: INDEX.owner, tableId, indexId: indexId - 1 },
+    { ...job },
+    { kind: 'dropIndex', owner: 'b', tableId, indexId: indexId + 1 },
+    { kind: 'dropColumn', owner: 'b', tableId, column: 2 },
+    { kind: 'dropIndex', owner: INDEX.owner, tableId: tableId + 1, indexId },
+  ];
+  return frozen({ version: 2, databases: ['test'], tables, nextTableId: tableId + 2, jobs });
+}
+
 /** A schema in memory, and the host of a node that works on a job. Each change of the schema is checked. */
 export class SharedSchema {
   private schema: Schema;
   private readonly history: string[] = [];
   private progress = { isFilled: false, isEmptied: false, isImpossible: false };
   private calls = 0;
+  /** The error of the disturbance, until the test has seen that `runIndexJob` rejects with it. */
+  pendingError: unknown;
 
   constructor(
     job: IndexJob,
@@ -42,8 +72,7 @@ export class SharedSchema {
     private readonly disturbance: Disturbance | undefined,
     private readonly failure?: BackfillFailure,
   ) {
-    const state = job.kind === 'addIndex' ? 'delete-only' : 'public';
-    this.schema = { version: 2, databases: ['test'], tables: [numbersTable(2, [valueIndex(state)])], nextTableId: 2, jobs: [job] };
+    this.schema = firstSchema(job);
   }
 
   /** Whether the node made enough calls for the disturbance. */
@@ -62,7 +91,7 @@ export class SharedSchema {
 
   /** A change by somebody else, which is correct. */
   replace(edit: (schema: Schema) => Schema): void {
-    this.schema = { ...edit(this.schema), version: this.schema.version + 1 };
+    this.schema = frozen({ ...edit(this.schema), version: this.schema.version + 1 });
   }
 
   /** Another node does the next step of the job. @returns whether there was one */
@@ -94,6 +123,9 @@ export class SharedSchema {
     const { what, happen } = this.disturbance;
     try {
       happen(this, name);
+    } catch (error) {
+      this.pendingError = error;
+      throw error;
     } finally {
       this.note(`${what}: ${this.shown()}`);
     }
@@ -114,13 +146,15 @@ export class SharedSchema {
         return this.schema;
       },
       changeSchema: (edit) => this.change(edit),
-      beginBatch: async () => {
+      beginBatch: async (table) => {
         await this.call('beginBatch');
+        this.checkIds('beginBatch', table.id);
         if (!hasTable(this.schema)) throw new Unavailable('the definition of the table has changed');
         return this.batch();
       },
-      deleteEntries: async () => {
+      deleteEntries: async (table, index) => {
         await this.call('deleteEntries');
+        this.checkIds('deleteEntries', table.id, index.id);
         const state = stateIn(this.schema);
         this.note(`deleteEntries: ${this.shown()}`);
         check(state === 'absent' || state === 'delete-only', 'steps of a job', () =>
@@ -131,6 +165,14 @@ export class SharedSchema {
     };
   }
 
+  private checkIds(call: string, tableId: number, indexId?: number): void {
+    check(tableId === INDEX.tableId && (indexId ?? INDEX.indexId) === INDEX.indexId, 'steps of a job', () =>
+      this.describe(
+        `The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ${call} was called for ${indexId === undefined ? '' : `index ${indexId} of `}table ${tableId}.`,
+      ),
+    );
+  }
+
   private async change(edit: (schema: Schema) => Schema): Promise<void> {
     await this.call('changeSchema');
     // Some node is not ready for the change, or another change is faster.
@@ -138,7 +180,7 @@ export class SharedSchema {
     await this.call('changeSchema');
     const edited = edit(this.schema);
     if (edited === this.schema) return this.note('changeSchema: no change');
-    const [before, after] = [this.schema, { ...edited, version: this.schema.version + 1 }];
+    const [before, after] = [this.schema, frozen({ ...edited, version: this.schema.version + 1 })];
     this.schema = after;
     this.note(`changeSchema: ${this.shown()}`);
     checkStep(before, after, this.progress, (problem) => this.describe(problem));
@@ -150,23 +192,28 @@ export class SharedSchema {
     const isInTime = stateIn(this.schema) === 'backfill';
     const row = { key: rowKey({ id: INDEX.tableId }, handleOfId(1)), value: new Uint8Array(0) };
     let rows = 0;
+    // As in the server, the calls run in turn, and all calls after an error reject with that error.
+    let previous: Promise<unknown> = Promise.resolve();
+    const inTurn = <Result>(name: keyof BackfillBatch, work: () => Result): Promise<Result> => {
+      const result = previous.then(() => this.call(name)).then(work);
+      previous = result;
+      return result;
+    };
     return {
-      scan: async (range) => {
-        await this.call('scan');
-        return contains(range, row.key) ? [row] : [];
-      },
-      addEntries: async (_, added) => {
-        await this.call('addEntries');
-        if (added.length > 0) this.failIn('addEntries');
-        rows += added.length;
-      },
-      commit: async () => {
-        await this.call('commit');
-        if (rows > 0) this.failIn('commit');
-        this.note(`commit: a batch of the backfill, with ${rows} rows`);
-        if (isInTime && rows > 0) this.progress = { ...this.progress, isFilled: true };
-        return true;
-      },
+      scan: (range) => inTurn('scan', () => (contains(range, row.key) ? [row] : [])),
+      addEntries: (index, added) =>
+        inTurn('addEntries', () => {
+          this.checkIds('addEntries', INDEX.tableId, index.id);
+          if (added.length > 0) this.failIn('addEntries');
+          rows += added.length;
+        }),
+      commit: () =>
+        inTurn('commit', () => {
+          if (rows > 0) this.failIn('commit');
+          this.note(`commit: a batch of the backfill, with ${rows} rows`);
+          if (isInTime && rows > 0) this.progress = { ...this.progress, isFilled: true };
+          return true;
+        }),
     };
   }
 

@@ -22,7 +22,7 @@ export const simulatedChanges = gradedTest('lab6b', 'simulated-changes', {
 async function simulate(context: ScenarioContext): Promise<void> {
   const { scheduler } = await UnreplicatedStore.start(context);
   const cluster = await SqlCluster.start(context, { scheduler, times: [{ refreshMs: 20 }, { refreshMs: 110 }, { refreshMs: 230 }] });
-  const workload = new RowWorkload(context, cluster, { rows: 12, values: 3, pauseMs: 20, longPauseMs: 300 });
+  const workload = new RowWorkload(context, cluster, { pauseMs: 20, longPauseMs: 300 });
   const [first, second, third] = cluster.nodes;
   await workload.fill(first!);
   const writers = cluster.nodes.map((node, i) => workload.run(node, i));
@@ -39,5 +39,6 @@ async function simulate(context: ScenarioContext): Promise<void> {
   workload.stop();
   await Promise.all(writers);
   await check();
+  await workload.checkNeighbours(first!);
   cluster.log.checkUpdates();
 }

@@ -1,7 +1,10 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { Draws } from '#grader/scenarios/draws';
+import { frozen } from '#grader/scenarios/sql/frozen';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
+import { purpose } from '#harness/simulation/choices/choices';
 import type { SchemaLease } from '#kit/sql/schema-lease';
 import type * as NodesBehind from '#labs/lab6b/nodes-behind';
 
@@ -10,6 +13,9 @@ const TABLE = { id: 7, version: 5 };
 const CURRENT: SchemaLease = { node: 'a', version: 5, older: {}, expiresAtMs: 1_000 };
 const COMMIT_MS = 300;
 
+const LEASES = purpose('sql: leases of nodes');
+const DRAWN_CASES = 200;
+
 const CASES: readonly (readonly [what: string, lease: Partial<SchemaLease>, nowMs: number, isBehind: boolean])[] = [
   ['uses version 5', {}, 500, false],
   ['uses version 9, which has changed other tables', { version: 9 }, 500, false],
@@ -17,6 +23,7 @@ const CASES: readonly (readonly [what: string, lease: Partial<SchemaLease>, nowM
   ['uses version 1', { version: 1 }, 500, true],
   ['uses version 9, and has an open transaction that writes the table as of version 4', { version: 9, older: { 7: 4 } }, 500, true],
   ['uses version 9, and has an open transaction that writes another table as of version 1', { version: 9, older: { 8: 1 } }, 500, false],
+  ['uses version 9, and older has version 5 for the table', { version: 9, older: { 7: 5 } }, 500, false],
   ['uses version 4. Its lease expired 1 ms ago, and a commit that it had started can still take effect', { version: 4 }, 1_001, true],
   ['uses version 4. Its lease expired 300 ms ago', { version: 4 }, 1_300, true],
   ['used version 4. Its lease expired 301 ms ago', { version: 4 }, 1_301, false],
@@ -37,7 +44,9 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
     const { nodesBehind } = code.load<typeof NodesBehind>('#labs/lab6b/nodes-behind');
     const find = (leases: readonly SchemaLease[], nowMs: number): string => {
       notes.call(() => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${JSON.stringify(leases)}, ${nowMs} ms)`);
-      const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS }).map(({ node }) => node);
+      const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS })
+        .map(({ node }) => node)
+        .sort();
       notes.result(() => `returns ${found.join() || 'no node'}`);
       return found.join() || 'no node';
     };
@@ -56,5 +65,35 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
       'waiting for nodes',
       () => `Of six nodes, c, d and e can write the old definition. Expected c,d,e, found ${found}.`,
     );
+    const draws = new Draws(context, LEASES);
+    for (let i = 0; i < DRAWN_CASES; i++) checkDrawn(nodesBehind, draws);
   },
 });
+
+/** Several nodes with leases of their own, times as a real clock has them, and versions with one and two digits. */
+function checkDrawn(nodesBehind: typeof NodesBehind.nodesBehind, draws: Draws): void {
+  const table = { id: draws.oneOf([1, 10, 300]), version: draws.between(9, 11) };
+  const times = { nowMs: 1_700_000_000_000 + draws.below(1_000), commitMs: draws.oneOf([0, 50, 30_000]) };
+  const leases = Array.from({ length: draws.below(5) }, (_, i): SchemaLease => {
+    const version = draws.between(8, 13);
+    const tables = draws.some([1, 10, 11, 300], draws.below(4));
+    const older = Object.fromEntries(tables.map((id) => [id, version - draws.between(1, 3)]));
+    return { node: 'abcd'[i]!, version, older, expiresAtMs: times.nowMs - times.commitMs + draws.oneOf([-60_000, -1, 0, 1, 60_000]) };
+  });
+  const behind = leases
+    .filter(({ expiresAtMs }) => times.nowMs <= expiresAtMs + times.commitMs)
+    .filter(({ version, older }) => [version, older[table.id] ?? Infinity].some((used) => used < table.version));
+  const print = (some: readonly SchemaLease[]): string =>
+    some
+      .map(({ node }) => node)
+      .sort()
+      .join() || 'no node';
+  const [expected, found] = [print(behind), print(nodesBehind(table, leases.map(frozen), times))];
+  check(
+    found === expected,
+    'waiting for nodes',
+    () =>
+      `Version ${table.version} of the schema has changed table ${table.id}. nowMs is ${times.nowMs}, and commitMs is ${times.commitMs}. ` +
+      `Expected nodesBehind to return ${expected}, found ${found}. The leases:\n${leases.map((lease) => `  ${JSON.stringify(lease)}`).join('\n')}`,
+  );
+}
