@@ -5,13 +5,17 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import { bytesOf } from '#kit/bytes';
-import type { Change, ChangedTransaction } from '#kit/changes/change';
+import type { Change, ChangedTransaction, ResolvedChanges } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
 import { printTimestamp } from '#kit/timestamp';
 
 import { describeTransaction } from './committed-changes';
 import { describeChangeAt } from './compare-changes';
 import { loadCode } from './source-history';
+
+/** What a message shows of the transactions, and of each of them. */
+const LINES_MAX = 40;
+const CHARACTERS_MAX = 1_000;
 
 /** A merger of the solution, whose calls are shown in reports. */
 export class CheckedMerger {
@@ -49,14 +53,28 @@ export class CheckedMerger {
   }
 
   expectTake(transactions: readonly ChangedTransaction[], resolved: bigint, property: Property, why: string): void {
-    const found = describeTaken(this.merger.take());
-    const expected = describeTaken({ transactions, resolved });
-    check(found === expected, property, () => `${why}\nExpected from take():\n${expected}\nFound:\n${found}`);
+    const [expected, found] = [linesOf({ transactions, resolved }), linesOf(this.merger.take())];
+    const different = [...expected, undefined].findIndex((line, i) => line !== found[i]);
+    check(different < 0, property, () => {
+      // A long sequence is shown from just before the first difference.
+      const skipped = expected.length > LINES_MAX ? Math.max(0, different - 1) : 0;
+      const print = (lines: readonly string[]): string =>
+        [...(skipped > 0 ? [`  … ${skipped} transactions`] : []), ...lines.slice(skipped, skipped + LINES_MAX).map(shortened)].join('\n');
+      return `${why}\nExpected from take():\n${print(expected)}\nFound:\n${print(found)}`;
+    });
   }
 }
 
-function describeTaken({ transactions, resolved }: { transactions: readonly ChangedTransaction[]; resolved: bigint }): string {
-  return [...transactions.map(describeTransaction), `resolved ${printTimestamp(resolved)}`].map((line) => `  ${line}`).join('\n');
+function shortened(line: string): string {
+  return line.length > CHARACTERS_MAX ? `${line.slice(0, CHARACTERS_MAX / 2)} … ${line.slice(-CHARACTERS_MAX / 2)}` : line;
+}
+
+function describeTaken(taken: ResolvedChanges): string {
+  return linesOf(taken).join('\n');
+}
+
+function linesOf({ transactions, resolved }: ResolvedChanges): readonly string[] {
+  return [...transactions.map(describeTransaction), `resolved ${printTimestamp(resolved)}`].map((line) => `  ${line}`);
 }
 
 /** The keys from `start` to before `end`; an empty text for no bound. */

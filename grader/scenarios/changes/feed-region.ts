@@ -5,11 +5,11 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import { tracedCall } from '#harness/scenario/traced-calls';
+import { expectedRefusal } from '#harness/simulation/refused-calls';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { Change } from '#kit/changes/change';
 import type { RegionChanges, RegionFeedHost, RegionFeedOptions } from '#kit/changes/region-feed-host';
 import type { Engine, WriteBatch } from '#kit/engine';
-import { TypeKVError } from '#kit/errors';
 import type { Runtime } from '#kit/runtime';
 import { describeBatch } from '#kit/store/describe-record';
 import { printTimestamp } from '#kit/timestamp';
@@ -44,7 +44,9 @@ const ANSWERS = [
 export type Moment = (typeof ANSWERS)[number] | typeof BEFORE_READER;
 
 /** What fails: a call to the host, or the n-th access to the data through a reader. */
-export type HostFault = 'timestamp()' | 'read()' | number;
+export type HostFault = { readonly call: HostCall; readonly error: Error } | number;
+
+type HostCall = 'timestamp()' | 'read()';
 
 /** A region without Raft. The test decides what it applies, and when. Timestamps are small numbers, unless the test sets `lastTimestamp`. */
 export class FeedRegion {
@@ -139,10 +141,11 @@ export class FeedRegion {
     };
   }
 
-  private failIf(fault: HostFault): void {
-    if (this.fault !== fault) return;
+  private failIf(call: HostCall): void {
+    const { fault } = this;
+    if (typeof fault !== 'object' || fault.call !== call) return;
     this.fault = undefined;
-    throw new TypeKVError('DiskError', `${fault} fails`);
+    throw fault.error;
   }
 
   private async answered(): Promise<void> {
@@ -205,6 +208,23 @@ export class CheckedFeed {
   /** Something fails during the next call. @param why what fails: a sentence */
   async expectError(why: string): Promise<void> {
     await checkRefused('DiskError', 'errors of the host', `${why} The feed must pass the error on. next()`, () => this.call());
+    this.checkClosed(`${why} The call next() has ended with this error.`);
+  }
+
+  /** A call of the host rejects with `error`. @param why what fails: a sentence */
+  async expectSameError(error: Error, why: string): Promise<void> {
+    const found = await this.call().then(
+      () => undefined,
+      (thrown: unknown) => thrown as Error,
+    );
+    if (found?.name === 'NotImplemented' || found?.name === 'ForbiddenCall') throw found;
+    check(
+      found === error,
+      'errors of the host',
+      () =>
+        `${why} Expected that next() rejects with this error, found ${found === undefined ? 'no error' : `another one: ${String(found)}`}.`,
+    );
+    expectedRefusal(error);
     this.checkClosed(`${why} The call next() has ended with this error.`);
   }
 

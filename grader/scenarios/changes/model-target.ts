@@ -7,14 +7,17 @@ import { Unavailable } from '#kit/unavailable';
 import { printTimestamp } from '#kit/timestamp';
 
 /**
- * What happens to a transaction of the target: others conflict with it twice, another copier is faster with the next transactions of the source, or the copier
- * never learns whether it has committed.
+ * What happens to a transaction of the target: others conflict with it twice, another copier is faster with the next transactions of the source, the copier
+ * never learns whether it has committed, or the position cannot be read.
  */
-export type TargetFault = 'conflict' | 'another copier' | 'lost before the commit' | 'lost after the commit' | undefined;
+export type TargetFault =
+  'conflict' | 'another copier' | 'lost before the commit' | 'lost after the commit' | 'position not read' | undefined;
 
 /** A target in memory. After each commit it must equal the source at its position. */
 export class ModelTarget implements CopyTarget {
   position = 0n;
+  /** The errors with which calls have rejected. */
+  readonly failures: Error[] = [];
   commits = 0;
   /** The last position that another copier has written. */
   copiedByOthers = 0n;
@@ -36,11 +39,17 @@ export class ModelTarget implements CopyTarget {
     if (fault === 'conflict') await this.attempt(work);
     if (fault === 'another copier') this.copyAhead();
     const before = this.position;
-    const commit = await this.attempt(work);
-    if (fault === 'lost before the commit') throw new Unavailable('the commit has no answer');
+    const commit = await this.attempt(work, fault === 'position not read');
+    if (fault === 'lost before the commit') this.fail('the commit has no answer');
     commit();
     this.check(before);
-    if (fault === 'lost after the commit') throw new Unavailable('the commit has no answer');
+    if (fault === 'lost after the commit') this.fail('the commit has no answer');
+  }
+
+  private fail(message: string): never {
+    const failure = new Unavailable(message);
+    this.failures.push(failure);
+    throw failure;
   }
 
   private copyAhead(): void {
@@ -50,14 +59,14 @@ export class ModelTarget implements CopyTarget {
   }
 
   /** @returns a function that commits */
-  private async attempt(work: (transaction: CopyTransaction) => Promise<void>): Promise<() => void> {
+  private async attempt(work: (transaction: CopyTransaction) => Promise<void>, failsToRead = false): Promise<() => void> {
     let data: Map<string, string> | undefined;
     const written = (): Map<string, string> => (data ??= new Map(this.data));
     let { position } = this;
     await work({
       put: (key, value) => void written().set(printDistinctly(key), printDistinctly(value)),
       delete: (key) => void written().delete(printDistinctly(key)),
-      position: () => Promise.resolve(this.position),
+      position: async () => (failsToRead ? this.fail('the position cannot be read') : this.position),
       setPosition: (next) => (position = next),
     });
     return () => {

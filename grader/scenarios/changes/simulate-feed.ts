@@ -1,11 +1,14 @@
+import { awkwardKeys, awkwardValues } from '#grader/scenarios/awkward-data';
 import { RegionOperator } from '#grader/scenarios/regions/region-operator';
-import { HEALED_WITHIN_MS } from '#grader/scenarios/store/simulate-cluster';
+import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { startTransactions } from '#grader/scenarios/transactions/transaction-cluster';
-import { ALL_KINDS } from '#grader/scenarios/transactions/transaction-kinds';
+import { ALL_KINDS, type TransactionKind } from '#grader/scenarios/transactions/transaction-kinds';
 import { TransactionWorkload } from '#grader/scenarios/transactions/transaction-workload';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { checkSnapshotIsolation } from '#harness/scenario/transactions/check-snapshot-isolation';
 import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';
-import { bytesOf } from '#kit/bytes';
+import { TransactionSession } from '#harness/scenario/transactions/transaction-session';
+import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 
 import { committedTransactions } from './committed-changes';
@@ -14,7 +17,28 @@ import { SimulatedReader } from './simulated-reader';
 const BOUNDS = ['e', 'm', 't'];
 
 /** Regions are split at these keys: also between two keys of the workload. */
-const SPLIT_KEYS = ['a/list', 'c', 'e/row 2', 'm/m', 't/row 1', 'z'].map((key) => lockKey(bytesOf(key)));
+const SPLIT_KEYS = [...['a/list', 'ab', 'e/row 2', 'm/m', 't/row 1'].map(bytesOf), Uint8Array.of(0x81), Uint8Array.of(0xff, 0x00)].map(
+  lockKey,
+);
+
+/** These writes are not recorded for the checker of snapshot isolation, which knows only texts. */
+const writeAnyBytes: TransactionKind = {
+  name: 'write keys and values with any bytes',
+  async run({ transaction }, draw) {
+    const [keys, values] = [awkwardKeys(), awkwardValues()];
+    // Keys that are easy to confuse are neighbours.
+    const first = draw(keys.length);
+    for (const key of [...keys.slice(first, first + 2), keys[draw(keys.length)]!]) {
+      // The last value is large, so it is rare.
+      const value = values[draw(draw(8) === 0 ? values.length : values.length - 1)]!;
+      if (draw(4) === 0) transaction.delete(key);
+      else transaction.put(key, value);
+    }
+  },
+};
+
+/** A recorded scan would find the keys of `writeAnyBytes`, which no recorded transaction has written. */
+const KINDS = [...ALL_KINDS.filter(({ name }) => name !== 'scan'), writeAnyBytes, writeAnyBytes, writeAnyBytes];
 
 export interface FeedSimulation {
   readonly clients: number;
@@ -38,7 +62,7 @@ export async function simulateFeed(context: ScenarioContext, run: FeedSimulation
   const stores = changesRegions ? context.storeCount(4, 2) : context.storeCount(3, 1);
   const cluster = await startTransactions(context, { stores, bounds: BOUNDS, options, changes: true });
   const reader = new SimulatedReader(context, cluster, readerCrashOneOf);
-  const workload = new TransactionWorkload(context, cluster, { clients, untilMs, crashOneOf, kinds: ALL_KINDS });
+  const workload = new TransactionWorkload(context, cluster, { clients, untilMs, crashOneOf, kinds: KINDS });
   await workload.open();
   const operator = new RegionOperator(context, cluster.group, {
     untilMs: changesRegions ? untilMs : 0,
@@ -50,10 +74,28 @@ export async function simulateFeed(context: ScenarioContext, run: FeedSimulation
   let isOver = false;
   const changing = Promise.all([workload.run(), operator.run()]).then(() => (isOver = true));
   await Promise.all([changing, reader.run(() => isOver)]);
-  await workload.finish();
+  await finish(context, cluster);
   const committed = committedTransactions(cluster.group);
   const end = committed.at(-1)?.commitTimestamp ?? 0n;
   const complete = reader.run(() => reader.delivered.position >= end);
   await context.within(HEALED_WITHIN_MS, 'The feed delivers all changes after all faults have ended', complete);
   reader.delivered.check(committed, reader.answers);
+}
+
+/** Ends all faults. Then a client reads all keys, so that no lock of a crashed client stays, and every peer catches up. */
+async function finish(context: ScenarioContext, cluster: TransactionCluster): Promise<void> {
+  const { group } = cluster;
+  const session = new TransactionSession(context, cluster);
+  const read = (): Promise<string> =>
+    session.run({ what: 'read all keys', number: 1 }, async ({ transaction }) => {
+      await transaction.scan({ start: EMPTY_BYTES, limit: 1_000 });
+    });
+  const untilRead = async (): Promise<void> => {
+    while ((await read()) !== 'committed') continue;
+  };
+  context.heal();
+  await context.within(HEALED_WITHIN_MS, 'A client reads all keys after all faults have ended', untilRead());
+  await waitUntil(context, 'Every peer applies the committed entries', () => group.isCaughtUp(), HEALED_WITHIN_MS);
+  for (const store of group.stores) group.checkDisk(store.id, `${store.actor} at the end`);
+  checkSnapshotIsolation(cluster);
 }

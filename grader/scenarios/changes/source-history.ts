@@ -1,5 +1,7 @@
 import { drawKeys, drawValue } from '#grader/scenarios/awkward-data';
 import { Draws } from '#grader/scenarios/draws';
+import { MANY_KEYS } from '#grader/scenarios/mvcc/records';
+import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { ModuleScope } from '#harness/scenario/code-source';
@@ -23,21 +25,41 @@ export interface SourceHistory {
   readonly history: readonly ChangedTransaction[];
 }
 
-/** Random transactions, each with one to three keys. Commit timestamps are multiples of 10. Most values name their transaction. */
-export function randomHistory(context: ScenarioContext, count: number): SourceHistory {
+/**
+ * Random transactions, each with one to three keys. Their commit timestamps are up to 20 apart, and some are adjacent. A transaction can start before the
+ * commit of earlier ones. Most values name their transaction.
+ * @param from all commit timestamps are above it
+ */
+export function randomHistory(context: ScenarioContext, count: number, from: bigint): SourceHistory {
   const data = new Draws(context, DATA);
   const keys = drawKeys(data, KEY_COUNT);
   let draws = 0;
   const draw = (bound: number): number => context.simulation.choices.choose(KEY, 0, ++draws, bound);
+  const used = new Set<bigint>();
+  let commit = from + 20n;
   const changes = Array.from({ length: count }, (_, i) => {
-    const commit = 10n * BigInt(i + 1);
+    commit += data.oneOf([1n, 5n, 14n, 20n]);
+    let start = commit - data.oneOf([1n, 5n, 15n]);
+    while (used.has(start)) start--;
+    used.add(start).add(commit);
     const written = new Set(Array.from({ length: 1 + draw(3) }, () => keys[draw(keys.length)]!));
     return [...written].map((key, place): Change => {
       const value = data.oneIn(5) ? drawValue(data) : bytesOf(`v${i + 1}.${place}`);
-      return { key: copyBytes(key), value: draw(4) === 0 ? undefined : value, startTimestamp: commit - 5n, commitTimestamp: commit };
+      return { key: copyBytes(key), value: draw(4) === 0 ? undefined : value, startTimestamp: start, commitTimestamp: commit };
     });
   });
   return { keys, history: transactionsOf(changes.flat()) };
+}
+
+/** Small timestamps are easy to read. Real ones are equal to their neighbours if they are converted to numbers. */
+export function drawFirstTimestamp(context: ScenarioContext): bigint {
+  return new Draws(context, DATA, 1).oneOf([0n, LARGE]);
+}
+
+/** One transaction with many keys, and then `count` transactions with one key. */
+export function longHistory(count: number): readonly ChangedTransaction[] {
+  const later = Array.from({ length: count }, (_, i) => change('a', `${i}`, BigInt(10 + 2 * i), BigInt(11 + 2 * i)));
+  return transactionsOf([...MANY_KEYS.map((key) => change(key, 'x', 4n, 5n)), ...later]);
 }
 
 /** The solution's modules, without a disk. */

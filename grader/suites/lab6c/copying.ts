@@ -2,8 +2,10 @@ import type { copyChanges } from '#labs/lab6c/copy-changes';
 import { gradedTest } from '#grader/catalogue/define-test';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
 import { ModelTarget, type TargetFault } from '#grader/scenarios/changes/model-target';
-import { loadCode, randomHistory } from '#grader/scenarios/changes/source-history';
+import { followRandomRegion } from '#grader/scenarios/changes/random-region';
+import { drawFirstTimestamp, loadCode, longHistory, randomHistory } from '#grader/scenarios/changes/source-history';
 import { TwoClusters } from '#grader/scenarios/changes/two-clusters';
+import { Draws } from '#grader/scenarios/draws';
 import { committed, committedPut } from '#grader/scenarios/mvcc/records';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { millWheel } from '#grader/suites/references';
@@ -12,15 +14,17 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { tracedCall } from '#harness/scenario/traced-calls';
 import { printTimestamp } from '#kit/timestamp';
-import { Unavailable } from '#kit/unavailable';
 import type { WriteOperation } from '#kit/engine';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('exactly-once delivery') };
 
 const TRANSACTIONS = 20;
+
+/** No round has this number. */
+const LONG_FEED = 1_000_000;
 const CHOICE: Purpose = purpose('changes: copying');
-const FAULTS: readonly TargetFault[] = ['conflict', 'lost before the commit', 'lost after the commit'];
+const FAULTS: readonly TargetFault[] = ['conflict', 'lost before the commit', 'lost after the commit', 'position not read'];
 
 export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   ...DEFAULTS,
@@ -30,6 +34,8 @@ export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   docsAnchor: 'copying',
   async run(context) {
     for (const part of [withoutFaults, withFaults, withAnotherCopier]) await context.part(part);
+    // It has no random choices and takes long, so only some seeds run it.
+    if (new Draws(context, CHOICE, LONG_FEED).oneIn(10)) await context.part(longFeed);
   },
 });
 
@@ -48,12 +54,33 @@ async function withAnotherCopier(context: ScenarioContext): Promise<void> {
   await copyAll(context, (transaction) => (choices.choose(CHOICE, 0, transaction, 4) === 0 ? 'another copier' : undefined));
 }
 
+async function longFeed(context: ScenarioContext): Promise<void> {
+  const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>('#labs/lab6c/copy-changes');
+  const transactions = longHistory(12);
+  const target = new ModelTarget(transactions);
+  const last = transactions.at(-1)!.commitTimestamp;
+  for (const found of [
+    { transactions, resolved: last },
+    { transactions: [], resolved: last + 1n },
+  ]) {
+    await copy(target, found);
+    check(
+      target.position === found.resolved,
+      'copied once',
+      () =>
+        `copyChanges got ${found.transactions.length} transactions, and the resolved timestamp ${found.resolved}. Expected this position, found ${target.position}.`,
+    );
+  }
+}
+
 /** After a fault, another copier begins, at the position of the target or before it. */
 async function copyAll(context: ScenarioContext, faultOf: (transaction: number) => TargetFault): Promise<void> {
   const { simulation } = context;
   const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>('#labs/lab6c/copy-changes');
-  const { history } = randomHistory(context, TRANSACTIONS);
+  const first = drawFirstTimestamp(context);
+  const { history } = randomHistory(context, TRANSACTIONS, first);
   const target = new ModelTarget(history, faultOf);
+  target.position = first;
   const end = history.at(-1)!.commitTimestamp + 5n;
   for (let round = 1; target.position < end; round++) {
     const draw = (what: number, bound: number): bigint => BigInt(simulation.choices.choose(CHOICE, round, what, bound));
@@ -64,7 +91,7 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
     const transactions = history.filter(({ commitTimestamp }) => commitTimestamp > from && commitTimestamp <= resolved);
     const what = `copyChanges: ${transactions.length} transactions after ${printTimestamp(from < 0n ? 0n : from)}; resolved ${printTimestamp(resolved)}`;
     const isDone = await tracedCall({ simulation, actor: 'copier' }, { call: () => what }, () =>
-      copied(copy(target, { transactions, resolved })),
+      copied(target, () => copy(target, { transactions, resolved })),
     );
     const expected = [position, target.copiedByOthers].reduce((max, other) => (other > max ? other : max), resolved);
     check(
@@ -76,15 +103,22 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
   }
 }
 
-/** @returns false if a commit had no answer */
-async function copied(copying: Promise<void>): Promise<boolean> {
+/** @returns false if a call of the target has failed */
+async function copied(target: ModelTarget, copy: () => Promise<void>): Promise<boolean> {
+  const before = target.failures.length;
   try {
-    await copying;
-    return true;
+    await copy();
   } catch (error) {
-    if (error instanceof Unavailable) return false;
+    if (target.failures.includes(error as Error)) return false;
+    check(target.failures.length === before, 'copied once', () => describeHidden(target, `another one: ${String(error)}`));
     throw error;
   }
+  check(target.failures.length === before, 'copied once', () => describeHidden(target, 'no error'));
+  return true;
+}
+
+function describeHidden({ failures }: ModelTarget, found: string): string {
+  return `A call of the target has failed: ${String(failures.at(-1))}. Expected that copyChanges rejects with this error, found ${found}.`;
 }
 
 export const copies = gradedTest('lab6c', 'copies', {
@@ -94,6 +128,7 @@ export const copies = gradedTest('lab6c', 'copies', {
   docsAnchor: 'copies',
   async run(context) {
     for (const part of [leftOut, included, inBothDirections]) await context.part(part);
+    for (const actor of [8, 9]) await context.part((part) => followRandomRegion(part, actor, { copies: true }));
   },
 });
 

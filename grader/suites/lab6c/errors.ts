@@ -4,6 +4,8 @@ import { committedPut, lockedBy } from '#grader/scenarios/mvcc/records';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { TypeKVError } from '#kit/errors';
+import { Unavailable } from '#kit/unavailable';
 
 const CALLS = ['first', 'second'] as const;
 
@@ -21,11 +23,12 @@ export const errors = gradedTest('lab6c', 'errors', {
 async function hostFails(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, committedPut('a', '1', 5n, 6n));
   for (const call of CALLS)
-    for (const fault of ['timestamp()', 'read()'] as const) {
-      const feed = await feedBefore(call, region);
-      region.fault = fault;
-      await feed.expectError(`In the ${call} call of a feed, ${fault} of the host fails.`);
-    }
+    for (const fault of ['timestamp()', 'read()'] as const)
+      for (const error of [new Unavailable('the cluster does not answer'), new TypeKVError('DiskError', 'the disk cannot be read')]) {
+        const feed = await feedBefore(call, region);
+        region.fault = { call: fault, error };
+        await feed.expectSameError(error, `In the ${call} call of a feed, ${fault} of the host fails with ${String(error)}.`);
+      }
 }
 
 /** Each access to the data fails once. */

@@ -2,15 +2,19 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardKeys } from '#grader/scenarios/awkward-data';
 import { CheckedMerger, keys, printKeys } from '#grader/scenarios/changes/checked-merger';
 import { transactionsOf } from '#grader/scenarios/changes/committed-changes';
-import { change, randomHistory } from '#grader/scenarios/changes/source-history';
+import { change, drawFirstTimestamp, longHistory, randomHistory } from '#grader/scenarios/changes/source-history';
+import { Draws } from '#grader/scenarios/draws';
+import { MANY } from '#grader/scenarios/mvcc/records';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { millWheel } from '#grader/suites/references';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { EMPTY_BYTES } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
 import { contains } from '#kit/store/key-range';
+import { printTimestamp } from '#kit/timestamp';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('low watermarks') };
 
@@ -20,7 +24,7 @@ export const oneOrder = gradedTest('lab6c', 'one-order', {
   points: 8,
   docsAnchor: 'one-order',
   async run(context) {
-    for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes]) await context.part(part);
+    for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges]) await context.part(part);
   },
 });
 
@@ -62,6 +66,23 @@ async function orderOfBytes(context: ScenarioContext): Promise<void> {
   merger.add({}, [...changes].reverse(), 10n);
   const why = 'One transaction has written keys that differ as bytes. As text, some of them are equal, or have another order.';
   merger.expectTake(transactionsOf(changes), 10n, 'order of changes', why);
+}
+
+async function manyChanges(context: ScenarioContext): Promise<void> {
+  const merger = await CheckedMerger.start(context);
+  const history = longHistory(MANY);
+  const resolved = history.at(-1)!.commitTimestamp;
+  merger.add(
+    {},
+    history.flatMap(({ changes }) => changes),
+    resolved,
+  );
+  merger.expectTake(
+    history,
+    resolved,
+    'order of changes',
+    `One answer has a transaction with ${MANY} keys, and ${MANY} more transactions.`,
+  );
 }
 
 export const ranges = gradedTest('lab6c', 'ranges', {
@@ -121,17 +142,23 @@ interface Answer {
 
 /** Asks for random ranges, and adds the answers in random order. */
 async function randomRanges(context: ScenarioContext): Promise<void> {
-  const merger = await CheckedMerger.start(context);
-  const { keys: written, history } = randomHistory(context, TRANSACTIONS);
-  const bounds = [undefined, ...SPLITS.map((position) => written[position]!)];
-  const between = (first: number, last: number): KeyRange => {
-    const [start, end] = [bounds[first]?.slice(), bounds[last + 1]?.slice()];
+  const shapes = new Draws(context, CHOICE, 1);
+  const origin = drawFirstTimestamp(context);
+  const { keys: written, history: all } = randomHistory(context, TRANSACTIONS, origin);
+  // The feed can have bounds. An empty start is the same as none.
+  const bounds = [shapes.oneOf([undefined, written[1]]), ...SPLITS.map((position) => written[position]!)];
+  const feedEnd = shapes.oneOf([undefined, written.at(-1)]);
+  const between = (first: number, last: number, noStart?: Uint8Array): KeyRange => {
+    const [start, end] = [bounds[first]?.slice() ?? noStart, (bounds[last + 1] ?? feedEnd)?.slice()];
     return { ...(start && { start }), ...(end && { end }) };
   };
+  const whole = (): KeyRange => between(0, bounds.length - 1);
+  const history = transactionsOf(all.flatMap(({ changes }) => changes).filter(({ key }) => contains(whole(), key)));
+  const merger = await CheckedMerger.start(context, whole(), origin);
   let draws = 0;
   const draw = (bound: number): number => context.simulation.choices.choose(CHOICE, 0, ++draws, bound);
   /** Up to which timestamp the keys between two neighboring bounds are known. */
-  const known = bounds.map(() => 0n);
+  const known = bounds.map(() => origin);
   const waiting: Answer[] = [];
   let taken = 0;
   const add = ({ range, units, changes, resolved }: Answer): void => {
@@ -141,21 +168,21 @@ async function randomRanges(context: ScenarioContext): Promise<void> {
   const take = (): void => {
     const resolved = known.reduce((min, each) => (each < min ? each : min));
     const complete = history.filter(({ commitTimestamp }) => commitTimestamp <= resolved);
-    const texts = bounds.map((_, i) => `${printKeys(between(i, i))} up to ${known[i]}`);
+    const texts = bounds.map((_, i) => `${printKeys(between(i, i))} up to ${printTimestamp(known[i])}`);
     merger.expectTake(complete.slice(taken), resolved, 'ranges of regions', `These keys are known: ${texts.join(', ')}.`);
     taken = complete.length;
   };
   for (let step = 0; step < STEPS; step++) {
     const first = draw(bounds.length);
     const units = bounds.map((_, i) => i).slice(first, first + 1 + draw(bounds.length - first));
-    const range = between(first, units.at(-1)!);
+    const range = between(first, units.at(-1)!, shapes.oneOf([undefined, EMPTY_BYTES]));
     const from = units.map((unit) => known[unit]!).reduce((min, each) => (each < min ? each : min));
     merger.expectResolvedIn(range, from, 'A region is asked for its changes.');
     const resolved = from + BigInt(draw(80));
     const changes = history
       .flatMap((transaction) => transaction.changes)
       .filter(({ key, commitTimestamp }) => contains(range, key) && commitTimestamp > from && commitTimestamp <= resolved);
-    waiting.push({ range, units, changes, resolved });
+    waiting.push({ range, units, changes: shapes.shuffled(changes), resolved });
     if (draw(4) > 0) add(waiting.splice(draw(waiting.length), 1)[0]!);
     if (draw(3) === 0) take();
   }

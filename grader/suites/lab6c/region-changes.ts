@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardKeys, awkwardValues } from '#grader/scenarios/awkward-data';
 import { compareChanges, describeChangeAt } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
+import { followRandomRegion } from '#grader/scenarios/changes/random-region';
 import {
   MANY,
   MANY_KEYS,
@@ -111,7 +112,8 @@ export const laterChanges = gradedTest('lab6c', 'later-changes', {
   points: 8,
   docsAnchor: 'following',
   async run(context) {
-    for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage, anyBytesLater]) await context.part(part);
+    for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage, anyBytesLater, manyChanges]) await context.part(part);
+    for (const actor of [0, 1, 2]) await context.part((part) => followRandomRegion(part, actor, {}));
   },
 });
 
@@ -195,8 +197,22 @@ async function anyBytesLater(context: ScenarioContext): Promise<void> {
   await feed.expectNext({ changes, why: `Since the last call, transaction 110 has committed at 111. ${ANY_BYTES}` });
 }
 
+async function manyChanges(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context);
+  const feed = region.feed();
+  await feed.next();
+  region.lastTimestamp = 120n;
+  await region.apply(...MANY_KEYS.flatMap((key) => committedPut(key, 'x', 110n, 111n)));
+  const changes = MANY_KEYS.map((key) => `"${key}"="x" at 111`);
+  await feed.expectNext({ changes, why: `Since the last call, ${quantity(MANY, 'key')} were written at 111.` });
+}
+
 /** More than a careful solution reads for one change. */
 const READS_MAX = 5;
+
+/** Keys in the region: far more than `READS_MAX`. */
+const SOME = 100;
+const IDLE_CALLS = 20;
 
 export const fewReads = gradedTest('lab6c', 'few-reads', {
   ...DEFAULTS,
@@ -204,19 +220,34 @@ export const fewReads = gradedTest('lab6c', 'few-reads', {
   points: 4,
   docsAnchor: 'following',
   async run(context) {
-    const locks = MANY_KEYS.slice(0, 100).map((key) => lockedBy(key, 90n));
-    const region = await FeedRegion.start(context, [...MANY_KEYS.flatMap((key) => committedPut(key, 'x', 5n, 6n)), ...locks]);
-    const feed = region.feed();
-    await feed.next();
+    for (const lockCount of [SOME, 0]) for (const from of [0n, 95n]) await context.part((part) => countReads(part, lockCount, from));
+  },
+});
+
+/** With locks, a feed from 95 stays at its start, and its first call finds no change. Neither means that the next call is the first one. */
+async function countReads(context: ScenarioContext, lockCount: number, from: bigint): Promise<void> {
+  const keys = MANY_KEYS.slice(0, SOME);
+  const locks = keys.slice(0, lockCount).map((key) => lockedBy(key, 90n));
+  const region = await FeedRegion.start(context, [...keys.flatMap((key) => committedPut(key, 'x', 5n, 6n)), ...locks]);
+  const feed = region.feed({ from });
+  await feed.next();
+  const expectFewReads = async (what: string, ...batch: WriteBatch): Promise<void> => {
     const before = feed.readers.length;
-    await region.apply(...committedPut('a', '1', 110n, 111n));
+    if (batch.length > 0) await region.apply(...batch);
     await feed.next();
     const reads = feed.readers.slice(before).reduce((sum, reader) => sum + reader.reads, 0);
     check(
       reads <= READS_MAX,
       'needless reads',
       () =>
-        `The region has ${quantity(MANY, 'key')}. One of them was written since the first call. Expected that the second call reads at most ${READS_MAX} records, found ${reads}.`,
+        `The region has ${quantity(SOME, 'key')} and ${quantity(lockCount, 'lock')}. Since the last call of a feed from ${from}, ${what}. ` +
+        `Expected that the next call reads at most ${READS_MAX} records, found ${reads}.`,
     );
-  },
-});
+  };
+  await expectFewReads('one key was written', ...committedPut('a', '1', region.allocate(), region.allocate()));
+  await expectFewReads('nothing has happened');
+  const start = region.allocate();
+  await expectFewReads('one key was locked', storedValue('b', '1', start), lockedBy('b', start));
+  await expectFewReads('one key was committed and unlocked', committed('b', WriteKind.Put, start, region.allocate()), unlocked('b'));
+  for (let call = 0; call < IDLE_CALLS; call++) await expectFewReads('nothing has happened');
+}

@@ -1,7 +1,18 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { printDistinctly, similarKeys } from '#grader/scenarios/awkward-data';
 import { FeedRegion, type Moment } from '#grader/scenarios/changes/feed-region';
-import { committed, committedPut, lockedBy, removedValue, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
+import { followRandomRegion } from '#grader/scenarios/changes/random-region';
+import {
+  MANY,
+  MANY_KEYS,
+  committed,
+  committedPut,
+  lockedBy,
+  removedValue,
+  rolledBack,
+  storedValue,
+  unlocked,
+} from '#grader/scenarios/mvcc/records';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { spanner } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -14,8 +25,9 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
   title: 'The resolved timestamp is held back by the oldest lock, and never decreases',
   points: 10,
   async run(context) {
-    for (const part of [earlierLocks, laterLocks, repeatedLocks, changedTwice, lateLock, withoutLocks, similarLocks])
+    for (const part of [earlierLocks, laterLocks, repeatedLocks, changedTwice, lateLock, withoutLocks, similarLocks, manyLocks])
       await context.part(part);
+    for (const actor of [3, 4, 5, 6, 7]) await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
   },
 });
 
@@ -105,13 +117,21 @@ async function similarLocks(context: ScenarioContext): Promise<void> {
   }
 }
 
+async function manyLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [...MANY_KEYS.map((key) => lockedBy(key, 60n)), lockedBy('z', 50n)]);
+  const feed = region.feed();
+  await feed.expectResolved(50n, `Transaction 60 has locked ${MANY} keys, and transaction 50 has locked the last key, "z".`);
+  await region.apply(unlocked('z'), ...MANY_KEYS.slice(0, -1).map(unlocked));
+  await feed.expectResolved(60n, 'All keys were unlocked, except the last one of transaction 60.');
+}
+
 export const meanwhile = gradedTest('lab6c', 'meanwhile', {
   ...DEFAULTS,
   title: 'No change is missed if transactions commit while the feed waits for its host',
   points: 10,
   async run(context) {
     for (const moment of MOMENTS)
-      for (const begin of [inOnePhase, inTwoPhases])
+      for (const begin of [inOnePhase, inTwoPhases, inBothPhases])
         await context.part(async () => {
           for (const call of ['first', 'second'] as const)
             await commitDuring(call, moment, { region: await FeedRegion.start(context), begin });
@@ -147,6 +167,17 @@ const inTwoPhases: Begin = async (region) => {
   };
 };
 
+/** The transaction began before the call. It locks the key and commits it within the call. */
+const inBothPhases: Begin = async (region) => {
+  const start = region.allocate();
+  return async () => {
+    await region.apply(storedValue('a', '1', start), lockedBy('a', start));
+    const commit = region.allocate();
+    await region.apply(committed('a', WriteKind.Put, start, commit), unlocked('a'));
+    return commit;
+  };
+};
+
 /** The feed checks that no change comes after the resolved timestamp has passed it. */
 async function commitDuring(
   call: 'first' | 'second',
@@ -160,7 +191,10 @@ async function commitDuring(
   region.plan(moment, async () => void (commit = await end()));
   const { changes } = await feed.next();
   await region.endPlan();
-  if (changes.length > 0) return;
   const why = `A transaction has committed "a" during the ${call} call of next(): ${moment}. This call did not return the change, so the next one must.`;
-  await feed.expectNext({ changes: [`"a"="1" at ${commit}`], why });
+  if (changes.length === 0) await feed.expectNext({ changes: [`"a"="1" at ${commit}`], why });
+  await feed.expectResolved(
+    region.lastTimestamp + 1n,
+    `A transaction has committed "a" during the ${call} call of next(): ${moment}. No lock is left.`,
+  );
 }
