@@ -7,7 +7,13 @@ import type { ChangePeer, RegionHeartbeatResponse } from '#kit/wire/scheduler';
 
 /** Why an operator was made. */
 export type OperatorPurpose =
-  'add replica' | 'remove replica' | 'replace down store' | 'leave store' | 'balance region' | 'balance leader' | 'scatter region';
+  | 'add replica'
+  | 'remove replica'
+  | 'replace down store'
+  | 'leave store'
+  | 'balance region'
+  | 'balance leader'
+  | 'scatter region';
 
 /**
  * The change that the scheduler wants in one region: its goal, not its steps. The next order follows from the goal and the last

@@ -17,7 +17,12 @@ export type PortableExpression =
   | { readonly operation: Operation; readonly operands: readonly PortableExpression[] };
 
 type PortableValue =
-  null | number | string | { readonly integer: string } | { readonly decimal: string } | { readonly bytes: readonly number[] };
+  | null
+  | number
+  | string
+  | { readonly integer: string }
+  | { readonly decimal: string }
+  | { readonly bytes: readonly number[] };
 
 /** Whether a store can compute the expression: not if it has a query, for example. */
 export function isPortable(expression: Expression): boolean {

@@ -8,7 +8,24 @@ export interface TableName {
 }
 
 export type BinaryOperator =
-  '+' | '-' | '*' | '/' | 'DIV' | '%' | '<<' | '>>' | '&' | '|' | '^' | '=' | '<=>' | '<>' | '<' | '<=' | '>' | '>=';
+  | '+'
+  | '-'
+  | '*'
+  | '/'
+  | 'DIV'
+  | '%'
+  | '<<'
+  | '>>'
+  | '&'
+  | '|'
+  | '^'
+  | '='
+  | '<=>'
+  | '<>'
+  | '<'
+  | '<='
+  | '>'
+  | '>=';
 
 export type ExpressionNode =
   | { readonly kind: 'literal'; readonly value: Value; readonly type: SqlType }

@@ -1,7 +1,17 @@
 import type { PeerInspection } from '#cluster/processes/store-inspection';
 
 export type ActivityKind =
-  'elected' | 'split' | 'added replica' | 'removed replica' | 'killed' | 'ended' | 'paused' | 'resumed' | 'started' | 'joined' | 'left';
+  | 'elected'
+  | 'split'
+  | 'added replica'
+  | 'removed replica'
+  | 'killed'
+  | 'ended'
+  | 'paused'
+  | 'resumed'
+  | 'started'
+  | 'joined'
+  | 'left';
 
 /** Something that has happened in the cluster, as the status page shows it. */
 export interface Activity {

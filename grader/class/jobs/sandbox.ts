@@ -55,7 +55,8 @@ function readOnly(path: string): readonly string[] {
 
 /** The sandbox of this machine, or a sentence that says why there is none. */
 export type FoundSandbox =
-  { readonly sandbox: Sandbox; readonly problem?: undefined } | { readonly sandbox?: undefined; readonly problem: string };
+  | { readonly sandbox: Sandbox; readonly problem?: undefined }
+  | { readonly sandbox?: undefined; readonly problem: string };
 
 /** What the user should know if there is no sandbox. */
 export function withoutSandbox(problem: string): string {
