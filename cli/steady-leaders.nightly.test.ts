@@ -11,7 +11,7 @@ import { ClusterClient } from '#cluster/processes/cluster-client';
 import type { ClusterStatus, RegionStatus } from '#cluster/processes/cluster-status';
 import { freePorts } from '#cluster/processes/free-ports';
 import { LocalCluster } from '#cluster/processes/local-cluster';
-import type { RaftKind } from '#cluster/store/real-store';
+import type { RaftKind } from '#cluster/profiles';
 import { bytesOf } from '#kit/bytes';
 
 import { storeProgram } from './store-program';

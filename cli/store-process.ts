@@ -2,12 +2,8 @@
 import './reuse-writers';
 
 import { serveStoreProcess } from '#cluster/processes/serve-store-process';
-import type { callsWithChanges } from '#cluster/changes/change-calls';
-import type { StoreCode } from '#cluster/processes/running-store';
+import type { ProcessCode } from '#cluster/processes/running-store';
 import type { StoreProcessOptions } from '#cluster/processes/store-messages';
-import type { Scheduler } from '#cluster/scheduler/scheduler';
-import type { KvService } from '#cluster/store/kv-service';
-import type { Store } from '#cluster/store/store';
 import { SQL_PREFIX } from '#cluster/transactions/key-ranges';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { PROJECT_ROOT } from '#grader/root';
@@ -21,17 +17,13 @@ const [options, folders, sqlFolders] = process.argv.slice(2).map((word) => JSON.
   PartFolders | null,
 ];
 
-function load(): StoreCode {
+function load(): ProcessCode {
   const loader = new ModuleLoader({ root: PROJECT_ROOT, parts: new Map(Object.entries(folders)), requireShared: require });
   const { load: module } = loader.instance({ forbidden: () => undefined, output: (line) => process.stdout.write(`${line}\n`) });
-  const { Store: StoreClass } = module<{ Store: typeof Store }>('#cluster/store/store');
-  const { KvService: Service } = module<{ KvService: typeof KvService }>('#cluster/store/kv-service');
-  const service = module<{ callsWithChanges: typeof callsWithChanges }>('#cluster/changes/change-calls');
-  const scheduler = options.scheduler && module<{ Scheduler: typeof Scheduler }>('#cluster/scheduler/scheduler');
-  return { Store: StoreClass, KvService: Service, transactionCalls: service.callsWithChanges, ...scheduler, ...loadCoprocessor() };
+  return { load: module, ...loadCoprocessor() };
 }
 
-function loadCoprocessor(): Pick<StoreCode, 'coprocessor'> {
+function loadCoprocessor(): Pick<ProcessCode, 'coprocessor'> {
   if (sqlFolders === null) return {};
   const { load: module } = sqlModules(sqlFolders, (line) => process.stdout.write(`${line}\n`));
   const { sqlCoprocessor: made } = module<{ sqlCoprocessor: typeof sqlCoprocessor }>('#sql/coprocessor/coprocessor');

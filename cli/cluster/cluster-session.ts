@@ -10,7 +10,7 @@ import type { LogFormat, LogLevel } from '#cluster/processes/log/store-log';
 import { StoreChanges } from '#cluster/processes/store-changes';
 import type { PeerInspection } from '#cluster/processes/store-inspection';
 import type { StoreEnd } from '#cluster/processes/store-process';
-import type { RaftKind } from '#cluster/store/real-store';
+import type { RaftKind } from '#cluster/profiles';
 import { storeProgram } from '#cli/store-program';
 import { UsageError } from '#grader/usage-error';
 import { EXIT, type ExitCode } from '#cli/exit-codes';

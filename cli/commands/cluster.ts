@@ -6,7 +6,7 @@ import { startDetached } from '#cli/cluster/detached';
 import { ClusterError } from '#cluster/processes/cluster-error';
 import { LOG_FORMATS, LOG_LEVELS } from '#cluster/processes/log/store-log';
 import { joinCluster } from '#cluster/processes/join-cluster';
-import { RAFT_KINDS } from '#cluster/store/real-store';
+import { RAFT_KINDS } from '#cluster/profiles';
 import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
 import { assumeOption, byteSize, port, positiveInteger, solutionOption } from '#cli/options';

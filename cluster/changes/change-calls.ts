@@ -1,7 +1,7 @@
 import type { StoreCalls } from '#cluster/services/store-methods';
 import type { Store } from '#cluster/store/store';
 import { ReadBarrier } from '#cluster/transactions/read-barrier';
-import { type SharedStorage, type TransactionCalls, transactionCalls } from '#cluster/transactions/transaction-service';
+import { type TransactionServiceOptions, type TransactionCalls, transactionCalls } from '#cluster/transactions/transaction-service';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
@@ -22,7 +22,7 @@ export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
 export function callsWithChanges(
   store: Store,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,
-  storage: SharedStorage = {},
+  storage: TransactionServiceOptions = {},
 ): CallsWithChanges {
   const barrier = storage.barrier ?? new ReadBarrier();
   const feeds = new RegionFeeds({ store, barrier, timestamp: () => timestampOf(scheduler) });

@@ -1,4 +1,5 @@
 import { RegionIndex } from '#cluster/store/region-index';
+import type { SchedulerClient } from '#kit/scheduler-client';
 import { confVerOf, peerOnStore, versionOf } from '#kit/store/region';
 import { rangeOf } from '#kit/store/snapshot-data';
 import { Unavailable } from '#kit/unavailable';
@@ -129,4 +130,13 @@ export class RegionCache {
 
 function isOlder(region: Region, known: Region): boolean {
   return versionOf(region) < versionOf(known) || confVerOf(region) < confVerOf(known);
+}
+
+/** Looks up regions at the scheduler. Rejects with `Unavailable` as its client does, and if it does not know the region. */
+export function regionsOf(scheduler: Pick<SchedulerClient, 'getRegion'>): RegionSource {
+  return async (key) => {
+    const found = await scheduler.getRegion(key);
+    if (found === undefined) throw new Unavailable('the scheduler does not know the region of this key yet');
+    return found.region;
+  };
 }

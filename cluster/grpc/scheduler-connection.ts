@@ -1,8 +1,7 @@
 import { Metadata, status, type Client, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
-import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
-import { methodNames } from '#cluster/services/method-table';
+import { SchedulerSearch, type SchedulerSearchOptions } from '#cluster/scheduler-group/scheduler-search';
+import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RequestRefused } from '#cluster/client/request-refused';
-import { TryTimeout } from '#cluster/client/try-timeout';
 import { Unavailable } from '#kit/unavailable';
 import { type Store, StoreState } from '#kit/wire/meta';
 import { becomesReady, openChannel } from './open-channel';
@@ -10,13 +9,7 @@ import { SCHEDULER_SERVICE } from './scheduler-service';
 import type { Security } from './security';
 import type { StoreAddress } from './store-address';
 
-export interface SchedulerConnectionOptions {
-  /** The time for one member of the group to answer, in milliseconds. It grows if the scheduler is slow (`TryTimeout`). Default 1,000. */
-  readonly tryTimeoutMs?: number;
-  /** The time for a call with all its tries, in milliseconds. Default 5,000. */
-  readonly timeoutMs?: number;
-  /** Called with the first answer after a failure: another member may be the scheduler now. */
-  readonly reconnected?: () => void;
+export interface SchedulerConnectionOptions extends Omit<SchedulerSearchOptions, 'answered'> {
   /**
    * Asks the scheduler for all stores, tombstones included. Called now and then after an answer: any store can become the scheduler, also one that
    * was added later. Default: the stores never change.
@@ -32,85 +25,44 @@ const STORES_INTERVAL_MS = 10_000;
 /** The timeout for connecting to a member, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 300;
 
-/** The mean time between two rounds of tries, in milliseconds. */
-const PAUSE_MS = 20;
+const CLOCK = {
+  now: () => performance.now(),
+  sleep: (delayMs: number) => new Promise<void>((resolve) => setTimeout(resolve, delayMs)),
+  random: (bound: number) => Math.floor(Math.random() * bound),
+};
 
-/**
- * Calls the scheduler over gRPC, whichever of the stores it is. A store that is not the scheduler says so, and the next one is asked. Every call may
- * be sent more than once: timestamps and ids that nobody uses do no harm, and the other methods have the same effect again.
- */
+/** Calls the scheduler over gRPC (`SchedulerSearch`), and keeps the list of stores up to date. */
 export class SchedulerConnection {
   readonly calls: SchedulerCalls;
-  private members: readonly Member[];
-  /** The member that answered last. */
-  private current: Member;
+  private readonly search: SchedulerSearch<Member>;
   private askForStoresAt = 0;
-  private isClosed = false;
-  private hasFailed = false;
-  private readonly tryTimeout: TryTimeout;
-  private readonly timeoutMs: number;
-  private readonly reconnected: () => void;
   private readonly stores: SchedulerConnectionOptions['stores'];
   private readonly security: Security | undefined;
   private readonly timer: NodeJS.Timeout | undefined;
 
   /** @param addresses of the stores, by their ids: `host:port`. At least one */
-  constructor(
-    addresses: ReadonlyMap<number, string>,
-    { tryTimeoutMs = 1_000, timeoutMs = 5_000, reconnected = () => undefined, stores, security }: SchedulerConnectionOptions = {},
-  ) {
+  constructor(addresses: ReadonlyMap<number, string>, { stores, security, ...options }: SchedulerConnectionOptions = {}) {
     this.security = security;
-    this.members = [...addresses].map(([storeId, address]) => new Member(storeId, address, security));
-    this.current = this.members[0]!;
     this.stores = stores;
-    this.tryTimeout = new TryTimeout(tryTimeoutMs, Math.max(tryTimeoutMs, timeoutMs));
-    [this.timeoutMs, this.reconnected] = [timeoutMs, reconnected];
+    const members = [...addresses].map(([storeId, address]) => new Member(storeId, address, security));
+    this.search = new SchedulerSearch(members, CLOCK, { ...options, answered: () => this.maybeAskForStores() });
+    this.calls = this.search.calls;
     // Also without calls: meanwhile, all stores that are known can be replaced by others.
     this.timer = stores && setInterval(() => this.maybeAskForStores(), STORES_INTERVAL_MS / 2).unref();
-    const names = methodNames(SCHEDULER_METHODS);
-    this.calls = Object.fromEntries(
-      names.map((name) => [name, (request: object) => this.call(name, request)]),
-    ) as unknown as SchedulerCalls;
   }
 
   /** A store that has joined may be the scheduler soon. */
   hear({ storeId, address }: StoreAddress): void {
-    if (this.isClosed || this.members.some((member) => member.storeId === storeId)) return;
-    this.members = [...this.members, new Member(storeId, address, this.security)];
+    const { search } = this;
+    if (search.isClosed || search.stores.some((member) => member.storeId === storeId)) return;
+    search.stores = [...search.stores, new Member(storeId, address, this.security)];
   }
 
   /** Closes the connections. Later calls are `Unavailable`. */
   close(): void {
-    this.isClosed = true;
+    this.search.isClosed = true;
     clearInterval(this.timer);
-    for (const member of this.members) member.close();
-  }
-
-  /** @throws Unavailable if no member has answered in time */
-  private async call(method: string, request: object): Promise<object> {
-    const deadline = performance.now() + this.timeoutMs;
-    let lostAttempts = 0;
-    for (let tries = 1; ; tries++) {
-      const { current } = this;
-      const timeoutMs = this.tryTimeout.next(lostAttempts);
-      const calledAt = performance.now();
-      try {
-        const response = await current.call(method, request, timeoutMs);
-        this.tryTimeout.answered(performance.now() - calledAt);
-        if (this.hasFailed) this.reconnected();
-        this.hasFailed = false;
-        this.maybeAskForStores();
-        return response;
-      } catch (error) {
-        this.hasFailed = true;
-        if (performance.now() - calledAt >= timeoutMs) lostAttempts++;
-        if (!(error instanceof Unavailable) || this.isClosed || performance.now() >= deadline) throw error;
-        // Another call may have moved on already.
-        if (this.current === current) this.current = this.members[(this.members.indexOf(current) + 1) % this.members.length]!;
-        // One of the others is usually the scheduler, so a round has no pauses.
-        if (tries % this.members.length === 0) await new Promise((resolve) => setTimeout(resolve, Math.random() * 2 * PAUSE_MS));
-      }
-    }
+    for (const member of this.search.stores) member.close();
   }
 
   private maybeAskForStores(): void {
@@ -124,14 +76,15 @@ export class SchedulerConnection {
 
   /** Known stores keep their addresses. A store that the scheduler does not know may only not have registered yet. */
   private learn(stores: readonly Store[]): void {
-    if (this.isClosed) return;
+    const { search } = this;
+    if (search.isClosed) return;
     const gone = stores.filter(({ state }) => state === StoreState.Tombstone).map(({ id }) => id);
-    const known = this.members.map(({ storeId }) => storeId);
+    const known = search.stores.map(({ storeId }) => storeId);
     const unknown = stores.filter(({ id }) => !gone.includes(id) && !known.includes(id));
     const added = unknown.map(({ id, address }) => new Member(id, address, this.security));
-    const isLeft = (member: Member): boolean => gone.includes(member.storeId) && member !== this.current;
-    for (const member of this.members.filter(isLeft)) member.close();
-    this.members = [...this.members.filter((member) => !isLeft(member)), ...added];
+    const isLeft = (member: Member): boolean => gone.includes(member.storeId) && member !== search.current;
+    for (const member of search.stores.filter(isLeft)) member.close();
+    search.stores = [...search.stores.filter((member) => !isLeft(member)), ...added];
   }
 }
 

@@ -3,7 +3,7 @@ import { ClusterError } from './cluster-error';
 import { concernsOneStore, explainStart, type StartFailed, StoreUnusable } from './start-failures';
 import type { ClusterFile, SchedulerRecord, StoreAddresses } from './cluster-record';
 import { clusterStatus, type ClusterStatus, type KnownStore } from './cluster-status';
-import { type RaftFeatures, raftFeatures, type RaftKind } from '#cluster/store/real-store';
+import { type RaftFeatures, raftFeatures, type RaftKind } from '#cluster/profiles';
 import type { LogOptions } from './log/store-log';
 import { DirectoryRecord } from './directory-record';
 import { checkPorts } from './listening-places';

@@ -6,10 +6,7 @@ import { join } from 'node:path';
 import { RegionRequests } from '#cluster/client/region-requests';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { GrpcConnection } from '#cluster/grpc/grpc-connection';
-import { KvService } from '#cluster/store/kv-service';
-import { Store } from '#cluster/store/store';
 import { wholeRegion } from '#cluster/store/whole-region';
-import { transactionCalls } from '#cluster/transactions/transaction-service';
 import { bytesOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import { CommitRequest, GetRequest, Op, PrewriteRequest } from '#kit/wire/kvrpc';
@@ -37,7 +34,11 @@ beforeAll(async () => {
     throw error;
   };
   const options = { storeId: 1, addresses: [[1, address]] as const, directory, wasInitialized: false };
-  store = await runStore(options, { Store, KvService, transactionCalls }, { initialized: async () => undefined, leads, failed });
+  store = await runStore(
+    options,
+    { load: (name) => jest.requireActual<never>(name) },
+    { initialized: async () => undefined, leads, failed },
+  );
   connection = new GrpcConnection(new Map([[1, address]]));
   await elected;
   // On a busy machine, connecting can take longer than a call allows for it.

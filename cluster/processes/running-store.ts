@@ -1,43 +1,32 @@
+import { AssembledStore, type StoreCode } from '#cluster/assemble-store';
 import { AddressBook } from '#cluster/grpc/address-book';
+import { GrpcConnection } from '#cluster/grpc/grpc-connection';
 import { GrpcTransport } from '#cluster/grpc/grpc-transport';
 import { startStoreServer } from '#cluster/grpc/serve';
-import type { Scheduler } from '#cluster/scheduler/scheduler';
-import { GROUP_REGION_ID, groupSize } from '#cluster/scheduler-group/group-region';
-import { SchedulerGroup } from '#cluster/scheduler-group/scheduler-group';
-import type { KvService } from '#cluster/store/kv-service';
-import { realStore } from '#cluster/store/real-store';
-import type { Store, StoreEnvironment } from '#cluster/store/store';
-import type { Coprocessor } from '#cluster/transactions/coprocessor';
-import { RAW_KEYS_END } from '#cluster/transactions/key-ranges';
-import type { transactionCalls } from '#cluster/transactions/transaction-service';
-import { VersionCache } from '#cluster/transactions/version-cache';
+import { productionConfig } from '#cluster/profiles';
+import type { StoreCalls } from '#cluster/services/store-methods';
+import type { StoreConfig } from '#cluster/store/store-config';
+import { observers } from '#cluster/store/store-observer';
 import { wholeRegion } from '#cluster/store/whole-region';
+import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import { LevelEngine } from '#kit/engines/level-engine';
 import type { RaftMessage } from '#kit/wire/raft-server';
-import { collectAlways } from './collect-always';
 import { LeaderWatch } from './leader-watch';
 import { EventLog } from './log/event-log';
-import { observers } from './log/region-log';
 import type { Log } from './log/store-log';
 import { memberCalls } from './member-calls';
 import { ProcessRuntime } from './process-runtime';
-import { withRegionOfKey } from './region-of-key';
 import { CLUSTER_ID, SchedulerAccess } from './scheduler-access';
 import { inspectPeer, type PeerInspection, type StoreInspection } from './store-inspection';
-import type { SchedulerMemberOptions, StoreProcessOptions } from './store-messages';
+import type { StoreProcessOptions } from './store-messages';
 import { MetricsCollector } from './store-metrics';
 import type { RemoteInspection } from './other-stores';
 import { readSecurity } from './security-files';
 
 /** The code of a store, loaded with one solution. */
-export interface StoreCode {
-  readonly Store: typeof Store;
-  readonly KvService: typeof KvService;
-  readonly transactionCalls: typeof transactionCalls;
+export interface ProcessCode extends StoreCode {
   /** Default: none. */
   readonly coprocessor?: Coprocessor;
-  /** Only needed if the cluster has a scheduler. */
-  readonly Scheduler?: typeof Scheduler;
 }
 
 const NO_LOG: Log = { write: () => undefined };
@@ -65,7 +54,7 @@ export interface RunningStore {
  */
 export async function runStore(
   options: StoreProcessOptions,
-  code: StoreCode,
+  code: ProcessCode,
   events: StoreEvents,
   log: Log = NO_LOG,
 ): Promise<RunningStore> {
@@ -77,25 +66,15 @@ export async function runStore(
   const eventLog = new EventLog(log);
   const security = options.security && readSecurity(options.security);
   const scheduler =
-    member && new SchedulerAccess(addresses, { reconnected: () => store.schedulerRestarted(), ...(security && { security }) });
+    member && new SchedulerAccess(addresses, { reconnected: () => assembled.store.schedulerRestarted(), ...(security && { security }) });
   const book = new AddressBook(addresses, scheduler?.addressOf);
   const otherAddresses = new Map(options.addresses.filter(([id]) => id !== storeId));
   const transport = new GrpcTransport(otherAddresses, scheduler?.addressOf, {
     security,
     sender: { storeId, address },
     lost: (to, reason) => eventLog.lost(to, reason),
-    disconnected(id) {
-      store.disconnected(id);
-      group?.disconnected(id);
-    },
+    disconnected: (id) => assembled.disconnected(id),
   });
-  const environment = { runtime: new ProcessRuntime(failed), transport: eventLog.noted(transport), failed };
-  const group =
-    member &&
-    scheduler &&
-    schedulerGroup(options, member, code, environment, () =>
-      eventLog.whileScheduler(collectAlways(scheduler, environment.runtime, security)),
-    );
   const watch = new LeaderWatch(events.leads);
   const metrics = new MetricsCollector();
   let syncBegan = 0;
@@ -104,38 +83,49 @@ export async function runStore(
     metrics.syncedWrites++;
     eventLog.synced(performance.now() - syncBegan);
   };
-  const store: Store = new code.Store(
+  const config: StoreConfig = {
+    clusterId: CLUSTER_ID,
+    storeId,
+    address,
+    regions: [wholeRegion(member ? Math.min(member.replicas, member.founders.length) : addresses.size)],
+    wasInitialized,
+    changesRegions: scheduler !== undefined,
+    ...productionConfig(options.raft),
+    ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),
+  };
+  const assembled: AssembledStore = new AssembledStore(
+    code,
+    { config, serves: 'changes', coprocessor: code.coprocessor },
     {
-      clusterId: CLUSTER_ID,
-      storeId,
-      address,
-      regions: [wholeRegion(member ? Math.min(member.replicas, member.founders.length) : addresses.size)],
-      wasInitialized,
-      changesRegions: scheduler !== undefined,
-      ...realStore(options.raft),
-      ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),
-    },
-    {
-      ...environment,
-      engine: new VersionCache(new LevelEngine({ directory, syncs, synced, writesBehind: true }), RAW_KEYS_END),
+      engine: new LevelEngine({ directory, syncs, synced, writesBehind: true }),
+      runtime: new ProcessRuntime(failed),
+      transport: eventLog.noted(transport),
+      failed,
       observer: observers(watch, eventLog.regions),
       // After the events of this turn of the event loop.
       gather: () => new Promise<void>((resolve) => setImmediate(resolve)),
-      ...(scheduler && { scheduler: scheduler.client }),
+      scheduler: scheduler?.client,
+      member: member && {
+        ...member,
+        scheduler: { clusterId: CLUSTER_ID, maxReplicas: member.replicas },
+        raft: options.raft,
+        engine: new LevelEngine({ directory: member.directory }),
+        wallClock: () => Date.now(),
+        elected: () => eventLog.whileScheduler(),
+        connect: () => new GrpcConnection(new Map(), undefined, scheduler!.addressOf, security),
+      },
     },
   );
+  const { store, group } = assembled;
   const receive = (messages: readonly RaftMessage[]): void => {
     try {
       eventLog.received(messages);
-      const ofGroup = messages.filter(({ regionId }) => regionId === GROUP_REGION_ID);
-      if (ofGroup.length === 0) return store.receive(messages);
-      group?.receive(ofGroup);
-      if (ofGroup.length < messages.length) store.receive(messages.filter(({ regionId }) => regionId !== GROUP_REGION_ID));
+      assembled.receive(messages);
     } catch (error) {
       failed(error);
     }
   };
-  await Promise.all([store.start(), group?.start()]);
+  const calls = await assembled.start();
   // Without a server it hears nothing: it cannot vote, accept an entry, or win an election.
   await events.initialized();
   const inspect = async (): Promise<StoreInspection> => {
@@ -153,18 +143,7 @@ export async function runStore(
     refused: (reason, caller) => eventLog.refused(reason, caller),
     inspect: async (): Promise<RemoteInspection> => ({ storeId, process: process.pid, ...(await inspect()) }),
     handlers: {
-      calls: metrics.counted(
-        Object.assign(
-          withRegionOfKey(new code.KvService(store, RAW_KEYS_END), store),
-          code.transactionCalls(store, scheduler?.client, {
-            rawEnd: RAW_KEYS_END,
-            readsAhead: true,
-            readsLocally: true,
-            readsBeforeConfirmed: true,
-            ...(code.coprocessor && { coprocessor: code.coprocessor }),
-          }),
-        ),
-      ),
+      calls: metrics.counted(calls as StoreCalls),
       receive,
       hear(sender) {
         transport.hear(sender);
@@ -179,36 +158,10 @@ export async function runStore(
     inspect,
     async stop() {
       await server.stop();
-      await Promise.all([store.stop(), group?.stop()]);
+      await assembled.stop();
       scheduler?.close();
       transport.close();
       eventLog.stopped();
     },
   };
-}
-
-function schedulerGroup(
-  { storeId, raft }: StoreProcessOptions,
-  { founders, directory, wasInitialized, replicas }: SchedulerMemberOptions,
-  { Store: StoreClass, Scheduler: SchedulerClass }: StoreCode,
-  environment: Omit<StoreEnvironment, 'engine'>,
-  elected: () => () => void,
-): SchedulerGroup {
-  if (SchedulerClass === undefined) throw new Error('a cluster with a scheduler needs its code');
-  return new SchedulerGroup(
-    {
-      storeId,
-      founders: founders.slice(0, groupSize(founders.length)),
-      wasInitialized,
-      scheduler: { clusterId: CLUSTER_ID, maxReplicas: replicas },
-      ...(raft && { raft }),
-    },
-    { Store: StoreClass, Scheduler: SchedulerClass },
-    {
-      ...environment,
-      engine: new LevelEngine({ directory }),
-      wallClock: () => Date.now(),
-      elected,
-    },
-  );
 }

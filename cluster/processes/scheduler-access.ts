@@ -1,4 +1,4 @@
-import type { RegionSource } from '#cluster/client/region-cache';
+import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
 import type { AddressSource } from '#cluster/grpc/address-book';
 import { SchedulerConnection, type SchedulerConnectionOptions } from '#cluster/grpc/scheduler-connection';
 import type { StoreAddress } from '#cluster/grpc/store-address';
@@ -12,6 +12,7 @@ export const CLUSTER_ID = 1;
 /** A client of a cluster's scheduler, and what clients and stores look up with it. */
 export class SchedulerAccess {
   readonly client: SchedulerClient;
+  readonly regions: RegionSource;
   private readonly connection: SchedulerConnection;
 
   /** @param addresses of the stores, by their ids: one of them is the scheduler. If it is a list, no other store is ever asked */
@@ -22,6 +23,7 @@ export class SchedulerAccess {
         ? new SchedulerConnection(addresses, { ...options, stores: async () => (await this.connection.calls.getAllStores(request)).stores })
         : new SchedulerConnection(new Map((addresses as readonly string[]).entries()), options);
     this.client = new SchedulerCallClient(CLUSTER_ID, this.connection.calls);
+    this.regions = regionsOf(this.client);
   }
 
   /** The number of replicas that each region should have. */
@@ -30,12 +32,6 @@ export class SchedulerAccess {
     if (cluster === undefined) throw new Unavailable('the scheduler does not know the cluster yet');
     return cluster.maxPeerCount;
   }
-
-  readonly regions: RegionSource = async (key) => {
-    const found = await this.client.getRegion(key);
-    if (found === undefined) throw new Unavailable('the scheduler does not know the region of this key yet');
-    return found.region;
-  };
 
   readonly addressOf: AddressSource = async (storeId) => {
     const address = (await this.client.getStore(storeId))?.address;

@@ -1,7 +1,7 @@
 import { guardOutput, outputWritten } from './process-output';
 import { failureOf, type FromStore, type StoreProcessOptions, type ToStore } from './store-messages';
 import { type Log, StoreLog } from './log/store-log';
-import { type RunningStore, runStore, type StoreCode } from './running-store';
+import { type RunningStore, runStore, type ProcessCode } from './running-store';
 
 /**
  * The main function of a store's process, which `StoreProcess` starts. The process runs until it is told to stop, the process that
@@ -9,7 +9,7 @@ import { type RunningStore, runStore, type StoreCode } from './running-store';
  *
  * @param load loads the store's code. If it throws, the store could not start
  */
-export async function serveStoreProcess(options: StoreProcessOptions, load: () => StoreCode): Promise<void> {
+export async function serveStoreProcess(options: StoreProcessOptions, load: () => ProcessCode): Promise<void> {
   guardOutput();
   if (options.log !== undefined) log = new StoreLog(options.log, { store: options.storeId });
   process.title = `typekv store ${options.storeId}`;

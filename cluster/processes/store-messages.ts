@@ -1,5 +1,5 @@
 /** The messages between the process of a store and the process that started it. */
-import type { RaftFeatures } from '#cluster/store/real-store';
+import type { RaftFeatures } from '#cluster/profiles';
 import type { LogOptions } from './log/store-log';
 import type { SecurityFiles } from './security-files';
 import type { PeerInspection, StoreInspection } from './store-inspection';
@@ -21,7 +21,7 @@ export interface StoreProcessOptions {
   readonly wasInitialized: boolean;
   /** A region with more bytes is split. Default: see `StoreConfig`. */
   readonly regionMaxBytes?: number;
-  /** Default: see `realStore`. */
+  /** Default: see `productionConfig`. */
   readonly raft?: RaftFeatures;
   /** The part of this store in the cluster's scheduler. Without it, the cluster has one region, which never changes. */
   readonly scheduler?: SchedulerMemberOptions;

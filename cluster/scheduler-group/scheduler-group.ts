@@ -2,10 +2,10 @@ import type { Scheduler } from '#cluster/scheduler/scheduler';
 import type { SchedulerConfig } from '#cluster/scheduler/scheduler-config';
 import { methodNames } from '#cluster/services/method-table';
 import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
-import { type RaftFeatures, realStore } from '#cluster/store/real-store';
+import { type RaftFeatures, productionConfig } from '#cluster/profiles';
 import { pendingPeers, requestOf } from '#cluster/store/scheduler-reports';
 import type { Store, StoreEnvironment } from '#cluster/store/store';
-import type { ObservedPeer } from '#cluster/store/store-observer';
+import { type ObservedPeer, observers } from '#cluster/store/store-observer';
 import { Unavailable } from '#kit/unavailable';
 import type { Peer as PeerId, Store as StoreRecord } from '#kit/wire/meta';
 import type { RaftMessage } from '#kit/wire/raft-server';
@@ -27,7 +27,7 @@ export interface SchedulerGroupOptions {
   readonly scheduler: Omit<SchedulerConfig, 'firstId'>;
   /** See `Lease`. */
   readonly leaseMs?: number;
-  /** Default: see `realStore`. */
+  /** Default: see `productionConfig`. */
   readonly raft?: RaftFeatures;
 }
 
@@ -37,7 +37,7 @@ export interface SchedulerGroupCode {
   readonly Scheduler: typeof Scheduler;
 }
 
-export interface SchedulerGroupEnvironment extends Pick<StoreEnvironment, 'engine' | 'runtime' | 'transport' | 'failed'> {
+export interface SchedulerGroupEnvironment extends Pick<StoreEnvironment, 'engine' | 'runtime' | 'transport' | 'failed' | 'observer'> {
   /** The time in milliseconds since 1970, for timestamps. */
   readonly wallClock: () => number;
   /** This member has become the scheduler. The function that it returns is called when it is the scheduler no more. */
@@ -90,10 +90,10 @@ export class SchedulerGroup {
         regions: [groupRegion(founders)],
         wasInitialized,
         changesRegions: true,
-        ...realStore(options.raft),
+        ...productionConfig(options.raft),
         hibernateTicks: 0,
       },
-      { engine, runtime, transport, failed, observer },
+      { engine, runtime, transport, failed, observer: environment.observer ? observers(environment.observer, observer) : observer },
     );
     const names = methodNames(SCHEDULER_METHODS);
     this.calls = Object.fromEntries(names.map((name) => [name, (request: never) => this.call(name, request)])) as unknown as SchedulerCalls;
@@ -112,6 +112,11 @@ export class SchedulerGroup {
   /** See `Store`. */
   disconnected(storeId: number): void {
     this.store.disconnected(storeId);
+  }
+
+  /** `undefined` if this store is not a member. */
+  get peer(): ObservedPeer | undefined {
+    return this.store.peer(GROUP_REGION_ID);
   }
 
   /** The stores of the cluster, and those that replicate the scheduler. `undefined` if this member is not the scheduler. */

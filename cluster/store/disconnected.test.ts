@@ -1,9 +1,9 @@
 /** Goal: the end of a leader's process costs less than an election timeout, and a connection that breaks costs nothing. */
-import { realStore } from './real-store';
+import { productionConfig } from '#cluster/profiles';
 import { StoreCluster, without } from './testing/store-cluster';
 
 test('if the connections to the leader have ended, the others elect a new one before the election timeout', async () => {
-  const cluster = await StoreCluster.started(3, realStore());
+  const cluster = await StoreCluster.started(3, productionConfig());
   await cluster.elect(1);
   await cluster.put(7, 'a', '1');
   for (let i = 0; i < 25; i++) await cluster.tick();
@@ -14,7 +14,7 @@ test('if the connections to the leader have ended, the others elect a new one be
 });
 
 test('if only one store has lost its connection, or the process still works, the leader stays', async () => {
-  const cluster = await StoreCluster.started(3, realStore());
+  const cluster = await StoreCluster.started(3, productionConfig());
   const { term } = (await cluster.elect(1)).status();
   await cluster.put(7, 'a', '1');
   for (let i = 0; i < 25; i++) await cluster.tick();

@@ -25,7 +25,7 @@ function stall(cluster: StoreCluster, ...stores: readonly number[]): () => void 
 
 /** The leader is on store 1. The disks are slow for the time of a few elections. @returns whether the term is still the same */
 async function isSteady(slowTicks: number, ...slow: readonly number[]): Promise<boolean> {
-  const cluster = await StoreCluster.started(3, { earlyHeartbeats: true });
+  const cluster = await StoreCluster.started(3, { profile: 'production' });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   const { term } = cluster.peer(1, REGION)!.status();

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { Transport } from '#kit/transport';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { isInitialized } from '#kit/store/region';
@@ -149,6 +150,7 @@ export class Hibernation implements PeerHibernation {
   }
 
   private hibernate(peer: Peer): void {
+    cover('a region hibernated');
     this.awakePeers.delete(peer);
     const { hibernateTicksMax } = this.config;
     const until = this.hibernatingPeers.get(peer)?.until ?? this.ticks + hibernateTicksMax + this.environment.random(hibernateTicksMax);

@@ -10,7 +10,7 @@ import { headerOf, putOf, StoreCluster, without } from './testing/store-cluster'
 const REGION = 7;
 
 async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3, { limitsLargeCommands: true, joinsWrites: true });
+  const cluster = await StoreCluster.started(3, { profile: 'production' });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   return cluster;

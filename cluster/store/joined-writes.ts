@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { TypeKVError } from '#kit/errors';
 import { CmdType, type RaftCmdRequest, type RaftRequestHeader } from '#kit/wire/raft-command';
 
@@ -65,6 +66,7 @@ export class JoinedWrites {
 
   private async executeAll(writes: readonly Write[]): Promise<void> {
     if (writes.length > 1 && (await this.executeJoined(writes))) return;
+    if (writes.length > 1) cover('a batch of writes was refused, and its writes were repeated one by one');
     for (const { command, answer, fail } of writes) this.execute(command).then(answer, fail);
   }
 
@@ -74,6 +76,7 @@ export class JoinedWrites {
     try {
       const { response } = await this.execute({ header, requests: writes.flatMap(({ command }) => command.requests) });
       if (response.header?.error !== undefined) return false;
+      cover('writes were batched into one entry');
       let from = 0;
       for (const { command, answer } of writes) {
         const responses = response.responses.slice(from, (from += command.requests.length));

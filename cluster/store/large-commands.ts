@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { Runtime } from '#kit/runtime';
 
 /** After this time, a command does not count any more: it may wait for a majority that does not come back. In milliseconds. */
@@ -42,6 +43,7 @@ export class LargeCommands {
     for (let next = this.waiting[0]; next !== undefined && this.hasRoomFor(next.bytes); next = this.waiting[0]) {
       this.waiting.shift();
       this.bytes += next.bytes;
+      cover('a large command waited for others');
       next.start();
     }
   }

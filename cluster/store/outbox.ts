@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { RaftNode } from '#cluster/raft-node';
 import { hasPeer } from '#kit/store/region';
 import type { StorePeer } from '#kit/store/store-peer';
@@ -64,18 +65,26 @@ export class Outbox {
 
   /** A tick may have made heartbeats, and the store is busy. */
   sendHeartbeatsEarly(): void {
-    for (const message of earlyHeartbeats(this.#peer.raft.inspect())) this.send(message);
+    for (const message of earlyHeartbeats(this.#peer.raft.inspect())) {
+      cover('a heartbeat did not wait for the disk');
+      this.send(message);
+    }
   }
 
   /** A round begins, in which the store writes the entries of these appends. */
   sendAppendsEarly(): void {
-    for (const message of this.#peer.raft.takeEarlyAppends()) this.send(message);
+    for (const message of this.#peer.raft.takeEarlyAppends()) {
+      if (message.entries.length > 0) cover('an append was sent before its entries were durable');
+      this.send(message);
+    }
   }
 
   /** The peer has handled a message, and the store is busy. */
   answerEarly({ message }: RaftMessage): void {
     const response = message?.msgType === MessageType.MsgHeartbeat ? earlyResponse(this.#peer.raft.inspect(), message) : undefined;
-    if (response !== undefined) this.sendMarked(response, { early: true });
+    if (response === undefined) return;
+    cover('a heartbeat response did not wait for the disk');
+    this.sendMarked(response, { early: true });
   }
 
   /** Asks another peer whether this one is outdated, or was removed. Wakes a peer that hibernates. */

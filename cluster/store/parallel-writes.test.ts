@@ -10,7 +10,7 @@ import { ALL, putOf, StoreCluster } from './testing/store-cluster';
 const REGION = 7;
 
 async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3, { parallelWrites: true });
+  const cluster = await StoreCluster.started(3, { profile: 'production' });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   return cluster;

@@ -237,7 +237,7 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   installSnapshot(snapshot: Snapshot, batch: WriteOperation[]): Promise<void> {
-    if (this.#environment.config.measuresLate) this.bytesWritten = Infinity;
+    if (this.#environment.config.profile === 'production') this.bytesWritten = Infinity;
     this.#writes.interrupt();
     return installSnapshot(this.#environment.engine, this, snapshot, batch);
   }

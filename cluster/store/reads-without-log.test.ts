@@ -1,9 +1,9 @@
-import { realStore } from './real-store';
+import { productionConfig } from '#cluster/profiles';
 import { ALL, headerOf, StoreCluster, without } from './testing/store-cluster';
 import { readCommand } from '#kit/store/command';
 
 async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3, realStore());
+  const cluster = await StoreCluster.started(3, productionConfig());
   await cluster.elect(1);
   await cluster.put(7, 'k', 'v');
   return cluster;
@@ -66,8 +66,8 @@ test('a read that came before a split is refused if the split is applied before 
 });
 
 test('with members that do not confirm reads, they go through the log', async () => {
-  const cluster = await StoreCluster.started(3, { ...realStore(), readsWithoutLog: false });
-  cluster.configure(realStore());
+  const cluster = await StoreCluster.started(3, { ...productionConfig(), readsWithoutLog: false });
+  cluster.configure(productionConfig());
   await cluster.restart(1);
   await cluster.elect(1);
   await cluster.put(7, 'k', 'v');

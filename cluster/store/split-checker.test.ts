@@ -70,7 +70,7 @@ test('a region that becomes too large is split in the middle; its halves are spl
 });
 
 test('if it costs too much, a region is measured only when it can have exceeded the maximum', async () => {
-  const cluster = await StoreCluster.started(3, { regionMaxBytes: 80, splitCheckTicks: 5, measuresLate: true });
+  const cluster = await StoreCluster.started(3, { regionMaxBytes: 80, splitCheckTicks: 5, profile: 'production' });
   await cluster.elect(1);
   for (let i = 0; i < 20; i++) await cluster.tick();
   for (let i = 0; i < 4; i++) await fill(cluster, 'ab');

@@ -29,7 +29,7 @@ export class SplitChecker {
   private readonly checking = new Set<number>();
 
   constructor(
-    private readonly config: Pick<Required<StoreConfig>, 'regionMaxBytes' | 'measuresLate'>,
+    private readonly config: Pick<Required<StoreConfig>, 'regionMaxBytes' | 'profile'>,
     private readonly environment: SplitEnvironment,
   ) {}
 
@@ -46,18 +46,19 @@ export class SplitChecker {
       .finally(() => this.checking.delete(peer.regionId));
   }
 
+  /** Measuring scans the region. The production profile waits until the writes since the last scan can have exceeded the maximum. */
   private isDue({ bytesWritten, approximateSize }: Peer): boolean {
-    const { regionMaxBytes: maxBytes, measuresLate } = this.config;
-    return bytesWritten >= maxBytes / 8 && (!measuresLate || approximateSize + bytesWritten > maxBytes);
+    const { regionMaxBytes: maxBytes, profile } = this.config;
+    return bytesWritten >= maxBytes / 8 && (profile === 'course' || approximateSize + bytesWritten > maxBytes);
   }
 
   private async checkNow(peer: Peer): Promise<void> {
     const { engine, scheduler, execute } = this.environment;
-    const { regionMaxBytes: maxBytes, measuresLate } = this.config;
+    const { regionMaxBytes: maxBytes, profile } = this.config;
     const { region } = peer;
     peer.bytesWritten = 0;
     const reader = engine.snapshot();
-    const measured = measuresLate ? measureRegion(reader, region, maxBytes) : regionSize(reader, region);
+    const measured = profile === 'production' ? measureRegion(reader, region, maxBytes) : regionSize(reader, region);
     const { bytes, middle } = await measured.finally(() => reader.close());
     peer.approximateSize = bytes;
     if (bytes <= maxBytes || middle === undefined) return;

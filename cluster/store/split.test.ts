@@ -258,7 +258,7 @@ describe('on a store that has not applied the split', () => {
 });
 
 test('a store that has not applied a split yet waits for it, and needs no snapshot of the data that it has', async () => {
-  const cluster = await started({ waitsForSplits: true });
+  const cluster = await started({ profile: 'production' });
   const snapshots: number[] = [];
   const isLate = { value: true };
   cluster.passes = ({ regionId, toPeer, message }) => {

@@ -1,3 +1,4 @@
+import type { Profile } from '#cluster/profiles';
 import { TypeKVError } from '#kit/errors';
 import { MAX_SNAPSHOT_CHUNK_BYTES } from '#kit/transport';
 import type { Region } from '#kit/wire/meta';
@@ -6,6 +7,9 @@ import type { Region } from '#kit/wire/meta';
 export interface StoreConfig {
   readonly clusterId: number;
   readonly storeId: number;
+
+  /** Default `course`. */
+  readonly profile?: Profile;
 
   /** Where clients reach the store, as the scheduler tells them. Default: empty. */
   readonly address?: string;
@@ -68,24 +72,6 @@ export interface StoreConfig {
   /** Whether the scheduler may use `jointConsensus` to move the peers of this store. If false, peers are added and removed one at a time. Default false. */
   readonly hasLearners?: boolean;
 
-  /**
-   * Whether a peer whose data come from a split that this store has not applied yet waits for it. Otherwise the leader sends a snapshot of data that the store has.
-   * Default false.
-   */
-  readonly waitsForSplits?: boolean;
-
-  /** Whether heartbeats and their responses do not wait for a slow disk (`earlyHeartbeats`). Default false. */
-  readonly earlyHeartbeats?: boolean;
-
-  /** Whether a store works on few large commands at the same time (`LargeCommands`). Default false. */
-  readonly limitsLargeCommands?: boolean;
-
-  /** Whether small writes to a region that arrive together share an entry in the log (`JoinedWrites`). Needs `limitsLargeCommands`. Default false. */
-  readonly joinsWrites?: boolean;
-
-  /** Whether followers write entries at the same time as their leader, and a new commit index is not synced (`parallel-writes.ts`). Default false. */
-  readonly parallelWrites?: boolean;
-
   /** Whether reads do not go through the log, but only ask whether this store still leads (ReadIndex). Default false. */
   readonly readsWithoutLog?: boolean;
 
@@ -96,10 +82,10 @@ export interface StoreConfig {
   readonly maxClockDrift?: number | null;
 
   /**
-   * Whether the size of a region is measured only when it can have exceeded the maximum, which costs less. Otherwise it is also measured after writes of an eighth of
-   * the maximum. Default false.
+   * A command with at least this many bytes of keys and values is large. The production profile limits the large commands in flight
+   * (`LargeCommands`). At least 1. Default 256 KiB.
    */
-  readonly measuresLate?: boolean;
+  readonly largeCommandBytes?: number;
 
   /** The interval in ticks at which the sizes of regions are checked. At least 1. Default 20. */
   readonly splitCheckTicks?: number;
@@ -130,6 +116,7 @@ export interface StoreConfig {
 
 /** The tick interval, the timeouts in ticks, and the limits of every store. Change them here. */
 const DEFAULTS = {
+  profile: 'course' as Profile,
   address: '',
   wasInitialized: false,
   tickMs: 50,
@@ -143,15 +130,10 @@ const DEFAULTS = {
   preVote: false,
   jointConsensus: false,
   hasLearners: false,
-  waitsForSplits: false,
-  earlyHeartbeats: false,
-  limitsLargeCommands: false,
-  joinsWrites: false,
-  parallelWrites: false,
   readsWithoutLog: false,
   maxClockDrift: null,
-  measuresLate: false,
   regionMaxBytes: 96 * 1024 * 1024,
+  largeCommandBytes: 256 * 1024,
   splitCheckTicks: 20,
   reportTicks: 20,
   hibernateTicks: 40,
@@ -170,6 +152,7 @@ export function storeConfigWithDefaults(config: StoreConfig): Required<StoreConf
     'logEntriesThreshold',
     'leaderlessTicks',
     'regionMaxBytes',
+    'largeCommandBytes',
     'splitCheckTicks',
     'reportTicks',
     'hibernateTicksMax',

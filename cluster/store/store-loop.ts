@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { handleReadies } from '#labs/lab2b/handle-readies';
 import type { Engine } from '#kit/engine';
 
@@ -52,7 +53,7 @@ export class StoreLoop {
 
   /** Whether heartbeats should not wait for the current round. If it never ends, the disk is stuck, and other stores should lead. */
   get isRoundLong(): boolean {
-    if (!this.isRunning || !this.config.earlyHeartbeats) return false;
+    if (!this.isRunning || this.config.profile === 'course') return false;
     return this.roundTicks >= this.config.heartbeatTicks && this.roundTicks <= ROUND_TICKS_MAX;
   }
 
@@ -83,9 +84,10 @@ export class StoreLoop {
 
   private processReadies(busy: readonly Peer[]): Promise<void> {
     const { engine } = this.environment;
-    if (!this.config.parallelWrites) return handleReadies(engine, busy);
+    if (this.config.profile === 'course') return handleReadies(engine, busy);
     for (const peer of busy) peer.outbox.sendAppendsEarly();
     if (busy.some((peer) => mustSync(peer.inspect()))) return handleReadies(engine, busy);
+    cover('a round needed no sync');
     return withoutSyncs(engine, (unsynced) => handleReadies(unsynced, busy));
   }
 }

@@ -18,3 +18,12 @@ export interface StoreObserver {
 }
 
 export const NOBODY: StoreObserver = { changed: () => undefined, acknowledged: () => undefined };
+
+/** One observer that calls several. */
+export function observers(...all: readonly StoreObserver[]): StoreObserver {
+  return {
+    changed: (peer) => all.forEach((observer) => observer.changed(peer)),
+    removed: (peer) => all.forEach((observer) => observer.removed?.(peer)),
+    acknowledged: (...event) => all.forEach((observer) => observer.acknowledged(...event)),
+  };
+}

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { assert } from '#kit/assert';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { Engine, KeyRange } from '#kit/engine';
@@ -125,10 +126,20 @@ export class StorePeers implements RegionHost {
       case MessageType.MsgSnapshot:
         return this.isInstallable(message, peer);
       case MessageType.MsgAppend:
-        return !this.environment.config.waitsForSplits || isInitialized(peer.region) || !this.isInUse(rangeOf(message), peer);
+        return !this.waitsForSplit(message, peer);
       default:
         return true;
     }
+  }
+
+  /**
+   * Whether the peer belongs to the right half of a split that this store has not applied yet. If it rejected the append, the leader would send a
+   * snapshot of data that the store already has.
+   */
+  private waitsForSplit(append: RaftMessage, peer: Peer): boolean {
+    if (this.environment.config.profile === 'course' || isInitialized(peer.region) || !this.isInUse(rangeOf(append), peer)) return false;
+    cover('a new peer waited for a split instead of a snapshot');
+    return true;
   }
 
   /**

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { Engine, EngineSnapshot } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import type { Runtime } from '#kit/runtime';
@@ -49,11 +50,8 @@ export interface StoreEnvironment {
   readonly gather?: () => Promise<void>;
 }
 
-/** The bytes of keys and values from which on a command is large. */
-const LARGE_COMMAND_BYTES = 256 * 1024;
-
-/** The bytes of large commands in progress. To handle so many takes longer than the interval of heartbeats. */
-const LARGE_COMMANDS_BYTES_MAX = 8 * 1024 * 1024;
+/** The limit of large commands in flight, as a multiple of `largeCommandBytes`: 8 MiB by default. More would delay heartbeats. */
+const LARGE_COMMANDS_MAX = 32;
 
 export interface LeaderSnapshot {
   /** The receiver closes it. */
@@ -96,8 +94,8 @@ export class Store {
     if (changesRegions && hibernateTicks > 0) this.hibernation = new Hibernation(this.config, { transport, random });
     const ofPeers = { engine, transport, snapshots, observer, random, hibernation: this.hibernation, now: () => runtime.now() };
     this.peers = new StorePeers({ config: this.config, ...ofPeers });
-    this.largeCommands = new LargeCommands(LARGE_COMMANDS_BYTES_MAX, runtime);
-    this.joinedWrites = this.config.joinsWrites ? new JoinedWrites((command) => this.executeNow(command)) : undefined;
+    this.largeCommands = new LargeCommands(LARGE_COMMANDS_MAX * this.config.largeCommandBytes, runtime);
+    this.joinedWrites = this.config.profile === 'production' ? new JoinedWrites((command) => this.executeNow(command)) : undefined;
     this.loop = new StoreLoop(this.config, {
       engine,
       peers: this.peers,
@@ -188,6 +186,7 @@ export class Store {
     if (this.state !== 'running' || !this.config.preVote) return;
     for (const peer of this.peers.all()) {
       if (leaderStoreOf(peer) !== storeId) continue;
+      cover('a closed connection started an election');
       this.hibernation?.wake(peer);
       peer.leaderIsSilent();
       this.peers.changed(peer);
@@ -235,9 +234,9 @@ export class Store {
    * @throws TypeKVError `UnknownColumnFamily`, `KeyTooLarge` if no peer could apply it; `NotStarted`; `Stopped`
    */
   execute(command: RaftCmdRequest): Promise<CommandAnswer> {
-    const bytes = this.config.limitsLargeCommands ? sizeOf(command) : 0;
-    if (bytes >= LARGE_COMMAND_BYTES) return this.largeCommands.run(bytes, () => this.executeNow(command));
     if (this.joinedWrites === undefined || this.state !== 'running') return this.executeNow(command);
+    const bytes = sizeOf(command);
+    if (bytes >= this.config.largeCommandBytes) return this.largeCommands.run(bytes, () => this.executeNow(command));
     const answer = this.joinedWrites.run(command, bytes);
     this.loop.start();
     return answer;

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { RaftNode } from '#cluster/raft-node';
 import { proposeCommand } from '#labs/lab2b/propose';
 import { toHex } from '#kit/bytes';
@@ -89,6 +90,7 @@ export class WaitingReads {
     const refused = this.peer.checkApply(command);
     if (refused !== undefined) return callback.answer(refusal(term, refused));
     const responses = command.requests.map(({ cmdType }) => ({ cmdType, snap: { region: this.peer.region } }));
+    cover('a read was answered without the log');
     callback.answer(success(term, responses), this.engine.snapshot());
   }
 

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { compareBytes, copyBytes } from '#kit/bytes';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { KeyValue, WriteOperation } from '#kit/engine';
@@ -48,9 +49,15 @@ export class KnownVersions {
   /** @param takenAt when the snapshot was taken that the versions must be of */
   find(name: string, takenAt: number): Versions | undefined {
     const known = this.keys.get(name);
-    if (known === undefined) return this.isNew(name) ? NONE : undefined;
+    if (known === undefined) {
+      if (!this.isNew(name)) return undefined;
+      cover('the key filter knew that a key has no versions');
+      return NONE;
+    }
     known.isUsed = true;
-    return known.writes === 0 && known.since <= takenAt ? known.versions : undefined;
+    if (known.writes > 0 || known.since > takenAt || known.versions === undefined) return undefined;
+    cover('versions were found in the cache');
+    return known.versions;
   }
 
   /** Whether the key was never written. */
@@ -114,7 +121,10 @@ export class KnownVersions {
         this.keys.set(name, known);
         // Otherwise this would not end while all keys are being written.
         if (known.writes > 0) return;
-      } else this.forgottenAt = Math.max(this.forgottenAt, known.since);
+      } else {
+        cover('versions were evicted from the cache');
+        this.forgottenAt = Math.max(this.forgottenAt, known.since);
+      }
     }
   }
 }

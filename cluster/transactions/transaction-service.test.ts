@@ -6,11 +6,14 @@ import { CommitRequest, GetRequest, Op, PrewriteRequest, ScanLockRequest, ScanRe
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { MemoryStore } from './memory-store';
-import { type SharedStorage, type TransactionCalls, transactionCalls } from './transaction-service';
+import { type TransactionServiceOptions, type TransactionCalls, transactionCalls } from './transaction-service';
 
 const CONTEXT = { regionId: 1, regionEpoch: { confVer: 1, version: 1 }, peer: { id: 10, storeId: 1 }, term: 0 };
 
-async function started(bounds: readonly string[] = [], storage?: SharedStorage): Promise<{ store: MemoryStore; calls: TransactionCalls }> {
+async function started(
+  bounds: readonly string[] = [],
+  storage?: TransactionServiceOptions,
+): Promise<{ store: MemoryStore; calls: TransactionCalls }> {
   const store = await MemoryStore.started(bounds);
   return { store, calls: transactionCalls(store.asStore(), undefined, storage) };
 }
@@ -53,7 +56,7 @@ test('if another store has led the region between snapshot and write, the reques
 });
 
 describe('with local reads', () => {
-  const local = () => started([], { readsLocally: true, readsBeforeConfirmed: true });
+  const local = () => started([], { profile: 'production' });
 
   test('a request that writes needs one entry in the log', async () => {
     const { store, calls } = await local();

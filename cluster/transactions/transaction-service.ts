@@ -1,3 +1,5 @@
+import { cover } from '#cluster/coverage';
+import type { Profile } from '#cluster/profiles';
 import { kvGet } from '#labs/lab4b/get';
 import { kvPrewrite } from '#labs/lab4b/prewrite';
 import { kvBatchRollback } from '#labs/lab4c/batch-rollback';
@@ -40,22 +42,19 @@ interface RequestEnvironment {
   readonly barrier: ReadBarrier;
   /** Allocates a timestamp; `undefined` if the store has no scheduler. Then all transactions commit in two phases. */
   readonly timestamp: (() => Promise<bigint>) | undefined;
-  readonly storage: SharedStorage;
+  readonly storage: TransactionServiceOptions;
 }
 
-/** What the transactions of a store have to know about its storage. */
-export interface SharedStorage {
+export interface TransactionServiceOptions {
   /** Before this key there can be raw data. Default: there are none. */
   readonly rawEnd?: Uint8Array;
-  /** Whether requests with many keys read ahead: on a disk, that is faster. Default: false. */
-  readonly readsAhead?: boolean;
-  /** Whether a request that writes reads what its store has, instead of a snapshot through the log. Default: false, as in the simulation of the course. */
-  readonly readsLocally?: boolean;
   /**
-   * Whether a request that only reads does so while the other stores confirm that its store leads the region. Otherwise it waits for them first. Default: false,
-   * as in the simulation of the course.
+   * In the production profile, a request with many keys reads ahead, and a read runs while the other stores confirm that this one still leads.
+   * Default `course`.
    */
-  readonly readsBeforeConfirmed?: boolean;
+  readonly profile?: Profile;
+  /** Whether an update reads the data of this store instead of a snapshot through the log. Default: only in the production profile. */
+  readonly readsLocally?: boolean;
   /** Default: none. Then the store does not have the method `coprocessor`. */
   readonly coprocessor?: Coprocessor;
   /** Is shared with other readers that must see the writes up to a timestamp. Default: a new one. */
@@ -110,7 +109,7 @@ export type TransactionCalls = Pick<StoreCalls, Exclude<Method, 'coprocessor'>> 
 export function transactionCalls(
   store: Store,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,
-  storage: SharedStorage = {},
+  storage: TransactionServiceOptions = {},
 ): TransactionCalls {
   const regions = new RegionAccess(store);
   const timestamp = scheduler && (() => scheduler.timestamp());
@@ -142,16 +141,18 @@ async function answer(
   try {
     const { latches, storage } = environment;
     const rangeOf = (start: Uint8Array, end = endOf?.(request)): KeyRange => ({ start: lockKey(start), ...(end && { end: lockKey(end) }) });
-    const readsAhead = storage.readsAhead === true && (startOf !== undefined || keys.length >= READ_AHEAD_KEYS);
+    const isProduction = storage.profile === 'production';
+    const { readsLocally = isProduction } = storage;
+    const readsAhead = isProduction && (startOf !== undefined || keys.length >= READ_AHEAD_KEYS);
     const ahead = readsAhead ? (startOf === undefined ? rangeAround(keys) : rangeOf(startOf(request))) : undefined;
     const openFor: OpenFor = (purpose) => {
       const isUpdate = purpose === 'update';
-      const few = isUpdate && storage.readsAhead === true && !readsAhead ? keys : undefined;
+      const few = isUpdate && isProduction && !readsAhead ? keys : undefined;
       return open(regions, header, storage, {
         isUpdate,
         ahead,
         few,
-        isLocal: (isUpdate ? storage.readsLocally : storage.readsBeforeConfirmed) === true,
+        isLocal: isUpdate ? readsLocally : isProduction,
       });
     };
     return await handle(new LatchedStore(latches, openFor), request, environment);
@@ -223,11 +224,14 @@ interface ReadPlan {
 async function open(
   regions: RegionAccess,
   header: RaftRequestHeader,
-  { rawEnd }: SharedStorage,
+  { rawEnd }: TransactionServiceOptions,
   { isUpdate, ahead, few, isLocal }: ReadPlan,
 ): Promise<OpenRegion> {
   const local = isLocal ? regions.leaderSnapshot(header) : undefined;
   const { reader: plain, term } = local ?? (await regions.snapshot(header));
+  if (local !== undefined)
+    cover(isUpdate ? 'an update read the local data of the leader' : 'a read ran while the leadership was confirmed');
+  if (ahead !== undefined) cover('a request read ahead');
   const reader = ahead ? new ReadAhead(plain, ahead) : plain;
   if (few !== undefined && few.length > 1) fetchVersions(plain, few);
   // Reads of transactions begin behind the raw keys.

@@ -17,6 +17,9 @@ import { SimulatedMessages, type StoreMessages } from '#harness/simulation/store
 import { nameRequest, printResponse } from '#harness/trace/print-request';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
+/** The choices of a second disk have this identity plus the address of the node. */
+const SECOND_DISKS = 1_000_000;
+
 /** Calls a method of another node's service. Never rejects for what happens on the network. */
 export type CallNode = (to: Address, method: string, request: unknown, timeoutMs: number) => Promise<CallResult<unknown>>;
 
@@ -24,6 +27,8 @@ export type CallNode = (to: Address, method: string, request: unknown, timeoutMs
 export interface NodeInterfaces {
   readonly address: Address;
   readonly engine: Engine;
+  /** The engine on the disk of `SimulatedNode.addSecondDisk`. */
+  readonly secondEngine: Engine | undefined;
   readonly runtime: Runtime;
   readonly messages: StoreMessages;
   readonly call: CallNode;
@@ -61,6 +66,8 @@ export class SimulatedNode<Service> {
   /** The durable data of a host that manages them itself. For a person who looks at a store that is down. */
   ownData: object | undefined;
   private readonly timing: DiskTiming;
+  private second: { readonly disk: SimulatedDisk; readonly timing: DiskTiming } | undefined;
+  private readonly crashListeners: (() => void)[] = [];
   private incarnation: Incarnation | undefined;
   private engine: SimulatedEngine | undefined;
   private messages: SimulatedMessages | undefined;
@@ -77,6 +84,20 @@ export class SimulatedNode<Service> {
     this.clock = new SimulatedClock(simulation);
     this.timing = new DiskTiming(simulation.choices, address, () => options.condition().diskSlowdown);
     network.attach(address, (from, messages) => this.receive(from, messages));
+  }
+
+  /** Gives the node another disk, which syncs and loses batches independently of the first. Call it before the first start. */
+  addSecondDisk(): SimulatedDisk {
+    const { simulation, address, condition } = this.options;
+    const identity = SECOND_DISKS + address;
+    const disk = new SimulatedDisk(simulation.choices, identity);
+    this.second = { disk, timing: new DiskTiming(simulation.choices, identity, () => condition().diskSlowdown) };
+    return disk;
+  }
+
+  /** Calls `listener` after each crash. */
+  onCrash(listener: () => void): void {
+    this.crashListeners.push(listener);
   }
 
   /** Its address: a store's id. */
@@ -127,6 +148,7 @@ export class SimulatedNode<Service> {
     return {
       address: this.id,
       engine: this.engine.facade(),
+      secondEngine: this.second && new SimulatedEngine(incarnation, this.second.disk, this.second.timing).facade(),
       runtime: runtime.facade(),
       messages: this.messages.facade(),
       call: (to, method, request, timeoutMs) => incarnation.call(() => calls.call(to, method, method, request, timeoutMs)),
@@ -154,15 +176,23 @@ export class SimulatedNode<Service> {
     this.incarnation = undefined;
     this.running = undefined;
     const outcome = this.disk.crash(unsynced);
+    this.second?.disk.crash(unsynced);
     this.options.simulation.record(this.actor, 'crash', { ...outcome });
     this.options.onCrash?.(outcome);
     incarnation.die();
+    for (const listener of this.crashListeners) listener();
   }
 
   /** The node crashes in the middle of its `calls`-th interface call from now. 0: it crashes now. */
   crashAfterCalls(calls: number): void {
     if (calls === 0) this.crash();
     else this.incarnation?.crashAfterCalls(calls);
+  }
+
+  /** An event from outside for the running service, if there is one. Like a message, it waits while the node is paused. */
+  notify(event: (service: Service) => void): void {
+    const { incarnation, running } = this;
+    if (running !== undefined) incarnation!.schedule(0, () => event(running));
   }
 
   get isPaused(): boolean {

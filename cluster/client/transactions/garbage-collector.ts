@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { SchedulerClient } from '#kit/scheduler-client';
@@ -9,6 +10,9 @@ import type { Region } from '#kit/wire/meta';
 import { EntryLimit } from './entry-limit';
 import { LockResolver } from './lock-resolver';
 import { type TransactionOptions, transactionOptions } from './transaction-options';
+
+/** The pause after a collection that failed, in milliseconds. */
+const RETRY_MS = 10_000;
 
 /** The maximum number of locks that one request returns. */
 const LOCKS_PER_REQUEST_MAX = 256;
@@ -47,7 +51,25 @@ export class GarbageCollector {
     const safePoint = await this.scheduler.updateGcSafePoint(present);
     await this.inEachRegion((startKey) => this.endTransactions(startKey, safePoint));
     await this.inEachRegion((startKey) => this.deleteVersions(startKey, safePoint));
+    cover('old versions were collected');
     return safePoint;
+  }
+
+  /** Collects in a loop, until the returned function is called. @param log receives errors other than `Unavailable` */
+  start(log: (message: string) => void): () => void {
+    let isStopped = false;
+    const loop = async (): Promise<void> => {
+      while (!isStopped) {
+        try {
+          await this.collect();
+        } catch (error) {
+          if (!(error instanceof Unavailable) && !isStopped) log(`old versions cannot be deleted now: ${(error as Error).message}`);
+          await this.options.runtime.sleep(RETRY_MS);
+        }
+      }
+    };
+    void loop();
+    return () => (isStopped = true);
   }
 
   /** @param work does something from a key on, in the region that contains it. Returns where to continue; an empty key at the end */

@@ -12,7 +12,7 @@ import { get, put, textOf } from './testing/sample-transactions';
 const OPTIONS = { keyPrefix: TRANSACTION_PREFIX, lifetimeMs: 1_000, lockTtlMs: 50 };
 
 async function withRawData(): Promise<MemoryCluster> {
-  const cluster = await MemoryCluster.started([], true, { rawEnd: RAW_KEYS_END, readsAhead: true });
+  const cluster = await MemoryCluster.started([], true, { rawEnd: RAW_KEYS_END, profile: 'production' });
   const raw = ['', 'a', 'b', 'longer than a group'].map(bytesOf);
   const batch = ['default', 'lock', 'write'].flatMap((cf) => raw.map((key) => ({ type: 'put' as const, cf, key, value: bytesOf('raw') })));
   await cluster.store.engine.write(batch, { sync: false });

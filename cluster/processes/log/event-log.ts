@@ -25,12 +25,9 @@ export class EventLog {
   }
 
   /** @returns `end`, which also notes the end */
-  whileScheduler(end: () => void): () => void {
+  whileScheduler(): () => void {
     this.log.write('info', 'became scheduler');
-    return () => {
-      this.log.write('info', 'is no longer scheduler');
-      end();
-    };
+    return () => this.log.write('info', 'is no longer scheduler');
   }
 
   /** Somebody has sent a call without the right token or certificate. */

@@ -48,12 +48,3 @@ export class RegionLog implements StoreObserver {
     else if (confVerOf(last) !== confVerOf(region)) this.log.write('info', 'replicas changed', { region: region.id, stores });
   }
 }
-
-/** One observer for several. */
-export function observers(...all: readonly StoreObserver[]): StoreObserver {
-  return {
-    changed: (peer) => all.forEach((observer) => observer.changed(peer)),
-    removed: (peer) => all.forEach((observer) => observer.removed?.(peer)),
-    acknowledged: (...event) => all.forEach((observer) => observer.acknowledged(...event)),
-  };
-}

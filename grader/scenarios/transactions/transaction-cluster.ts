@@ -1,6 +1,7 @@
 import { makeRegions, startAll } from '#grader/scenarios/regions/simulate-regions';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { timestampScheduler } from '#harness/scenario/scheduler/model-scheduler';
+import type { SimulatedScheduler } from '#harness/scenario/scheduler/scheduler-access';
 import type { StoreGroup, StoreGroupOptions } from '#harness/scenario/store/store-group';
 import { describeTransactions } from '#harness/scenario/transactions/describe-transactions';
 import { RequestLog } from '#harness/scenario/transactions/request-log';
@@ -34,7 +35,7 @@ export interface TransactionClusterOptions {
 export async function startTransactions(
   context: ScenarioContext,
   { stores, bounds, config, storage, changes, options }: TransactionClusterOptions,
-): Promise<TransactionCluster> {
+): Promise<TransactionCluster & { readonly scheduler: SimulatedScheduler }> {
   const inner = bounds.filter((_, i) => context.shouldRun(REGION_BOUNDS, i + 1));
   const scheduler = timestampScheduler(context, () => group);
   const requests = new RequestLog(context.simulation);

@@ -3,6 +3,7 @@ import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { raftInvariants } from '#harness/checkers/raft/invariants';
 import { type NodeView, isUnchanged, viewNode } from '#harness/checkers/raft/node-view';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
+import type { Entry } from '#kit/wire/raft';
 
 /** A node to check, if it is alive then. */
 export interface Watched {
@@ -31,6 +32,11 @@ export class GroupWatcher {
   checkTouched(): void {
     for (const watched of this.touched.values()) this.check(watched);
     this.touched.clear();
+  }
+
+  /** See `RaftInvariant.sendsEntries`. */
+  sendsEntries(state: Readonly<RaftState>, entries: readonly Entry[]): void {
+    for (const invariant of this.invariants) invariant.sendsEntries?.(state, entries);
   }
 
   /** Checks one node at once, also within an event. */

@@ -1,4 +1,4 @@
-import type { RegionSource } from '#cluster/client/region-cache';
+import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
 import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { SCHEDULER } from '#harness/simulation/address';
@@ -12,10 +12,14 @@ import { schedulerCalls } from './scheduler-calls-over-network';
 export const CLUSTER_ID = 1;
 
 /** The scheduler of a run, on a node that crashes and restarts like a store. */
-export interface SimulatedScheduler {
+export interface SimulatedScheduler extends SchedulerClients {
   readonly node: SimulatedNode<SchedulerCalls>;
+}
+
+/** How the nodes and clients of a run reach its scheduler. */
+export interface SchedulerClients {
   /** The client of one incarnation of a store. Its calls end with `Unavailable` if no answer comes. */
-  clientOf(store: Pick<NodeInterfaces, 'call'>): SchedulerClient;
+  clientOf(store: Pick<NodeInterfaces, 'call' | 'runtime'>): SchedulerClient;
   /** The same for a client. */
   clientFor(client: SimulatedClient): SchedulerClient;
   /** Where a client looks up regions. Rejects with `Unavailable` if no answer comes, or if the scheduler does not know the region. */
@@ -35,13 +39,4 @@ export function schedulerOn(node: SimulatedNode<SchedulerCalls>, timeoutMs: numb
       schedulerCalls((method, request) => client.ask(node, method, method, request as never, timeoutMs)),
     );
   return { node, clientOf, clientFor, regionsFor: (client) => regionsOf(clientFor(client)) };
-}
-
-/** Looks up regions with a client of the scheduler. Rejects with `Unavailable` as it does, and if the scheduler does not know the region. */
-export function regionsOf(scheduler: SchedulerClient): RegionSource {
-  return async (key) => {
-    const found = await scheduler.getRegion(key);
-    if (found === undefined) throw new Unavailable('the scheduler does not know the region of this key');
-    return found.region;
-  };
 }

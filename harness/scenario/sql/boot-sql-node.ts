@@ -1,8 +1,9 @@
+import { regionsOf } from '#cluster/client/region-cache';
 import type { RegionRequests } from '#cluster/client/region-requests';
-import type { StoreConnection } from '#cluster/client/store-connection';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { ModuleScope } from '#harness/scenario/code-source';
-import { type SimulatedScheduler, regionsOf } from '#harness/scenario/scheduler/scheduler-access';
+import type { SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
+import { connectionOf } from '#harness/scenario/store/simulated-connection';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
 import type { NodeHost } from '#sql/catalogue/node-host';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
@@ -15,7 +16,7 @@ import { untilAnswered } from './until-answered';
 const LOCK_TTL_MS = 200;
 
 export interface SqlNodeOptions {
-  readonly scheduler: SimulatedScheduler;
+  readonly scheduler: SchedulerClients;
   readonly times: SchemaTimes;
 }
 
@@ -39,7 +40,7 @@ export async function bootSqlNode(interfaces: NodeInterfaces, code: ModuleScope,
   return { schema, upkeep, host: new Host(schema), code };
 }
 
-function clientOf(interfaces: NodeInterfaces, code: ModuleScope, scheduler: SimulatedScheduler): TransactionClient {
+function clientOf(interfaces: NodeInterfaces, code: ModuleScope, scheduler: SchedulerClients): TransactionClient {
   const { runtime } = interfaces;
   const { RegionRequests: Requests } = code.load<{ RegionRequests: typeof RegionRequests }>('#cluster/client/region-requests');
   const { TransactionClient: Client } = code.load<{ TransactionClient: typeof TransactionClient }>(
@@ -48,13 +49,4 @@ function clientOf(interfaces: NodeInterfaces, code: ModuleScope, scheduler: Simu
   const calls = scheduler.clientOf(interfaces);
   const requests = new Requests({ connection: connectionOf(interfaces), regions: regionsOf(calls), runtime });
   return new Client({ requests, timestamp: () => calls.timestamp(), runtime, lockTtlMs: LOCK_TTL_MS });
-}
-
-function connectionOf({ call }: NodeInterfaces): StoreConnection {
-  return {
-    call: async (storeId, method, request, timeoutMs) => {
-      const outcome = await call(storeId, method, request, timeoutMs);
-      return outcome.kind === 'answered' && outcome.response === 'unknown' ? { kind: 'unknown' } : (outcome as never);
-    },
-  };
 }

@@ -1,5 +1,5 @@
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { SimulatedScheduler } from '#harness/scenario/scheduler/scheduler-access';
+import type { SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { IndexJob } from '#kit/sql/schema';
 import { withTable } from '#kit/sql/schema';
@@ -19,7 +19,7 @@ export const SHORT_TIMES: SchemaTimes = { refreshMs: 50, adoptMs: 500, leaseMs: 
 
 export interface SqlClusterOptions {
   /** Of the stores. */
-  readonly scheduler: SimulatedScheduler;
+  readonly scheduler: SchedulerClients;
   /** What differs from `SHORT_TIMES`, for each node. */
   readonly times: readonly Partial<SchemaTimes>[];
 }

@@ -1,4 +1,5 @@
 import { methodNames } from '#cluster/services/method-table';
+import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
 import { Unavailable } from '#kit/unavailable';
 
@@ -7,11 +8,18 @@ export type SimulatedCalls = {
   [Method in keyof StoreMethods]: (request: StoreMethods[Method]['request']) => Promise<StoreMethods[Method]['response'] | 'unknown'>;
 };
 
-/** @param services have the methods of the store. A call of another method ends the run */
-export function simulatedCalls(...services: readonly Partial<StoreCalls>[]): SimulatedCalls {
+/** @param calls the methods that the store has. A call of another method ends the run */
+export function simulatedCalls(calls: Partial<StoreCalls>): SimulatedCalls {
   const call = (method: keyof StoreMethods) => (request: never) =>
-    (services.find((service) => method in service)![method]!(request) as Promise<unknown>).catch(ifUnknown('unknown'));
+    (calls[method]!(request) as Promise<unknown>).catch(ifUnknown('unknown'));
   return Object.fromEntries(methodNames(STORE_METHODS).map((method) => [method, call(method)])) as unknown as SimulatedCalls;
+}
+
+/** The methods of a member of the replicated scheduler. The response is `unknown` if it is not the scheduler. */
+export function simulatedSchedulerCalls(calls: SchedulerCalls): object {
+  const call = (method: keyof SchedulerCalls) => (request: never) =>
+    (calls[method](request) as Promise<unknown>).catch(ifUnknown('unknown'));
+  return Object.fromEntries(methodNames(SCHEDULER_METHODS).map((method) => [method, call(method)]));
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
+import type { NodeInterfaces } from '#harness/simulation/simulated-node';
 
 import type { StoreGroup } from './store-group';
 
@@ -22,4 +23,14 @@ export class SimulatedConnection implements StoreConnection {
     if (outcome.kind !== 'answered') return outcome;
     return outcome.response === 'unknown' ? { kind: 'unknown' } : { kind: 'answered', response: outcome.response as Response };
   }
+}
+
+/** The connection of a node to the stores. */
+export function connectionOf({ call }: Pick<NodeInterfaces, 'call'>): StoreConnection {
+  return {
+    call: async (storeId, method, request, timeoutMs) => {
+      const outcome = await call(storeId, method, request, timeoutMs);
+      return outcome.kind === 'answered' && outcome.response === 'unknown' ? { kind: 'unknown' } : (outcome as never);
+    },
+  };
 }

@@ -1,14 +1,13 @@
+import { AssembledStore, type AssemblyOptions } from '#cluster/assemble-store';
 import type { RegionSource } from '#cluster/client/region-cache';
+import type * as Coverage from '#cluster/coverage';
+import { GROUP_REGION_ID } from '#cluster/scheduler-group/group-region';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import type { StoreCalls } from '#cluster/services/store-methods';
-import type { KvService } from '#cluster/store/kv-service';
 import type { Store } from '#cluster/store/store';
 import type { StoreConfig } from '#cluster/store/store-config';
 import { wholeRegion } from '#cluster/store/whole-region';
-import type { callsWithChanges } from '#cluster/changes/change-calls';
-import type { SharedStorage, transactionCalls } from '#cluster/transactions/transaction-service';
+import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import type { Engine, EngineSnapshot } from '#kit/engine';
-import type { SchedulerClient } from '#kit/scheduler-client';
 import type { MemTree } from '#kit/engines/mem-tree';
 import type { RaftStatus } from '#kit/raft/state';
 import { printRegion } from '#kit/store/region';
@@ -17,22 +16,30 @@ import type { Message } from '#kit/wire/raft';
 import type { RaftCmdRequest, RaftCmdResponse } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
-import type { SimulatedScheduler } from '#harness/scenario/scheduler/scheduler-access';
+import type { SchedulerClients, SimulatedScheduler } from '#harness/scenario/scheduler/scheduler-access';
 import type { ModuleScope } from '#harness/scenario/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedNode, NodeInterfaces } from '#harness/simulation/simulated-node';
 import { SimulatedTransport } from '#harness/simulation/simulated-transport';
 
 import { IncarnationObserver } from './incarnation-observer';
-import { type SimulatedCalls, ifUnknown, simulatedCalls } from './simulated-calls';
+import { ReplicatedScheduler, type ReplicatedSchedulerOptions } from './replicated-scheduler';
+import { type SimulatedCalls, ifUnknown, simulatedCalls, simulatedSchedulerCalls } from './simulated-calls';
 import { WatchedRegions } from './watched-regions';
 
 /** Greater than the ids of the first regions and their peers. */
 const FIRST_ID = 100;
 
+const NOTICED = purpose('store: does it notice a closed connection');
+
+/** The time for which a store of the production profile collects work before a round. In a process, this is one turn of the event loop. */
+const GATHER_MS = 0.5;
+
 /** A store that runs in the simulation, and its service for clients. */
 export interface KvStoreService extends SimulatedCalls {
   readonly store: Store;
+  readonly assembled: AssembledStore;
   /** Executes an admin command. @returns `undefined` if it is not known whether it took effect */
   admin(command: RaftCmdRequest): Promise<RaftCmdResponse | undefined>;
 }
@@ -49,22 +56,17 @@ export interface StoreGroupOptions {
   readonly onMessage?: MessageListener;
   /** Only if regions can change. Default: the stores have no scheduler. */
   readonly scheduler?: SimulatedScheduler;
+  /** Instead of `scheduler`: the stores replicate the scheduler, as those of a real cluster do. */
+  readonly replicatedScheduler?: ReplicatedSchedulerOptions;
   /** Whether the stores answer the requests of transactions (lab4). Default: false. */
   readonly transactions?: boolean;
   /** Whether they also answer the requests of change feeds (lab6c). Default: false. */
   readonly changes?: boolean;
-  /** What their transactions know about the storage. Default: what is graded. */
-  readonly storage?: SharedStorage;
+  readonly storage?: Pick<AssemblyOptions, 'readsLocally' | 'cachedKeys'>;
+  /** Loads the coprocessor of an incarnation. Default: the stores have none. */
+  readonly coprocessor?: (code: ModuleScope) => Coprocessor;
   /** Is called with the data that a store has whenever it opens a reader. */
   readonly onReader?: (storeId: number, data: MemTree) => void;
-}
-
-function loadTransactionCalls(code: ModuleScope): typeof transactionCalls {
-  return code.load<{ transactionCalls: typeof transactionCalls }>('#cluster/transactions/transaction-service').transactionCalls;
-}
-
-function loadCallsWithChanges(code: ModuleScope): typeof callsWithChanges {
-  return code.load<{ callsWithChanges: typeof callsWithChanges }>('#cluster/changes/change-calls').callsWithChanges;
 }
 
 /** Is called for each message between stores: before it leaves a store, and before its peer receives it. */
@@ -78,6 +80,7 @@ export class StoreGroup {
   readonly stores: readonly KvStore[];
   readonly regions: readonly Region[];
   private readonly watched: WatchedRegions;
+  private readonly replicated: ReplicatedScheduler | undefined;
   private readonly incarnations: number[] = [];
   private lastId = FIRST_ID;
 
@@ -90,41 +93,61 @@ export class StoreGroup {
     this.stores.forEach(({ actor }, i) => context.simulation.note(actor, 'subject', () => ({ name: `store ${i + 1}`, kind: 'store' })));
     const { invariants = [], config } = options;
     this.watched = new WatchedRegions(context, this.stores, this.regions, config?.changesRegions ?? false, invariants);
+    this.replicated = options.replicatedScheduler && new ReplicatedScheduler(context, this.stores, options.replicatedScheduler);
+    if (this.isProduction) for (const store of this.stores) store.onCrash(() => this.closeConnections(store));
     context.describeProgress = () => this.describe();
+  }
+
+  /** `undefined` if the stores have no scheduler. */
+  get scheduler(): SchedulerClients | undefined {
+    return this.replicated ?? this.options.scheduler;
+  }
+
+  private get isProduction(): boolean {
+    return this.options.config?.profile === 'production';
   }
 
   private async boot(interfaces: NodeInterfaces, code: ModuleScope): Promise<KvStoreService> {
     const { address: storeId, engine, runtime } = interfaces;
     const { simulation } = this.context;
-    const { Store: StoreClass } = code.load<{ Store: typeof Store }>('#cluster/store/store');
-    const { KvService: Service } = code.load<{ KvService: typeof KvService }>('#cluster/store/kv-service');
     const incarnation = (this.incarnations[storeId] = (this.incarnations[storeId] ?? 0) + 1);
     this.checkDisk(storeId, `store ${storeId} at its start`);
-    const observer = new IncarnationObserver(simulation, storeId, this.watched, this.hasManyRegions, () => interfaces.isAlive());
+    if (this.isProduction) code.load<typeof Coverage>('#cluster/coverage').onCover((point) => this.context.cover(point));
     const transport = new SimulatedTransport(interfaces.messages, runtime, incarnation, {
-      receive: (messages) => this.receive(store, storeId, messages),
+      receive: (messages) => this.receive(assembled, storeId, messages),
       sending: (message) => this.checkSending(storeId, message),
       namesRegions: this.hasManyRegions,
     });
-    const config = { ...this.options.config, clusterId: 1, storeId, regions: structuredClone(this.regions) };
-    const scheduler = this.options.scheduler?.clientOf(interfaces);
-    const store: Store = new StoreClass(config, {
+    const assembled: AssembledStore = new AssembledStore(code, this.assemblyOptions(storeId, code), {
       engine: this.observed(storeId, engine),
       runtime,
       transport: transport.facade(),
-      scheduler,
+      scheduler: this.replicated?.clientOf(interfaces, () => store.schedulerRestarted()) ?? this.options.scheduler?.clientOf(interfaces),
       failed: (error) => simulation.failWith(error),
-      observer,
+      observer: new IncarnationObserver(simulation, storeId, this.watched, this.hasManyRegions, () => interfaces.isAlive()),
+      gather: () => runtime.sleep(GATHER_MS),
+      member: this.replicated?.memberOn(interfaces),
     });
-    await store.start();
+    const { store, group } = assembled;
+    const calls = simulatedCalls(await assembled.start());
     const admin = (command: RaftCmdRequest) => store.execute(command).then(({ response }) => response, ifUnknown(undefined));
-    return { store, ...simulatedCalls(new Service(store), this.transactionCalls(store, code, scheduler)), admin };
+    return { store, assembled, ...calls, ...(group && simulatedSchedulerCalls(group.calls)), admin };
   }
 
-  private transactionCalls(store: Store, code: ModuleScope, scheduler: SchedulerClient | undefined): Partial<StoreCalls> {
-    const { transactions = false, changes = false, storage } = this.options;
-    if (!transactions) return {};
-    return (changes ? loadCallsWithChanges(code) : loadTransactionCalls(code))(store, scheduler, storage);
+  private assemblyOptions(storeId: number, code: ModuleScope): AssemblyOptions {
+    const { config, transactions = false, changes = false, storage, coprocessor } = this.options;
+    return {
+      config: { ...config, clusterId: 1, storeId, regions: structuredClone(this.regions) },
+      serves: transactions ? (changes ? 'changes' : 'transactions') : 'raw',
+      coprocessor: coprocessor?.(code),
+      ...storage,
+    };
+  }
+
+  /** If a process ends, its system closes its connections. If a machine loses its power, nobody is told. */
+  private closeConnections({ id, incarnations }: KvStore): void {
+    if (this.context.simulation.choices.choose(NOTICED, id, incarnations, 2) === 0) return;
+    for (const other of this.stores) other.notify((service) => service.assembled.disconnected(id));
   }
 
   private observed(storeId: number, engine: Engine): Engine {
@@ -139,21 +162,25 @@ export class StoreGroup {
 
   /** Where a client looks up regions: the scheduler, or without one the newest states of the regions. */
   regionsFor(client: SimulatedClient): RegionSource {
-    return this.options.scheduler?.regionsFor(client) ?? ((key) => Promise.resolve(this.regionOf(key)));
+    return this.scheduler?.regionsFor(client) ?? ((key) => Promise.resolve(this.regionOf(key)));
   }
 
   private get hasManyRegions(): boolean {
     return this.watched.map.changesRegions || this.regions.length > 1;
   }
 
-  private receive(store: Store, storeId: number, messages: readonly RaftMessage[]): void {
+  private receive(store: AssembledStore, storeId: number, messages: readonly RaftMessage[]): void {
     for (const { message } of messages) if (message !== undefined) this.options.onMessage?.receiving?.(storeId, message);
     store.receive(messages);
   }
 
   private checkSending(storeId: number, message: RaftMessage): void {
     if (message.message !== undefined) this.options.onMessage?.sending?.(storeId, message.message);
-    this.watched.checkSending(this.stores[storeId - 1]!.service?.store.peer(message.regionId), message);
+    const { store, group } = this.stores[storeId - 1]!.service?.assembled ?? {};
+    const isOfScheduler = this.replicated !== undefined && message.regionId === GROUP_REGION_ID;
+    const [watched, peer] = isOfScheduler ? [this.replicated.watched, group?.peer] : [this.watched, store?.peer(message.regionId)];
+    if (this.isProduction && peer !== undefined) watched.sendsEarly(peer, message);
+    watched.checkSending(peer, message);
   }
 
   /** Checks that a store's disk agrees with the committed entries. @param who names the store in messages */

@@ -7,6 +7,7 @@ import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import type { RegionMap } from '#harness/checkers/store/region-map';
 import { check } from '#harness/scenario/check';
+import type { Entry } from '#kit/wire/raft';
 
 /** Checks the invariants of one region. The nodes of its Raft group are its peers, identified by the peers' ids. */
 export class WatchedRegion {
@@ -40,6 +41,10 @@ export class WatchedRegion {
     let incarnation = this.incarnations.get(peer);
     if (incarnation === undefined) this.incarnations.set(peer, (incarnation = ++this.created));
     return incarnation;
+  }
+
+  sendsEntries(state: Readonly<RaftState>, entries: readonly Entry[]): void {
+    this.watcher.sendsEntries(state, entries);
   }
 
   /** An invariant of the simulation. */

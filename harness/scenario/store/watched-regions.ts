@@ -22,6 +22,9 @@ import { WatchedRegion } from './watched-region';
 /** The log of a peer that was never on a disk. */
 const NO_LOG: DurableLog = { hardState: () => ({ term: 0, vote: 0, commit: 0 }), lastIndex: 0, termAt: () => undefined, has: () => false };
 
+/** A disk of a store. */
+type WatchedDisk = Pick<SimulatedNode<unknown>, 'id' | 'actor' | 'disk'>;
+
 /** Checks all regions of a cluster, and the disks of its stores. Regions appear, move and change during the run. */
 export class WatchedRegions {
   readonly map: RegionMap;
@@ -38,7 +41,7 @@ export class WatchedRegions {
 
   constructor(
     private readonly context: Pick<ScenarioContext, 'simulation' | 'cover'>,
-    stores: readonly SimulatedNode<unknown>[],
+    stores: readonly WatchedDisk[],
     regions: readonly Region[],
     changesRegions: boolean,
     private readonly invariants: readonly RaftInvariant[],
@@ -49,7 +52,7 @@ export class WatchedRegions {
     context.simulation.invariant(() => this.check());
   }
 
-  private watchDisk(store: SimulatedNode<unknown>, regions: readonly Region[]): StoreDisk {
+  private watchDisk(store: WatchedDisk, regions: readonly Region[]): StoreDisk {
     const disk = new StoreDisk(store.id, store.disk, this.map, regions, (record, before) => this.recordChanged(store, record, before));
     store.disk.onWritten = (batch: WriteBatch) => {
       disk.written(batch);
@@ -96,6 +99,11 @@ export class WatchedRegions {
     this.regionOf(peer.regionId).checkAcknowledged(store, peer, proposal);
   }
 
+  /** In the production profile, a leader sends entries before they are durable, and before the event ends in which it has created them. */
+  sendsEarly(peer: ObservedPeer, { message }: RaftMessage): void {
+    if (message?.msgType === MessageType.MsgAppend) this.regionOf(peer.regionId).sendsEntries(peer.inspect(), message.entries);
+  }
+
   /** Checks a message that a peer sends. */
   checkSending(peer: ObservedPeer | undefined, { regionId, fromPeer, message }: RaftMessage): void {
     if (message === undefined) return;
@@ -115,7 +123,7 @@ export class WatchedRegions {
     );
   }
 
-  private recordChanged(store: SimulatedNode<unknown>, { region, isTombstone }: RegionRecord, before: RegionRecord | undefined): void {
+  private recordChanged(store: WatchedDisk, { region, isTombstone }: RegionRecord, before: RegionRecord | undefined): void {
     const own = peerOnStore(isTombstone ? (before?.region ?? region) : region, store.id)?.id;
     if (own !== undefined && isTombstone) this.removed.add(own);
     this.cover(region, isTombstone, before);

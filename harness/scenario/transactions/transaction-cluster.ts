@@ -1,5 +1,5 @@
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
-import type { SimulatedScheduler } from '#harness/scenario/scheduler/scheduler-access';
+import type { SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 
 import type { RequestLog } from './request-log';
@@ -8,9 +8,9 @@ import type { TransactionLog } from './transaction-log';
 /** Stores and a scheduler for transactions, and what clients do with them. */
 export interface TransactionCluster {
   readonly group: StoreGroup;
-  readonly scheduler: SimulatedScheduler;
+  readonly scheduler: SchedulerClients;
   readonly log: TransactionLog;
   readonly requests: RequestLog;
   /** See `TransactionOptions`. */
-  readonly options: Pick<TransactionOptions, 'lockTtlMs' | 'lifetimeMs' | 'usesAsyncCommit' | 'usesOnePhaseCommit'>;
+  readonly options: Pick<TransactionOptions, 'lockTtlMs' | 'lifetimeMs' | 'usesAsyncCommit' | 'usesOnePhaseCommit' | 'keyPrefix'>;
 }

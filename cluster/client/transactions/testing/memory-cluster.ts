@@ -6,7 +6,7 @@ import { TimestampOracle } from '#cluster/scheduler/timestamp-oracle';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
 import { MemoryStore } from '#cluster/transactions/memory-store';
 import { callsWithChanges } from '#cluster/changes/change-calls';
-import type { SharedStorage } from '#cluster/transactions/transaction-service';
+import type { TransactionServiceOptions } from '#cluster/transactions/transaction-service';
 import type { MessageCodec } from '#cluster/services/method-table';
 import { composeTimestamp } from '#kit/timestamp';
 import { Unavailable } from '#kit/unavailable';
@@ -38,7 +38,7 @@ export class MemoryCluster implements StoreConnection {
   private constructor(
     readonly store: MemoryStore,
     hasScheduler: boolean,
-    storage?: SharedStorage,
+    storage?: TransactionServiceOptions,
   ) {
     this.service = callsWithChanges(store.asStore(), hasScheduler ? { timestamp: () => this.storeTimestamp() } : undefined, storage);
     this.oracle = new TimestampOracle(new DurableBound<number>(0, async () => undefined), 1_000, () => this.clock.now());
@@ -49,7 +49,7 @@ export class MemoryCluster implements StoreConnection {
    * @param hasScheduler whether the store can get timestamps
    * @param storage see `transactionCalls`
    */
-  static async started(bounds: readonly string[] = [], hasScheduler = true, storage?: SharedStorage): Promise<MemoryCluster> {
+  static async started(bounds: readonly string[] = [], hasScheduler = true, storage?: TransactionServiceOptions): Promise<MemoryCluster> {
     return new MemoryCluster(await MemoryStore.started(bounds), hasScheduler, storage);
   }
 

@@ -1,6 +1,8 @@
 import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { type NodeChange, type NodeView, entryAt, lastIndexOf } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import type { RaftState } from '#kit/raft/state';
+import type { Entry } from '#kit/wire/raft';
 
 /** Only the leader of a term creates entries of this term. All other nodes receive them. */
 export class EntryOrigin implements RaftInvariant {
@@ -20,6 +22,10 @@ export class EntryOrigin implements RaftInvariant {
     }
   }
 
+  sendsEntries(sender: Readonly<RaftState>, entries: readonly Entry[]): void {
+    for (const { index, term } of entries) if (mayCreate(sender, term)) (this.known[index] ??= new Set()).add(term);
+  }
+
   /** A leader that crashed when it had sent the entry has it on its disk. */
   private checkReceived({ node, role, term: nodeTerm, members }: NodeView, index: number, term: number): void {
     if (members.some((member) => member !== node && this.durable(member).has(index, term))) return;
@@ -28,6 +34,6 @@ export class EntryOrigin implements RaftInvariant {
   }
 }
 
-function mayCreate({ role, term }: NodeView, termOfEntry: number): boolean {
+function mayCreate({ role, term }: Pick<NodeView, 'role' | 'term'>, termOfEntry: number): boolean {
   return role === 'leader' && term === termOfEntry;
 }

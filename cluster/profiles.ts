@@ -1,17 +1,26 @@
-import type { StoreConfig } from './store-config';
+/**
+ * The two profiles of a store.
+ *
+ * - `course`: the plain store with which the labs are graded. Its traces are frozen, because replay files and recorded seeds depend on them.
+ * - `production`: the store of `typekv cluster`. It adds the optimizations in `production/`, and is tested by `typekv soak --part production`.
+ *
+ * The features of Raft are a separate choice: they depend on the parts that a solution has.
+ */
+export type Profile = 'course' | 'production';
 
-/** What the stores of a real cluster do, and those of the graded simulation do not: its runs must stay the same. */
-const OF_PROCESSES = {
-  waitsForSplits: true,
-  earlyHeartbeats: true,
-  limitsLargeCommands: true,
-  joinsWrites: true,
-  parallelWrites: true,
-  measuresLate: true,
-} as const satisfies Partial<StoreConfig>;
+/** The extensions of the Raft paper that a store uses. See `StoreConfig`. */
+export interface RaftFeatures {
+  readonly preVote: boolean;
+  readonly readsWithoutLog: boolean;
+  readonly jointConsensus: boolean;
+  readonly hasLearners: boolean;
+}
 
-/** What production systems add to the Raft of the paper. */
-export type RaftFeatures = Required<Pick<StoreConfig, 'preVote' | 'readsWithoutLog' | 'jointConsensus' | 'hasLearners'>>;
+/** The fields of `StoreConfig` that all stores of a real cluster have. */
+export interface ProductionConfig extends RaftFeatures {
+  readonly profile: 'production';
+  readonly electionTicks?: number;
+}
 
 /** The Raft of the paper, or with what production systems add. */
 export const RAFT_KINDS = ['basic', 'production'] as const;
@@ -48,6 +57,6 @@ const OF_ONE_REGION = raftFeatures('production', { changesRegions: false, readsW
 const PATIENT_ELECTION_TICKS = 20;
 
 /** @param features default: those of production systems that a cluster with one region can use */
-export function realStore(features: RaftFeatures = OF_ONE_REGION): Partial<StoreConfig> & RaftFeatures {
-  return { ...OF_PROCESSES, ...(features.preVote && { electionTicks: PATIENT_ELECTION_TICKS }), ...features };
+export function productionConfig(features: RaftFeatures = OF_ONE_REGION): ProductionConfig {
+  return { profile: 'production', ...(features.preVote && { electionTicks: PATIENT_ELECTION_TICKS }), ...features };
 }

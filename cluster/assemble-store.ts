@@ -1,0 +1,179 @@
+/**
+ * Builds a store from its pieces. This is the only place that does so: the process of `typekv cluster` and the simulation both call it, and differ
+ * only in the environment that they pass (disk, network, clock).
+ */
+import type { Engine } from '#kit/engine';
+import type { SchedulerClient } from '#kit/scheduler-client';
+import type { RaftMessage } from '#kit/wire/raft-server';
+
+import type * as ChangeCalls from './changes/change-calls';
+import type * as RegionRequestsFile from './client/region-requests';
+import { regionsOf } from './client/region-cache';
+import type { StoreConnection } from './client/store-connection';
+import type * as GarbageCollectorFile from './client/transactions/garbage-collector';
+import type { RaftFeatures } from './profiles';
+import type * as SchedulerFile from './scheduler/scheduler';
+import { GROUP_REGION_ID, groupSize } from './scheduler-group/group-region';
+import type * as GroupFile from './scheduler-group/scheduler-group';
+import type { StoreCalls } from './services/store-methods';
+import type * as KvServiceFile from './store/kv-service';
+import { withRegionOfKey } from './store/region-of-key';
+import type * as StoreFile from './store/store';
+import type { StoreConfig } from './store/store-config';
+import type { StoreObserver } from './store/store-observer';
+import type { Coprocessor } from './transactions/coprocessor';
+import { RAW_KEYS_END, TRANSACTION_PREFIX } from './transactions/key-ranges';
+import type * as KnownVersionsFile from './transactions/known-versions';
+import type * as TransactionService from './transactions/transaction-service';
+import type * as VersionCacheFile from './transactions/version-cache';
+
+/** The modules of one store, linked with the parts of one solution. They are loaded by name, so that a store of lab2 loads nothing of lab4. */
+export interface StoreCode {
+  load<Exports>(name: string): Exports;
+}
+
+export interface AssemblyOptions {
+  readonly config: StoreConfig;
+  /** The requests that the store serves. Each value includes those before it. */
+  readonly serves: 'raw' | 'transactions' | 'changes';
+  /** Runs pieces of SQL queries next to the data. Default: none. */
+  readonly coprocessor?: Coprocessor | undefined;
+  /** See `TransactionServiceOptions`. */
+  readonly readsLocally?: boolean | undefined;
+  /** The capacity of the version cache, in keys. Default: see `KnownVersions`. */
+  readonly cachedKeys?: number | undefined;
+}
+
+export interface AssemblyEnvironment extends StoreFile.StoreEnvironment {
+  /** Only if the stores replicate the scheduler. Each store can then become a member of its Raft group. */
+  readonly member?: SchedulerMember | undefined;
+}
+
+/** A store's share of the replicated scheduler. */
+export interface SchedulerMember
+  extends
+    Pick<GroupFile.SchedulerGroupOptions, 'wasInitialized' | 'scheduler'>,
+    Pick<GroupFile.SchedulerGroupEnvironment, 'engine' | 'wallClock' | 'elected'> {
+  /** The ids of the stores with which the cluster was created. */
+  readonly founders: readonly number[];
+  readonly raft?: RaftFeatures | undefined;
+  readonly observer?: StoreObserver;
+  /** Connects the garbage collector to the stores. */
+  connect(): StoreConnection & { close?(): void };
+  /** See `TransactionOptions`. */
+  readonly lifetimeMs?: number;
+}
+
+/** A store with its services. Call `start`, then pass it what arrives from the network. */
+export class AssembledStore {
+  readonly store: StoreFile.Store;
+  /** `undefined` unless the stores replicate the scheduler. */
+  readonly group: GroupFile.SchedulerGroup | undefined;
+
+  constructor(
+    private readonly code: StoreCode,
+    private readonly options: AssemblyOptions,
+    private readonly environment: AssemblyEnvironment,
+  ) {
+    const { Store } = code.load<typeof StoreFile>('#cluster/store/store');
+    const { engine, member, gather } = environment;
+    this.store = new Store(options.config, {
+      ...environment,
+      engine: this.isProduction ? this.withVersionCache(engine) : engine,
+      gather: this.isProduction ? gather : undefined,
+    });
+    this.group = member && this.schedulerGroup(member, Store);
+  }
+
+  /** Opens the disks. @returns the requests of clients. @throws what `Store.start` throws */
+  async start(): Promise<Partial<StoreCalls>> {
+    await (this.group === undefined ? this.store.start() : Promise.all([this.store.start(), this.group.start()]));
+    return { ...this.rawCalls(), ...this.transactionCalls() };
+  }
+
+  /** Raft messages that arrived together. */
+  receive(messages: readonly RaftMessage[]): void {
+    const isOfGroup = ({ regionId }: RaftMessage): boolean => regionId === GROUP_REGION_ID;
+    if (this.group === undefined || !messages.some(isOfGroup)) return this.store.receive(messages);
+    this.group.receive(messages.filter(isOfGroup));
+    if (!messages.every(isOfGroup)) this.store.receive(messages.filter((message) => !isOfGroup(message)));
+  }
+
+  /** See `Store.disconnected`. */
+  disconnected(storeId: number): void {
+    this.store.disconnected(storeId);
+    this.group?.disconnected(storeId);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.store.stop(), this.group?.stop()]);
+  }
+
+  private get isProduction(): boolean {
+    return this.options.config.profile === 'production';
+  }
+
+  private withVersionCache(engine: Engine): Engine {
+    const { VersionCache } = this.code.load<typeof VersionCacheFile>('#cluster/transactions/version-cache');
+    const { KnownVersions } = this.code.load<typeof KnownVersionsFile>('#cluster/transactions/known-versions');
+    return new VersionCache(engine, RAW_KEYS_END, new KnownVersions(this.options.cachedKeys));
+  }
+
+  /** In production, raw keys and the keys of transactions have separate ranges. A graded test uses only one of the two. */
+  private rawCalls(): Partial<StoreCalls> {
+    const { KvService } = this.code.load<typeof KvServiceFile>('#cluster/store/kv-service');
+    if (this.isProduction) return withRegionOfKey(new KvService(this.store, RAW_KEYS_END), this.store);
+    const service = new KvService(this.store);
+    return {
+      rawGet: (request) => service.rawGet(request),
+      rawPut: (request) => service.rawPut(request),
+      rawDelete: (request) => service.rawDelete(request),
+      rawScan: (request) => service.rawScan(request),
+    };
+  }
+
+  private transactionCalls(): Partial<StoreCalls> {
+    const { serves, config, coprocessor, readsLocally } = this.options;
+    if (serves === 'raw') return {};
+    const makeCalls =
+      serves === 'changes'
+        ? this.code.load<typeof ChangeCalls>('#cluster/changes/change-calls').callsWithChanges
+        : this.code.load<typeof TransactionService>('#cluster/transactions/transaction-service').transactionCalls;
+    const rawEnd = this.isProduction ? RAW_KEYS_END : undefined;
+    return makeCalls(this.store, this.environment.scheduler, { profile: config.profile, rawEnd, coprocessor, readsLocally });
+  }
+
+  /** The member that leads the group is the scheduler. It also runs the garbage collector, so that only one store collects at a time. */
+  private schedulerGroup(member: SchedulerMember, Store: typeof StoreFile.Store): GroupFile.SchedulerGroup {
+    const { SchedulerGroup } = this.code.load<typeof GroupFile>('#cluster/scheduler-group/scheduler-group');
+    const { Scheduler } = this.code.load<typeof SchedulerFile>('#cluster/scheduler/scheduler');
+    const { runtime, transport, failed, scheduler: client } = this.environment;
+    const { founders, wasInitialized, scheduler, raft, engine, wallClock, observer } = member;
+    const elected = (): (() => void) => {
+      const ends = [member.elected?.(), this.collectGarbage(member, client!)];
+      return () => ends.forEach((end) => end?.());
+    };
+    return new SchedulerGroup(
+      { storeId: this.options.config.storeId, founders: founders.slice(0, groupSize(founders.length)), wasInitialized, scheduler, raft },
+      { Store, Scheduler },
+      { engine, runtime, transport, failed, wallClock, observer, elected },
+    );
+  }
+
+  /** @returns stops the collector */
+  private collectGarbage(member: SchedulerMember, scheduler: SchedulerClient): () => void {
+    const { RegionRequests } = this.code.load<typeof RegionRequestsFile>('#cluster/client/region-requests');
+    const { GarbageCollector } = this.code.load<typeof GarbageCollectorFile>('#cluster/client/transactions/garbage-collector');
+    const { runtime } = this.environment;
+    const { lifetimeMs } = member;
+    const connection = member.connect();
+    const requests = new RegionRequests({ connection, regions: regionsOf(scheduler), runtime });
+    const timestamp = (): Promise<bigint> => scheduler.timestamp();
+    const options = { requests, runtime, timestamp, keyPrefix: TRANSACTION_PREFIX, ...(lifetimeMs !== undefined && { lifetimeMs }) };
+    const stop = new GarbageCollector(options, scheduler).start((message) => runtime.log(message));
+    return () => {
+      stop();
+      connection.close?.();
+    };
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * Coverage points of the production profile. An optimization that never runs in the simulation is not tested by it, however many seeds pass. So each
+ * one reports here when it takes effect, and the production suite fails unless its seeds reach every point.
+ */
+export const COVERAGE_POINTS = [
+  'writes were batched into one entry',
+  'a batch of writes was refused, and its writes were repeated one by one',
+  'an append was sent before its entries were durable',
+  'a round needed no sync',
+  'a heartbeat did not wait for the disk',
+  'a heartbeat response did not wait for the disk',
+  'a large command waited for others',
+  'a new peer waited for a split instead of a snapshot',
+  'a closed connection started an election',
+  'a region hibernated',
+  'a read was answered without the log',
+  'an update read the local data of the leader',
+  'a read ran while the leadership was confirmed',
+  'a request read ahead',
+  'versions were found in the cache',
+  'the key filter knew that a key has no versions',
+  'versions were evicted from the cache',
+  'old versions were collected',
+] as const;
+
+export type CoveragePoint = (typeof COVERAGE_POINTS)[number];
+
+let listener: ((point: CoveragePoint) => void) | undefined;
+
+/** Does nothing in a real process. */
+export function cover(point: CoveragePoint): void {
+  listener?.(point);
+}
+
+/** Called by the simulation, in which each node has its own instance of this module. */
+export function onCover(listen: (point: CoveragePoint) => void): void {
+  listener = listen;
+}
