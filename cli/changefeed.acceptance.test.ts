@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import { freePorts } from '#cluster/processes/free-ports';
-import { LocalCluster } from '#cluster/processes/local-cluster';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
 import { bytesOf, textOf } from '#kit/bytes';
 
 import { EXIT } from './exit-codes';

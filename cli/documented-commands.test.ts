@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { PART_FOLDERS } from '#kit/parts';
 
 import { buildSite } from '#docs/site/build-site';

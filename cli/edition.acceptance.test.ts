@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 
 import { chromium } from 'playwright-core';
 
-import { freePorts } from '#cluster/processes/free-ports';
+import { freePorts } from '#server/supervisor/free-ports';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
@@ -55,7 +55,7 @@ describe('a new project', () => {
   });
 
   test('every module that a file of the package imports or loads is installed', () => {
-    const folders = /^(?:browser|cli|cluster|docs.site|grader|harness|kit|releases|sql|tools)\/.*\.[jt]s$/;
+    const folders = /^(?:browser|cli|cluster|docs.site|grader|harness|kit|releases|server|sql|tools)\/.*\.[jt]s$/;
     const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => folders.test(name));
     // A `require` in a function is not listed: commands use it for what only a checkout has.
     const imports = /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/gm;

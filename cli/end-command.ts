@@ -1,4 +1,4 @@
-import { outputWritten } from '#cluster/processes/process-output';
+import { outputWritten } from '#server/store-process/process-output';
 import { isWriteError, reasonOf } from '#grader/file-error';
 
 import { EXIT, type ExitCode } from './exit-codes';

@@ -5,10 +5,10 @@ import { createReadStream, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { MAX_MESSAGE_BYTES } from '#cluster/grpc/limits';
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import { readClusterFile } from '#cluster/processes/cluster-file';
-import { freePorts } from '#cluster/processes/free-ports';
+import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { readClusterFile } from '#server/directory/cluster-file';
+import { freePorts } from '#server/supervisor/free-ports';
 import { bytesOf } from '#kit/bytes';
 
 import { EXIT } from './exit-codes';

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { freePorts } from '#cluster/processes/free-ports';
-import { LocalCluster } from '#cluster/processes/local-cluster';
-import { StoreChanges } from '#cluster/processes/store-changes';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
+import { StoreChanges } from '#server/supervisor/store-changes';
 
 import { storeProgram } from './store-program';
 

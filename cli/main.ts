@@ -1,6 +1,6 @@
 import { type Command, CommanderError } from 'commander';
 
-import { guardOutput } from '#cluster/processes/process-output';
+import { guardOutput } from '#server/store-process/process-output';
 import { isFileError, reasonOf } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
 import { currentWords } from '#releases/renamed';

@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { IS_INSTALLED } from '#grader/root';
-import type { TestTexts } from '#grader/run/plan';
+import type { TestTexts } from '#grader/run/plan/plan';
 
 /** `--solution`: the same in all commands, with another default. */
 export function solutionOption(defaultValue: 'labs' | 'reference'): Option {

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import { freePorts } from '#cluster/processes/free-ports';
-import { LocalCluster } from '#cluster/processes/local-cluster';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
 import { PROJECT_ROOT } from '#grader/root';
 import { bytesOf } from '#kit/bytes';
 

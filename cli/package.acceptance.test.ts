@@ -9,7 +9,7 @@ import { dirname, join, relative } from 'node:path';
 
 import { unzipSync } from 'fflate';
 
-import { freePorts } from '#cluster/processes/free-ports';
+import { freePorts } from '#server/supervisor/free-ports';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { EXIT } from './exit-codes';

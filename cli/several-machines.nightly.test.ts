@@ -7,8 +7,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { connect, textOf } from '#cluster/database/connect';
-import type { ClusterStatus } from '#cluster/processes/cluster-status';
+import { connect, textOf } from '#server/connect/connect';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { type Ended, ended } from './testing/run-typekv';

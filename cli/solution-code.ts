@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { hasStubs } from '#grader/next/find-stub';
 import { PROJECT_ROOT } from '#grader/root';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import type { ModuleScope } from '#harness/scenario/code-source';

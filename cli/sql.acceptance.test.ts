@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { freePorts } from '#cluster/processes/free-ports';
+import { freePorts } from '#server/supervisor/free-ports';
 import { PROJECT_ROOT } from '#grader/root';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { printTable } from '#sql/testing/print-table';

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import type { ClusterStatus, RegionStatus } from '#cluster/processes/cluster-status';
-import { freePorts } from '#cluster/processes/free-ports';
-import { LocalCluster } from '#cluster/processes/local-cluster';
+import { ClusterClient } from '#server/connect/cluster-client';
+import type { ClusterStatus, RegionStatus } from '#server/supervisor/cluster-status';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
 import type { RaftKind } from '#cluster/profiles';
 import { bytesOf } from '#kit/bytes';
 

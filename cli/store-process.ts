@@ -1,10 +1,10 @@
 /** The program of a store process: a store with the code of a solution, loaded in the same way as for a grade. */
 import './reuse-writers';
 
-import { serveStoreProcess } from '#cluster/processes/serve-store-process';
-import type { ProcessCode } from '#cluster/processes/running-store';
-import type { StoreProcessOptions } from '#cluster/processes/store-messages';
-import { SQL_PREFIX } from '#cluster/transactions/key-ranges';
+import { serveStoreProcess } from '#server/store-process/serve-store-process';
+import type { ProcessCode } from '#server/store-process/running-store';
+import type { StoreProcessOptions } from '#server/store-process/store-messages';
+import { SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { PROJECT_ROOT } from '#grader/root';
 import { sqlModules } from '#cli/sql/sql-code';

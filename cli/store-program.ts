@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 
-import type { StoreProgram } from '#cluster/processes/store-process';
+import type { StoreProgram } from '#server/supervisor/supervised-store';
 import { PARTS } from '#kit/parts';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
-import { assumedParts } from '#grader/run/plan';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { assumedParts } from '#grader/run/plan/plan';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { hasStubs } from '#grader/next/find-stub';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';

@@ -6,10 +6,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import { readClusterFile } from '#cluster/processes/cluster-file';
-import type { ClusterStatus } from '#cluster/processes/cluster-status';
-import { freePorts } from '#cluster/processes/free-ports';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { readClusterFile } from '#server/directory/cluster-file';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { freePorts } from '#server/supervisor/free-ports';
 import { expectAscending, requestAll } from '#cluster/scheduler/testing/timestamp-clients';
 import { Unavailable } from '#kit/unavailable';
 

@@ -16,16 +16,16 @@ import type * as SchedulerFile from './scheduler/scheduler';
 import { GROUP_REGION_ID, groupSize } from './scheduler-group/group-region';
 import type * as GroupFile from './scheduler-group/scheduler-group';
 import type { StoreCalls } from './services/store-methods';
-import type * as KvServiceFile from './store/kv-service';
-import { withRegionOfKey } from './store/region-of-key';
+import type * as KvServiceFile from './store/service/kv-service';
+import { withRegionOfKey } from './store/service/region-of-key';
 import type * as StoreFile from './store/store';
 import type { StoreConfig } from './store/store-config';
 import type { StoreObserver } from './store/store-observer';
 import type { Coprocessor } from './transactions/coprocessor';
-import { RAW_KEYS_END, TRANSACTION_PREFIX } from './transactions/key-ranges';
-import type * as KnownVersionsFile from './transactions/known-versions';
+import { RAW_KEYS_END, TRANSACTION_PREFIX } from './keys/key-ranges';
+import type * as KnownVersionsFile from './production/known-versions';
 import type * as TransactionService from './transactions/transaction-service';
-import type * as VersionCacheFile from './transactions/version-cache';
+import type * as VersionCacheFile from './production/version-cache';
 
 /** The modules of one store, linked with the parts of one solution. They are loaded by name, so that a store of lab2 loads nothing of lab4. */
 export interface StoreCode {
@@ -114,14 +114,14 @@ export class AssembledStore {
   }
 
   private withVersionCache(engine: Engine): Engine {
-    const { VersionCache } = this.code.load<typeof VersionCacheFile>('#cluster/transactions/version-cache');
-    const { KnownVersions } = this.code.load<typeof KnownVersionsFile>('#cluster/transactions/known-versions');
+    const { VersionCache } = this.code.load<typeof VersionCacheFile>('#cluster/production/version-cache');
+    const { KnownVersions } = this.code.load<typeof KnownVersionsFile>('#cluster/production/known-versions');
     return new VersionCache(engine, RAW_KEYS_END, new KnownVersions(this.options.cachedKeys));
   }
 
   /** In production, raw keys and the keys of transactions have separate ranges. A graded test uses only one of the two. */
   private rawCalls(): Partial<StoreCalls> {
-    const { KvService } = this.code.load<typeof KvServiceFile>('#cluster/store/kv-service');
+    const { KvService } = this.code.load<typeof KvServiceFile>('#cluster/store/service/kv-service');
     if (this.isProduction) return withRegionOfKey(new KvService(this.store, RAW_KEYS_END), this.store);
     const service = new KvService(this.store);
     return {

@@ -18,8 +18,8 @@ import { hasCurrentTerm, isIgnored, PRE_VOTE_MESSAGES, startElection, tick, tick
 import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/handle-message';
 import { learnCommitted } from './raft/learn-committed';
 import { type Quorum, quorumOf } from './raft/quorum';
-import { fixFields } from './store/fix-fields';
-import { earlyAppends } from './store/parallel-writes';
+import { fixFields } from './raft/fix-fields';
+import { earlyAppends } from './production/parallel-writes';
 
 /**
  * Hosts the parts of Raft: passes ticks, messages and proposals to the functions of the parts, and collects their effects. Only this file and the folder `raft/`

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
-import { TestAuthority } from '#cluster/grpc/testing/certificates';
+import { TestAuthority } from '#server/grpc/testing/certificates';
 
 import { SqlServer, type SqlServerOptions } from './server';
 import { memoryData } from './testing/memory-sql';

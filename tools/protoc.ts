@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { THIS_SYSTEM } from '#cluster/processes/system/system';
+import { THIS_SYSTEM } from '#server/system/system';
 
 /** One run of protoc. */
 export interface Generation {

@@ -2,7 +2,7 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
-import { replaceFile } from '#cluster/processes/system/files';
+import { replaceFile } from '#server/system/files';
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
@@ -10,7 +10,7 @@ import { decodeText } from '#kit/decode-text';
 import type * as BundleFile from './bundle';
 
 /** The folders with the sources of both programs. */
-const SOURCES = ['browser', 'cluster', 'grader', 'harness', 'kit', 'releases', 'sql'];
+const SOURCES = ['browser', 'cluster', 'grader', 'harness', 'kit', 'releases', 'server', 'sql'];
 
 export interface DebuggerPrograms {
   readonly page: string;

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { withSlashes } from '#cluster/processes/system/files';
+import { withSlashes } from '#server/system/files';
 
 /** Files of kit that need a process. */
 const OF_PROCESSES = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.ts$)/;

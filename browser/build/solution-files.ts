@@ -3,9 +3,6 @@ import { join, sep } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
 
-/** Folders of `cluster/` that need a process. */
-const OF_PROCESSES = ['grpc', 'processes', 'database'];
-
 /** What a SQL node in a simulation has of `sql/`. */
 const OF_SQL_NODES = ['catalogue', 'coprocessor', 'rows', 'values', 'errors.ts'];
 
@@ -24,7 +21,7 @@ export function givenSources(root: string): Readonly<Record<string, string>> {
     const all = Object.entries(sourcesIn(join(root, folder)));
     return below(folder, Object.fromEntries(all.filter(([path]) => isChosen(path.split('/', 1)[0]!))));
   };
-  return { ...chosen('cluster', (top) => !OF_PROCESSES.includes(top)), ...chosen('sql', (top) => OF_SQL_NODES.includes(top)) };
+  return { ...chosen('cluster', () => true), ...chosen('sql', (top) => OF_SQL_NODES.includes(top)) };
 }
 
 /** Puts a folder's name before each path. */

@@ -1,5 +1,5 @@
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { NetworkOptions } from '#harness/simulation/simulated-network';
+import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 
 /** A small running system in a page. It runs in the simulation, with the code that is graded. */

@@ -1,6 +1,6 @@
 import type { Node } from 'acorn';
 
-import { LOOPS, childrenOf, parseCode } from '#grader/run/find-loop';
+import { LOOPS, childrenOf, parseCode } from '#grader/run/explain/find-loop';
 import type { StackFrame } from '#harness/workers/pool/protocol';
 
 /** Code that does not pause for this time is in a loop. Real time: the thread runs only code that was stopped before. */

@@ -6,7 +6,7 @@ import { StoreGroup } from '#harness/scenario/store/store-group';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { gradedTest } from '#grader/catalogue/define-test';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
-import { wholeRegion } from '#cluster/store/whole-region';
+import { wholeRegion } from '#cluster/keys/whole-region';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { PROJECT_ROOT } from '#grader/root';
-import { referenceFolder } from '#grader/run/solution';
+import { referenceFolder } from '#grader/run/plan/solution';
 import { PART_FOLDERS } from '#kit/parts';
 
 /** The code of the reference, for a run in this process. */

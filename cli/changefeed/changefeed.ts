@@ -2,10 +2,10 @@ import type { ChangeReader, PositionTooOld } from '#cluster/changes/change-reade
 import { COPY_ORIGIN, ClusterTarget, clusterName } from '#cluster/changes/cluster-target';
 import { RequestRefused } from '#cluster/client/request-refused';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
-import { ClusterClient, type ReachableCluster } from '#cluster/processes/cluster-client';
-import { ClusterError } from '#cluster/processes/cluster-error';
-import { type ClusterPlace, reachCluster } from '#cluster/processes/find-cluster';
-import { TRANSACTION_PREFIX } from '#cluster/transactions/key-ranges';
+import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
+import { ClusterError } from '#server/directory/cluster-error';
+import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
+import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { ByteNotation } from '#cli/byte-notation';
 import { printError } from '#cli/print';

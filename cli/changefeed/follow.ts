@@ -1,4 +1,4 @@
-import { isOutputUseful } from '#cluster/processes/process-output';
+import { isOutputUseful } from '#server/store-process/process-output';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
 import type { ResolvedChanges } from '#kit/changes/change';

@@ -1,4 +1,4 @@
-import { TRANSACTION_PREFIX } from '#cluster/transactions/key-ranges';
+import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { shown } from '#cli/kv/dump-format';
 import { toHex } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
-import { replaceFile } from '#cluster/processes/system/files';
+import { replaceFile } from '#server/system/files';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 

@@ -1,6 +1,6 @@
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import type { ClusterClient } from '#cluster/processes/cluster-client';
-import { SQL_PREFIX } from '#cluster/transactions/key-ranges';
+import type { ClusterClient } from '#server/connect/cluster-client';
+import { SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { shown } from '#cli/kv/dump-format';
 import { printError } from '#cli/print';
 import { sqlModules, sqlParts } from '#cli/sql/sql-code';

@@ -1,5 +1,5 @@
-import { ClusterError } from '#cluster/processes/cluster-error';
-import type { ClusterStatus } from '#cluster/processes/cluster-status';
+import { ClusterError } from '#server/directory/cluster-error';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 

@@ -1,4 +1,4 @@
-import { callCluster } from '#cluster/processes/control-client';
+import { callCluster } from '#server/supervisor/control-client';
 import { UsageError } from '#grader/usage-error';
 
 export interface ActionFlags {

@@ -1,15 +1,15 @@
 import { quantity } from '#kit/quantity';
 
-import { tryToListen } from '#cluster/grpc/listen-address';
-import { ClusterError } from '#cluster/processes/cluster-error';
-import { StartFailed, type StoreUnusable } from '#cluster/processes/start-failures';
-import { type ControlServer, startControlServer } from '#cluster/processes/control-server';
-import { LocalCluster } from '#cluster/processes/local-cluster';
+import { tryToListen } from '#server/grpc/listen-address';
+import { ClusterError } from '#server/directory/cluster-error';
+import { StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
+import { type ControlServer, startControlServer } from '#server/supervisor/control-server';
+import { LocalCluster } from '#server/supervisor/local-cluster';
 
-import type { LogFormat, LogLevel } from '#cluster/processes/log/store-log';
-import { StoreChanges } from '#cluster/processes/store-changes';
-import type { PeerInspection } from '#cluster/processes/store-inspection';
-import type { StoreEnd } from '#cluster/processes/store-process';
+import type { LogFormat, LogLevel } from '#server/store-process/log/store-log';
+import { StoreChanges } from '#server/supervisor/store-changes';
+import type { PeerInspection } from '#server/store-process/store-inspection';
+import type { StoreEnd } from '#server/supervisor/supervised-store';
 import type { RaftKind } from '#cluster/profiles';
 import { storeProgram } from '#cli/store-program';
 import { UsageError } from '#grader/usage-error';

@@ -1,4 +1,4 @@
-import type { ClusterStatus, StoreStatus } from '#cluster/processes/cluster-status';
+import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-status';
 import { quantity } from '#kit/quantity';
 
 const HEADER = ['store', 'address', 'process', 'state', 'regions', 'leaders'];

@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, fchmodSync, openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { ClusterStatus } from '#cluster/processes/cluster-status';
-import { callCluster } from '#cluster/processes/control-client';
-import { NO_WINDOW } from '#cluster/processes/system/system';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { callCluster } from '#server/supervisor/control-client';
+import { NO_WINDOW } from '#server/system/system';
 import { makeFolder } from '#kit/engines/make-folder';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';

@@ -1,7 +1,7 @@
-import type { LocalCluster } from '#cluster/processes/local-cluster';
-import { StartFailed, type StoreUnusable } from '#cluster/processes/start-failures';
-import type { StoreFailure } from '#cluster/processes/store-messages';
-import type { StoreEnd } from '#cluster/processes/store-process';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import { StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
+import type { StoreFailure } from '#server/store-process/store-messages';
+import type { StoreEnd } from '#server/supervisor/supervised-store';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { hasReferenceOf } from '#grader/edition';

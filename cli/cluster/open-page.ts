@@ -1,4 +1,4 @@
-import { readControlFile } from '#cluster/processes/control-file';
+import { readControlFile } from '#server/directory/control-file';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
 

@@ -1,4 +1,4 @@
-import { recoverCluster } from '#cluster/processes/recovery/recover-cluster';
+import { recoverCluster } from '#server/supervisor/recovery/recover-cluster';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
 import { EMPTY_BYTES } from '#kit/bytes';

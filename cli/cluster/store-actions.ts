@@ -1,7 +1,7 @@
 /** The actions that change the stores of a running cluster. */
-import { ClusterError } from '#cluster/processes/cluster-error';
-import { type ClusterStatus, isComplete, type RegionStatus } from '#cluster/processes/cluster-status';
-import { callCluster } from '#cluster/processes/control-client';
+import { ClusterError } from '#server/directory/cluster-error';
+import { type ClusterStatus, isComplete, type RegionStatus } from '#server/supervisor/cluster-status';
+import { callCluster } from '#server/supervisor/control-client';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
 import { quantity } from '#kit/quantity';

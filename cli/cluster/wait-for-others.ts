@@ -1,7 +1,7 @@
-import { connectionProblem } from '#cluster/grpc/connection-problem';
-import { type ClusterStatus, isComplete } from '#cluster/processes/cluster-status';
-import type { LocalCluster } from '#cluster/processes/local-cluster';
-import { securityOf } from '#cluster/processes/network-record';
+import { connectionProblem } from '#server/grpc/connection-problem';
+import { type ClusterStatus, isComplete } from '#server/supervisor/cluster-status';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import { securityOf } from '#server/directory/network-record';
 
 const POLL_MS = 300;
 

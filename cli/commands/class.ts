@@ -15,7 +15,7 @@ import { typeErrorsOf } from '#grader/class/type-errors';
 import { type Submission, checkArguments, readSubmissions } from '#grader/class/submissions/read-submissions';
 import { readClassResults } from '#grader/class/read-results';
 import { writeViews } from '#grader/class/write-views';
-import { type Selection, type TestTexts, select } from '#grader/run/plan';
+import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
 import { quantity } from '#kit/quantity';
 import { PARTS } from '#kit/parts';
 import { ClassProgress } from '#cli/class/class-progress';

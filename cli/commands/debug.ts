@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { renderDebugger } from '#browser/debugger/html/page';
 import { isWriteError, reasonOf } from '#grader/file-error';
-import { type Selection, select } from '#grader/run/plan';
+import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import type { Action } from '#cli/commands';

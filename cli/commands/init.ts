@@ -10,7 +10,7 @@ import { print } from '#cli/print';
 import { addOwnPackage } from '#cli/project/own-package';
 import { projectFiles } from '#cli/project/project-files';
 import { saveBase } from '#cli/project/saved-base';
-import { findSolution } from '#grader/run/solution';
+import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PART_FOLDERS } from '#kit/parts';

@@ -2,12 +2,12 @@ import { type Command, Option } from 'commander';
 
 import { RequestRefused } from '#cluster/client/request-refused';
 import type { KvClient } from '#cluster/client/kv-client';
-import { connectionProblem } from '#cluster/grpc/connection-problem';
-import type { CallFailure } from '#cluster/grpc/grpc-connection';
-import { ClusterError } from '#cluster/processes/cluster-error';
-import { type CallTimes, ClusterClient, type ReachableCluster } from '#cluster/processes/cluster-client';
-import { reachCluster } from '#cluster/processes/find-cluster';
-import { allAddresses, securityOf } from '#cluster/processes/network-record';
+import { connectionProblem } from '#server/grpc/connection-problem';
+import type { CallFailure } from '#server/grpc/client/grpc-connection';
+import { ClusterError } from '#server/directory/cluster-error';
+import { type CallTimes, ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
+import { reachCluster } from '#server/connect/find-cluster';
+import { allAddresses, securityOf } from '#server/directory/network-record';
 import { Unavailable } from '#kit/unavailable';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';

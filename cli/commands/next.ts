@@ -2,10 +2,10 @@ import type { Command } from 'commander';
 
 import { nextStep } from '#grader/next/next-step';
 import { styleFor } from '#grader/output/terminal';
-import { type TestTexts, select } from '#grader/run/plan';
-import type { GradedCode } from '#grader/run/replay-command';
+import { type TestTexts, select } from '#grader/run/plan/plan';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { TestResult } from '#grader/run/results';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { PARTS } from '#kit/parts';
 import type { Action } from '#cli/commands';

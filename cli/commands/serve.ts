@@ -2,13 +2,13 @@ import { join } from 'node:path';
 
 import { type Command, Option } from 'commander';
 
-import { startServer } from '#cluster/grpc/serve';
+import { startServer } from '#server/grpc/serve/serve';
 import type { RawNode } from '#cluster/raw-node';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
-import { failureOf } from '#cluster/processes/store-messages';
+import { failureOf } from '#server/store-process/store-messages';
 import { UsageError } from '#grader/usage-error';
 import { PROJECT_ROOT } from '#grader/root';
-import { findSolution } from '#grader/run/solution';
+import { findSolution } from '#grader/run/plan/solution';
 import type { Engine } from '#kit/engine';
 import { LevelEngine } from '#kit/engines/level-engine';
 import { MemEngine } from '#kit/engines/mem-engine';

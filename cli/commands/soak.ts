@@ -2,11 +2,11 @@ import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
 import { UsageError } from '#grader/usage-error';
-import { type Selection, select } from '#grader/run/plan';
+import { type Selection, select } from '#grader/run/plan/plan';
 import type { GradeResults, TestResult } from '#grader/run/results';
-import type * as LaterStubs from '#grader/run/later-stubs';
-import type { MadeFolders } from '#grader/run/later-stubs';
-import { type Solution, findSolution, foldersFor } from '#grader/run/solution';
+import type * as LaterStubs from '#grader/run/plan/later-stubs';
+import type { MadeFolders } from '#grader/run/plan/later-stubs';
+import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
 import { printResults } from '#grader/output/print-results';
 import { styleFor } from '#grader/output/terminal';
 import { checkWritable, writeResults } from '#grader/output/write-results';
@@ -177,7 +177,7 @@ async function foldersOf(solution: Solution, { parts, assumed }: Selection, { la
 /** Loaded only here: the generator of stubs loads a compiler. */
 function makeLaterStubs(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): Promise<MadeFolders> {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { withLaterStubs } = require('#grader/run/later-stubs') as typeof LaterStubs;
+  const { withLaterStubs } = require('#grader/run/plan/later-stubs') as typeof LaterStubs;
   return withLaterStubs(solution, parts, assumed);
 }
 

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 
-import { formatListenAddress, tryToListen } from '#cluster/grpc/listen-address';
-import { ProcessRuntime } from '#cluster/processes/process-runtime';
+import { formatListenAddress, tryToListen } from '#server/grpc/listen-address';
+import { ProcessRuntime } from '#server/system/process-runtime';
 import { UsageError } from '#grader/usage-error';
 import { SqlError } from '#kit/sql/errors';
 import type { Action } from '#cli/commands';

@@ -7,7 +7,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { printShrinking, printUse, printZoo, printZooResult } from '#grader/output/print-zoo';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
 import { makePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { LABS } from '#kit/parts';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';

@@ -1,4 +1,4 @@
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 
 import { debuggedRun } from './debugged-run';
 import { withFreeRun } from './with-free-run';

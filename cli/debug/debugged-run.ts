@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 
 import { below, givenSources, sourcesIn } from '#browser/build/solution-files';
 import type { DebuggedRun } from '#browser/debugger/messages';
-import type { PlannedTest, Selection } from '#grader/run/plan';
+import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { PROJECT_ROOT } from '#grader/root';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 
 /** Where the page has its files. */

@@ -1,5 +1,5 @@
 import { type BrokenSolution, breakReference } from '#grader/run/testing/broken-solution';
-import { type Selection, select } from '#grader/run/plan';
+import { type Selection, select } from '#grader/run/plan/plan';
 
 import { withFailingRun } from './failing-run';
 

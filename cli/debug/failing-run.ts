@@ -1,5 +1,5 @@
-import type { Selection } from '#grader/run/plan';
-import { findSolution } from '#grader/run/solution';
+import type { Selection } from '#grader/run/plan/plan';
+import { findSolution } from '#grader/run/plan/solution';
 import { findNext } from '#cli/next/find-next';
 import { printError } from '#cli/print';
 

@@ -13,7 +13,7 @@ import { Session } from '#browser/debugger/worker/session';
 import { runTypekv } from '#cli/testing/run-typekv';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
-import { readReplay } from '#grader/run/replay-file';
+import { readReplay } from '#grader/run/plan/replay-file';
 import { loaderFor } from '#grader/worker/run-task';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { findMutants } from '#grader/zoo/mutants';

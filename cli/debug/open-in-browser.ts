@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 
-import { THIS_SYSTEM } from '#cluster/processes/system/system';
+import { THIS_SYSTEM } from '#server/system/system';
 
 /** Opens a file with the program that the user has for it. If there is none, nothing happens: the command has printed the path. */
 export function openInBrowser(file: string): void {

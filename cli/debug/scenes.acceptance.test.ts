@@ -14,7 +14,7 @@ import { runTypekv } from '#cli/testing/run-typekv';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
-import type { ReplayFile } from '#grader/run/replay-file';
+import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { loaderFor, onStart } from '#grader/worker/run-task';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { findMutants } from '#grader/zoo/mutants';

@@ -1,4 +1,4 @@
-import type { Selection } from '#grader/run/plan';
+import type { Selection } from '#grader/run/plan/plan';
 import { testById } from '#grader/catalogue/suites';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { freeRunId } from '#grader/scenarios/free-run/free-run';

@@ -1,8 +1,8 @@
 import { FailedSeeds } from '#grader/remembered/failed-seeds';
 import { RememberedResults, isContinuousIntegration } from '#grader/remembered/remembered-results';
-import type { PlannedTest, Selection, SelectOptions } from '#grader/run/plan';
+import type { PlannedTest, Selection, SelectOptions } from '#grader/run/plan/plan';
 import type { GradeResults, TestResult } from '#grader/run/results';
-import type { Solution } from '#grader/run/solution';
+import type { Solution } from '#grader/run/plan/solution';
 import type { TypeCheck } from '#grader/run/type-check';
 import type { ResultFiles } from '#grader/output/write-results';
 import type { PartFolders } from '#grader/worker/task';

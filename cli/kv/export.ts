@@ -3,10 +3,10 @@ import { type FileHandle, open } from 'node:fs/promises';
 
 import { UsageError } from '#grader/usage-error';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
-import { type Data, Transaction } from '#cluster/database/data';
-import { RawData } from '#cluster/database/raw-data';
-import type { CallTimes, ClusterClient } from '#cluster/processes/cluster-client';
-import { isOutputUseful, outputWritten } from '#cluster/processes/process-output';
+import { type Data, Transaction } from '#server/connect/data';
+import { RawData } from '#server/connect/raw-data';
+import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
+import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import { nextUserKey } from '#kit/mvcc/keys';
 

@@ -3,9 +3,9 @@ import { Backoff } from '#cluster/client/backoff';
 import type { KvClient } from '#cluster/client/kv-client';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { NoTransactions, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
-import { RawData } from '#cluster/database/raw-data';
-import type { CallTimes, ClusterClient } from '#cluster/processes/cluster-client';
-import { ProcessRuntime } from '#cluster/processes/process-runtime';
+import { RawData } from '#server/connect/raw-data';
+import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
+import { ProcessRuntime } from '#server/system/process-runtime';
 import { Unavailable } from '#kit/unavailable';
 
 import { type DumpEntry, linesOf, parseDumpLine } from './dump-format';

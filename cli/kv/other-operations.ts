@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { NoTransactions, NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
-import type { CallTimes, ClusterClient } from '#cluster/processes/cluster-client';
+import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import { quantity } from '#kit/quantity';
 import { Unavailable } from '#kit/unavailable';
 

@@ -1,8 +1,8 @@
 import type { KvClient } from '#cluster/client/kv-client';
 import { ResponseTooLarge } from '#cluster/client/request-refused';
 import type { CallResult } from '#cluster/client/store-connection';
-import { MAX_MESSAGE_BYTES } from '#cluster/grpc/limits';
-import { isOutputUseful, outputWritten } from '#cluster/processes/process-output';
+import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
+import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
 import { ByteNotation } from '#cli/byte-notation';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';

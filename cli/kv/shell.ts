@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { ByteNotation } from '#cli/byte-notation';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
-import { outputWritten } from '#cluster/processes/process-output';
+import { outputWritten } from '#server/store-process/process-output';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
-import { type Data, Transaction } from '#cluster/database/data';
-import { Database } from '#cluster/database/database';
-import type { ClusterClient } from '#cluster/processes/cluster-client';
+import { type Data, Transaction } from '#server/connect/data';
+import { Database } from '#server/connect/database';
+import type { ClusterClient } from '#server/connect/cluster-client';
 import { decodeText } from '#kit/decode-text';
 
 import { LineReader } from './line-reader';

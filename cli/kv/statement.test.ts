@@ -1,6 +1,6 @@
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
-import type { Bytes, Data, ScanOptions } from '#cluster/database/data';
+import type { Bytes, Data, ScanOptions } from '#server/connect/data';
 
 import { parseStatement } from './statement';
 

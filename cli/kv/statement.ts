@@ -1,5 +1,5 @@
 import { ByteNotation } from '#cli/byte-notation';
-import type { Data, ScanOptions } from '#cluster/database/data';
+import type { Data, ScanOptions } from '#server/connect/data';
 import { UsageError } from '#grader/usage-error';
 import { bytesOf } from '#kit/bytes';
 

@@ -1,5 +1,5 @@
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import { Transaction } from '#cluster/database/data';
+import { Transaction } from '#server/connect/data';
 import { UsageError } from '#grader/usage-error';
 
 import { type Statement, parseStatement } from './statement';

@@ -3,11 +3,11 @@ import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
 import { RememberedResults } from '#grader/remembered/remembered-results';
 import { testResult } from '#grader/run/collect';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { isMissing } from '#grader/run/order-of-work';
-import type { PlannedTest } from '#grader/run/plan';
+import { isMissing } from '#grader/run/explain/order-of-work';
+import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
-import { type Solution, foldersFor } from '#grader/run/solution';
+import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { Part } from '#kit/parts';
 
 export interface FindNextOptions {

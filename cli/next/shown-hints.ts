@@ -1,5 +1,5 @@
 import { SolutionCache } from '#grader/remembered/solution-cache';
-import type { Solution } from '#grader/run/solution';
+import type { Solution } from '#grader/run/plan/solution';
 
 interface Shown {
   /** The hints of another failure begin again. */

@@ -2,9 +2,9 @@ import { type GradeJob, type JobEnd, type JobQueue, encodeFiles } from '#grader/
 import { SharedQueue } from '#grader/class/jobs/shared-queue';
 import { filesOfPart } from '#grader/class/submissions/take-files';
 import { writeReport } from '#grader/output/write-report';
-import type { PlannedTest, Selection } from '#grader/run/plan';
+import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
-import type { Solution } from '#grader/run/solution';
+import type { Solution } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
 
 import type { Rounds } from './rounds';

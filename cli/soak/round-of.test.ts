@@ -1,4 +1,4 @@
-import { type PlannedTest, isSeedless, select } from '#grader/run/plan';
+import { type PlannedTest, isSeedless, select } from '#grader/run/plan/plan';
 
 import { roundOf } from './round-of';
 

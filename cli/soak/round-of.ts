@@ -1,4 +1,4 @@
-import { type PlannedTest, isSeedless } from '#grader/run/plan';
+import { type PlannedTest, isSeedless } from '#grader/run/plan/plan';
 
 /** A grade runs few seeds, so that it is fast. A round of a soak runs this many times as many. */
 const GRADES_PER_ROUND = 10;

@@ -1,7 +1,7 @@
 import { testResult } from '#grader/run/collect';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import type { PlannedTest } from '#grader/run/plan';
-import type { GradedCode } from '#grader/run/replay-command';
+import type { PlannedTest } from '#grader/run/plan/plan';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';

@@ -1,6 +1,6 @@
-import type { Security } from '#cluster/grpc/security';
-import { ClusterError } from '#cluster/processes/cluster-error';
-import { isLoopback, readSecurity } from '#cluster/processes/security-files';
+import type { Security } from '#server/grpc/security';
+import { ClusterError } from '#server/directory/cluster-error';
+import { isLoopback, readSecurity } from '#server/directory/security-files';
 import { UsageError } from '#grader/usage-error';
 
 /** See `SecurityFiles`. */

@@ -1,6 +1,6 @@
 import type { KvClient } from '#cluster/client/kv-client';
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import type { ClusterFile } from '#cluster/processes/cluster-record';
+import { ClusterClient } from '#server/connect/cluster-client';
+import type { ClusterFile } from '#server/directory/cluster-record';
 import { bytesOf } from '#kit/bytes';
 
 /** How puts ended, by key. Each key is put once, and its value is the key. */

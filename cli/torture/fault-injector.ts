@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { LocalCluster } from '#cluster/processes/local-cluster';
-import type { StoreEnd } from '#cluster/processes/store-process';
-import { THIS_SYSTEM } from '#cluster/processes/system/system';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import type { StoreEnd } from '#server/supervisor/supervised-store';
+import { THIS_SYSTEM } from '#server/system/system';
 
 import type { Fault } from './fault-plan';
 import type { Findings } from './findings';

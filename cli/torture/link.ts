@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { formatListenAddress, parseListenAddress } from '#cluster/grpc/listen-address';
+import { formatListenAddress, parseListenAddress } from '#server/grpc/listen-address';
 
 /**
  * The network between one store and another: a proxy in front of the other's address. Every connection through it can be cut and slowed down. As in TCP,

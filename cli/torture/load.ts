@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { ClusterClient } from '#cluster/processes/cluster-client';
+import type { ClusterClient } from '#server/connect/cluster-client';
 import { purpose } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 

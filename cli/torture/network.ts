@@ -1,4 +1,4 @@
-import type { StoreAddresses } from '#cluster/processes/cluster-record';
+import type { StoreAddresses } from '#server/directory/cluster-record';
 
 import { Link } from './link';
 

@@ -1,5 +1,5 @@
-import { System } from '#cluster/processes/system/system';
-import { macos, NO_CALLS, WINDOWS } from '#cluster/processes/system/testing/fake-systems';
+import { System } from '#server/system/system';
+import { macos, NO_CALLS, WINDOWS } from '#server/system/testing/fake-systems';
 import { UsageError } from '#grader/usage-error';
 
 import { FAULT_KINDS } from './fault-plan';

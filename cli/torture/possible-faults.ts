@@ -1,4 +1,4 @@
-import { type Feature, type System, THIS_SYSTEM } from '#cluster/processes/system/system';
+import { type Feature, type System, THIS_SYSTEM } from '#server/system/system';
 import { UsageError } from '#grader/usage-error';
 
 import type { FaultKind } from './fault-plan';

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import { freePorts } from '#cluster/processes/free-ports';
-import { LocalCluster } from '#cluster/processes/local-cluster';
-import { SchedulerAccess } from '#cluster/processes/scheduler-access';
-import type { StoreProgram } from '#cluster/processes/store-process';
-import { removeFolder } from '#cluster/processes/system/files';
-import { THIS_SYSTEM } from '#cluster/processes/system/system';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
+import { SchedulerAccess } from '#server/connect/scheduler-access';
+import type { StoreProgram } from '#server/supervisor/supervised-store';
+import { removeFolder } from '#server/system/files';
+import { THIS_SYSTEM } from '#server/system/system';
 import { EMPTY_BYTES } from '#kit/bytes';
 
 import { Evidence } from './evidence';

@@ -1,4 +1,4 @@
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { LABS } from '#kit/parts';

@@ -13,7 +13,7 @@ import { versionOf } from '#kit/store/region';
 import { RegionRefusal } from '#kit/store/region-errors';
 import { ChangedKey, type ChangesRequest, ChangesResponse } from '#kit/wire/kvrpc';
 
-import { RegionAccess } from '#cluster/store/region-access';
+import { RegionAccess } from '#cluster/store/service/region-access';
 import { RegionFeeds } from './region-feeds';
 
 export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;

@@ -1,5 +1,5 @@
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import { COPIER_PREFIX } from '#cluster/transactions/key-ranges';
+import { COPIER_PREFIX } from '#cluster/keys/key-ranges';
 import { bytesOf, concatBytes, textOf } from '#kit/bytes';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
 

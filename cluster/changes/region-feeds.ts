@@ -1,6 +1,6 @@
 import { RegionFeed } from '#labs/lab6c/region-feed';
 import type { WriteFollower } from '#cluster/store/applied-writes';
-import { RegionAccess } from '#cluster/store/region-access';
+import { RegionAccess } from '#cluster/store/service/region-access';
 import type { Store } from '#cluster/store/store';
 import type { ReadBarrier } from '#cluster/transactions/read-barrier';
 import type { RegionFeedHost, RegionRead } from '#kit/changes/region-feed-host';

@@ -1,4 +1,4 @@
-import { RegionIndex } from '#cluster/store/region-index';
+import { RegionIndex } from '#cluster/keys/region-index';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import { confVerOf, peerOnStore, versionOf } from '#kit/store/region';
 import { rangeOf } from '#kit/store/snapshot-data';

@@ -1,6 +1,6 @@
 /** Goal: a scan sees each key once, whatever is split meanwhile. Method: a client on real stores; the test splits before or during a call. */
 import type { StoreMethods } from '#cluster/services/store-methods';
-import { KvService } from '#cluster/store/kv-service';
+import { KvService } from '#cluster/store/service/kv-service';
 import { StoreCluster, putOf, splitOf } from '#cluster/store/testing/store-cluster';
 import { bytesOf } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';

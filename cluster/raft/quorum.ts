@@ -15,7 +15,7 @@ import {
   recordAnswer,
   sendSnapshotsJoint,
   tellingCommitted,
-} from './joint-consensus';
+} from './joint/joint-consensus';
 
 /** Who decides what a majority is. `RaftNode` calls each of these functions at its point of an event. The actions call the parts. */
 export interface Quorum {

@@ -3,7 +3,7 @@ import type { SchedulerConfig } from '#cluster/scheduler/scheduler-config';
 import { methodNames } from '#cluster/services/method-table';
 import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { type RaftFeatures, productionConfig } from '#cluster/profiles';
-import { pendingPeers, requestOf } from '#cluster/store/scheduler-reports';
+import { pendingPeers, requestOf } from '#cluster/store/regions/scheduler-reports';
 import type { Store, StoreEnvironment } from '#cluster/store/store';
 import { type ObservedPeer, observers } from '#cluster/store/store-observer';
 import { Unavailable } from '#kit/unavailable';

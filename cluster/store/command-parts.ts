@@ -15,8 +15,8 @@ import type { AppliedAdmin } from '#kit/store/store-peer';
 import type { Entry } from '#kit/wire/raft';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
-import { applyChangeRoles, type ChangingPeer, proposeChangeRoles } from './change-roles';
-import { type RoleKeeper, rolesAfterSplit, rolesOf } from './keep-roles';
+import { applyChangeRoles, type ChangingPeer, proposeChangeRoles } from '#cluster/raft/joint/change-roles';
+import { type RoleKeeper, rolesAfterSplit, rolesOf } from '#cluster/raft/joint/keep-roles';
 import type { StoreConfig } from './store-config';
 
 type CommandPeer = RegionPeer & ChangingPeer;

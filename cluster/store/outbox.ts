@@ -7,10 +7,10 @@ import type { Peer as PeerId } from '#kit/wire/meta';
 import { type Message, MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { earlyHeartbeats, earlyResponse } from './early-heartbeats';
+import { earlyHeartbeats, earlyResponse } from '#cluster/production/early-heartbeats';
 import { envelope } from './envelope';
-import { fixFields } from './fix-fields';
-import type { SnapshotSender } from './snapshot-sender';
+import { fixFields } from '#cluster/raft/fix-fields';
+import type { SnapshotSender } from './snapshots/snapshot-sender';
 
 interface SendingPeer extends StorePeer {
   readonly raft: RaftNode;

@@ -9,8 +9,8 @@ import { writeCommand } from '#kit/store/command';
 import { type Message, MessageType } from '#kit/wire/raft';
 import type { Region } from '#kit/wire/meta';
 
-import { loadPeers } from './load-peers';
-import { bootstrap } from './bootstrap';
+import { loadPeers } from './disk/load-peers';
+import { bootstrap } from './disk/bootstrap';
 import { Peer, type PeerEnvironment } from './peer';
 import { storeConfigWithDefaults } from './store-config';
 import { NOBODY } from './store-observer';

@@ -10,7 +10,7 @@ import type { CompactLogRequest, RaftRequestHeader } from '#kit/wire/raft-comman
 import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { Peer, type PeerEnvironment } from './peer';
-import type { SnapshotSender } from './snapshot-sender';
+import type { SnapshotSender } from './snapshots/snapshot-sender';
 import { storeConfigWithDefaults } from './store-config';
 import { sampleRegion } from './testing/sample-region';
 

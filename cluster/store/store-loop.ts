@@ -2,7 +2,7 @@ import { cover } from '#cluster/coverage';
 import { handleReadies } from '#labs/lab2b/handle-readies';
 import type { Engine } from '#kit/engine';
 
-import { mustSync, withoutSyncs } from './parallel-writes';
+import { mustSync, withoutSyncs } from '#cluster/production/parallel-writes';
 import type { Peer } from './peer';
 import type { StoreConfig } from './store-config';
 import type { StorePeers } from './store-peers';

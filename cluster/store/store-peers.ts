@@ -10,13 +10,13 @@ import type { Region, RegionEpoch } from '#kit/wire/meta';
 import { type HardState, MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { type LoadedPeer, withStorage } from './load-peers';
-import type { Remains } from './load-remains';
+import { type LoadedPeer, withStorage } from './disk/load-peers';
+import type { Remains } from './disk/load-tombstones';
 import { lacksChange } from './missing-change';
 import { Peer, type PeerEnvironment } from './peer';
 import type { RegionHost, Tombstone } from './region-host';
-import { RegionIndex } from './region-index';
-import { RemovedPeers } from './removed-peers';
+import { RegionIndex } from '#cluster/keys/region-index';
+import { RemovedPeers } from './disk/removed-peers';
 import { type KnownRegion, routeMessage } from './route-message';
 
 const NO_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 };

@@ -1,4 +1,4 @@
-import { KeySpace } from '#cluster/client/transactions/key-space';
+import { KeySpace } from '#cluster/keys/key-space';
 import type { KeyRange, KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { nextUserKey } from '#kit/mvcc/keys';

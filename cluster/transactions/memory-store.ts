@@ -1,6 +1,6 @@
 import { checkEpoch } from '#labs/lab3b/epoch';
 import { AppliedWrites, type WriteFollower } from '#cluster/store/applied-writes';
-import type { CommandAnswer } from '#cluster/store/command-answer';
+import type { CommandAnswer } from '#cluster/services/command-answer';
 import type { LeaderSnapshot, Store } from '#cluster/store/store';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { MemEngine } from '#kit/engines/mem-engine';

@@ -87,7 +87,7 @@ test('the reference of the results has a row for every field', () => {
 });
 
 /** Folders of the repository that pages name in code style, outside of links. */
-const TREE = /^(?:kit|reference|labs|cluster|harness|grader|docs|cli|tools)\/[\w./-]*\w$/;
+const TREE = /^(?:kit|reference|labs|cluster|server|sql|harness|grader|docs|cli|tools)\/[\w./-]*\w$/;
 
 test('every file and folder that a page names in code style exists', () => {
   // The examples of "Adding a part" name files of a part that does not exist.

@@ -3,10 +3,10 @@
  * part is a stub, also in a folder that parts share. `npx typekv soak --part PART --solution reference --later-stubs` does the same for longer.
  */
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { withLaterStubs } from '#grader/run/later-stubs';
-import { select } from '#grader/run/plan';
+import { withLaterStubs } from '#grader/run/plan/later-stubs';
+import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { findSolution } from '#grader/run/solution';
+import { findSolution } from '#grader/run/plan/solution';
 import { PARTS } from '#kit/parts';
 
 jest.setTimeout(600_000);

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { foldersFor } from '#grader/run/solution';
+import { foldersFor } from '#grader/run/plan/solution';
 import type { TestRun } from '#grader/run/test-run';
 import { inDelete } from '#grader/run/testing/broken-solution';
 import { PROJECT_ROOT } from '#grader/root';

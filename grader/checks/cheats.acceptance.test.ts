@@ -6,9 +6,9 @@
 import { existsSync, rmSync } from 'node:fs';
 
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { TestRun } from '#grader/run/test-run';
 import { PARTS } from '#kit/parts';
 

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { startTypeCheck } from '#grader/run/type-check';
 
 jest.setTimeout(600_000);

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import type { GradePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { foldersFor } from '#grader/run/solution';
+import { foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { type Files, PatchRefused, applyPatch, pathsOf, writeFiles } from '#grader/zoo/patch';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { replaceFile } from '#cluster/processes/system/files';
+import { replaceFile } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { ReportSource } from '#grader/output/report-source';
 import { writeReport } from '#grader/output/write-report';

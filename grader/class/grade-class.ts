@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { PROJECT_ROOT } from '#grader/root';
 import { readLastState } from '#grader/remembered/last-state';
 import { typekvState } from '#grader/remembered/files-state';
-import type { Selection } from '#grader/run/plan';
+import type { Selection } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
 
 import type { ClassFolder, FinishedSubmission } from './class-folder';

@@ -1,4 +1,4 @@
-import type { TestTexts } from '#grader/run/plan';
+import type { TestTexts } from '#grader/run/plan/plan';
 import type { Verdict } from '#harness/scenario/verdict';
 
 /**

@@ -1,5 +1,5 @@
 /** Goal: the type errors of a class are those of each submission alone. Method: submissions that could change each other's. */
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 
 import { findSandbox } from './jobs/sandbox';
 import { typeErrorsOf } from './type-errors';

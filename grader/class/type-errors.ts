@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
-import { makeTemporaryFolder, removeFolder, withSlashes } from '#cluster/processes/system/files';
+import { makeTemporaryFolder, removeFolder, withSlashes } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
-import type { Selection } from '#grader/run/plan';
+import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, optionsForSolutions } from '#grader/run/type-check';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';

@@ -5,9 +5,9 @@
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { testResult } from '#grader/run/collect';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan';
+import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { findSolution, foldersFor } from '#grader/run/solution';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { PARTS } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { PROJECT_ROOT } from '#grader/root';
-import { docsOf } from '#grader/run/docs-of';
+import { docsOf } from '#grader/run/explain/docs-of';
 
 import { anchorAbout, findSection } from './page-section';
 

@@ -1,5 +1,5 @@
-import type { FailureKind } from '#grader/run/basic-first';
-import { groupByReason } from '#grader/run/reasons';
+import type { FailureKind } from '#grader/run/explain/basic-first';
+import { groupByReason } from '#grader/run/explain/reasons';
 import type { TestResult } from '#grader/run/results';
 
 /** The failed tests, grouped by their reason. The first test of the first group is the one to work on now. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import type * as Esbuild from 'esbuild';
 
-import { replaceFile } from '#cluster/processes/system/files';
+import { replaceFile } from '#server/system/files';
 import { decodeText } from '#kit/decode-text';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { isFileError } from '#grader/file-error';
 import { SolutionCache } from '#grader/remembered/solution-cache';
 import type { TestResult } from '#grader/run/results';
-import type { Solution } from '#grader/run/solution';
+import type { Solution } from '#grader/run/plan/solution';
 
 import { REPORT_ENDINGS } from './write-report';
 

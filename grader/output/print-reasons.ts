@@ -1,6 +1,6 @@
 import type { createColors } from 'picocolors';
 
-import { firstFrame } from '#grader/run/reasons';
+import { firstFrame } from '#grader/run/explain/reasons';
 import type { TestResult } from '#grader/run/results';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap, wrapCell } from '#harness/report/text/wrap';

@@ -4,7 +4,7 @@ import type { WriteStream } from 'node:tty';
 
 import { createColors } from 'picocolors';
 
-import type { Selection } from '#grader/run/plan';
+import type { Selection } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
 
 import { canRedraw, styleFor } from './terminal';

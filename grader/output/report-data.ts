@@ -1,5 +1,5 @@
 import { pagePaths } from '#grader/output/page-path';
-import { docsOf } from '#grader/run/docs-of';
+import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainedFailure } from '#grader/worker/task';
 import type { FailureReport } from '#harness/report/report-data';

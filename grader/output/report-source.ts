@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 
-import { withSlashes } from '#cluster/processes/system/files';
+import { withSlashes } from '#server/system/files';
 import type { FailureReport } from '#harness/report/report-data';
-import { type GradedCode, replayCommand } from '#grader/run/replay-command';
-import type { ReplayFile } from '#grader/run/replay-file';
+import { type GradedCode, replayCommand } from '#grader/run/explain/replay-command';
+import type { ReplayFile } from '#grader/run/plan/replay-file';
 import type { TestRun } from '#grader/run/test-run';
 
 import { reportData } from './report-data';

@@ -4,7 +4,7 @@ import { setImmediate as hostTurn } from 'node:timers/promises';
 
 import { renderReport } from '#harness/report/html/page';
 import { printReport } from '#harness/report/text';
-import type { GradedCode } from '#grader/run/replay-command';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { TestRun } from '#grader/run/test-run';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { makeFolder } from '#kit/engines/make-folder';

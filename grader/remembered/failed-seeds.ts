@@ -1,5 +1,5 @@
 import type { TestResult } from '#grader/run/results';
-import type { Solution } from '#grader/run/solution';
+import type { Solution } from '#grader/run/plan/solution';
 
 import { SolutionCache } from './solution-cache';
 

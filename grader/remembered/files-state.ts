@@ -33,7 +33,7 @@ export function partState(folder: string): FilesState | undefined {
 }
 
 /** Folders of TypeKV whose files a test can load, or that decide its verdict. */
-const OWN_FOLDERS = ['kit', 'cluster', 'sql', 'releases', 'harness', 'grader'];
+const OWN_FOLDERS = ['kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader'];
 
 /** The names and versions of packages, and the settings of the compiler. npm writes the second one: it lists the installed packages. */
 const OWN_FILES = [

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { assert, constantFrom, property, array, record } from 'fast-check';
 
-import type { PlannedTest } from '#grader/run/plan';
+import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 
 import { PARTS } from '#kit/parts';

@@ -1,6 +1,6 @@
-import type { PlannedTest } from '#grader/run/plan';
+import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
-import type { Solution } from '#grader/run/solution';
+import type { Solution } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 

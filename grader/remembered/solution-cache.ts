@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { isFileError } from '#grader/file-error';
-import type { Solution } from '#grader/run/solution';
+import type { Solution } from '#grader/run/plan/solution';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { decodeText } from '#kit/decode-text';
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import type { PlannedTest } from '#grader/run/plan';
-import { foldersUpTo } from '#grader/run/folders-up-to';
+import type { PlannedTest } from '#grader/run/plan/plan';
+import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 import { isOfFirstRelease } from '#releases/first-release';

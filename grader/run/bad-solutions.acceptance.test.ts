@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import { PARTS } from '#kit/parts';
 
 import { type GradePool, makePool } from './make-pool';
-import { select } from './plan';
+import { select } from './plan/plan';
 import { runTests } from './run-tests';
-import { foldersFor } from './solution';
+import { foldersFor } from './plan/solution';
 import { type BrokenSolution, atImport, breakReference, inDelete } from './testing/broken-solution';
 import { runTest } from './testing/run-test';
 

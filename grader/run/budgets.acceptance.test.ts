@@ -4,9 +4,9 @@ import { partsNamed } from '#kit/parts';
 
 import { gradeBudget, testBudget } from './budgets';
 import { makePool } from './make-pool';
-import { select } from './plan';
+import { select } from './plan/plan';
 import { runTests } from './run-tests';
-import { findSolution, foldersFor } from './solution';
+import { findSolution, foldersFor } from './plan/solution';
 
 const TIMEOUT_MS = 120_000;
 

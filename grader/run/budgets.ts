@@ -1,6 +1,6 @@
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 
-import type { PlannedTest } from './plan';
+import type { PlannedTest } from './plan/plan';
 
 /** CPU time of one test with the seeds of the catalogue: the sum over its runs, and the search for a shrunk run. Seconds. */
 const CPU_SECONDS_PER_TEST = 300;

@@ -1,10 +1,10 @@
 import { VERSION } from '#grader/version';
 
-import { docsOf } from './docs-of';
+import { docsOf } from './explain/docs-of';
 import type { TestRun } from './test-run';
-import { type GradedCode, type ReplayedRun, replayCommand } from './replay-command';
+import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
 import type { GradeResults, PartResult, TestFailure, TestResult } from './results';
-import type { Selection } from './plan';
+import type { Selection } from './plan/plan';
 
 export interface CollectOptions {
   readonly selection: Selection;

@@ -6,9 +6,9 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { partsNamed } from '#kit/parts';
 
 import { type GradePool, makePool } from './make-pool';
-import { select } from './plan';
+import { select } from './plan/plan';
 import { runTests } from './run-tests';
-import { findSolution, foldersFor } from './solution';
+import { findSolution, foldersFor } from './plan/solution';
 import type { TestRun } from './test-run';
 /** In this run and the next one, no batch in flight survives a crash. */
 const SEED_BASE = 6;

@@ -1,4 +1,4 @@
-import { type PlannedTest, isSeedless } from './plan';
+import { type PlannedTest, isSeedless } from './plan/plan';
 import type { TestRun } from './test-run';
 
 /** So often a test runs its number of seeds before a missing coverage point costs points. */

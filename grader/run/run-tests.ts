@@ -10,13 +10,13 @@ import { assert } from '#kit/assert';
 
 import { testBudget } from './budgets';
 import { checkCoverage, seedsToCover } from './coverage';
-import { describeDeath, pathOf, stackOfLoop } from './describe-death';
-import { explainFailures } from './explain-failures';
+import { describeDeath, pathOf, stackOfLoop } from './explain/describe-death';
+import { explainFailures } from './explain/explain-failures';
 import { KnownSpins } from './known-spins';
 import type { GradePool } from './make-pool';
-import type { PlannedTest } from './plan';
-import { foldersUpTo } from './folders-up-to';
-import { type Chunk, chunksOf } from './seed-order';
+import type { PlannedTest } from './plan/plan';
+import { foldersUpTo } from './plan/folders-up-to';
+import { type Chunk, chunksOf } from './plan/seed-order';
 import { TestRun } from './test-run';
 
 export interface RunTestsOptions {

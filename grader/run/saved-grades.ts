@@ -2,7 +2,7 @@ import { SolutionCache } from '#grader/remembered/solution-cache';
 
 import { compareGrades } from './compare-grades';
 import type { GradeResults, PartResult } from './results';
-import type { Solution } from './solution';
+import type { Solution } from './plan/solution';
 
 /** The best complete grade of one part. */
 interface SavedGrade {

@@ -4,7 +4,7 @@ import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { type ExplainedFailure, NO_OUTPUT, type SeedResult, type SeedsResult } from '#grader/worker/task';
 
-import type { Chunk } from './seed-order';
+import type { Chunk } from './plan/seed-order';
 
 /**
  * The result of one test, from its chunks, which end in any order. It does not depend on that order: it is the result of

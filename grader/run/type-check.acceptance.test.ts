@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { cacheFolder } from '#grader/cache-folder';
 import { PARTS } from '#kit/parts';
 
-import { findSolution, foldersFor } from './solution';
+import { findSolution, foldersFor } from './plan/solution';
 import { startTypeCheck } from './type-check';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-types-'));

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 
 import type { MemberExpression, Node, CallExpression } from 'acorn';
 
-import { childrenOf, findLoop, nodesAround, parseCode } from '#grader/run/find-loop';
+import { childrenOf, findLoop, nodesAround, parseCode } from '#grader/run/explain/find-loop';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { originalPlaces, toJavaScript } from '#harness/workers/loader/javascript';
 import { decodeText } from '#kit/decode-text';

@@ -16,7 +16,7 @@ test('of a stack, only the frames of the solution are shown', () => {
 });
 
 test('an error of the engine that reaches the test as text, or without the stack of its caller, names the call of the solution', () => {
-  const stack = [frame('harness/simulation/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
+  const stack = [frame('harness/simulation/disk/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
   const refused = [{ error: 'UnknownColumnFamily: there is no column family ""', stack, isHidden: false }];
   const answer = `put "a": found the error ${JSON.stringify(refused[0]!.error)}.`;
   expect(studentView(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);

@@ -1,7 +1,7 @@
 import type { GradePool } from '#grader/run/make-pool';
-import { type PlannedTest, select } from '#grader/run/plan';
+import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { foldersFor } from '#grader/run/solution';
+import { foldersFor } from '#grader/run/plan/solution';
 import type { TestRun } from '#grader/run/test-run';
 import { partsNamed } from '#kit/parts';
 

@@ -1,5 +1,5 @@
 /**
- * Writes `grader/run/first-tests.json`: the tests whose first seed kills many mutants in little CPU time come first. Run it when many tests or
+ * Writes `grader/run/plan/first-tests.json`: the tests whose first seed kills many mutants in little CPU time come first. Run it when many tests or
  * mutants are new:
  *
  *     npx typekv grade --solution reference --seeds 3 --json results.json

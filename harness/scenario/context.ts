@@ -10,7 +10,7 @@ import type { OperationFilter } from '#harness/scenario/history';
 import type { ModuleScope } from '#harness/scenario/code-source';
 import { type Address, SCHEDULER, actorName, clientAddress, sqlNodeAddress } from '#harness/simulation/address';
 import { SimulatedClient } from '#harness/simulation/simulated-client';
-import { type NetworkOptions, SimulatedNetwork } from '#harness/simulation/simulated-network';
+import { type NetworkOptions, SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import { SimulatedNode, type NodeInterfaces } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 

@@ -1,4 +1,4 @@
-import { copyMessage } from '#harness/simulation/copy-message';
+import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
 
 import { printObject } from './print-object';

@@ -11,7 +11,7 @@ import { type Failure, RunFailed, crash } from '#harness/scenario/verdict';
 import { failureFrom } from '#harness/simulation/failure-from';
 import type { EarlyAnswer } from '#harness/simulation/early-answers';
 import type { RefusedCall } from '#harness/simulation/refused-calls';
-import type { NetworkOptions } from '#harness/simulation/simulated-network';
+import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
 import { MICROSECONDS_PER_MILLISECOND, Simulation, type SimulationOptions } from '#harness/simulation/simulation';
 import { type NotImplemented, onStubCalled } from '#kit/errors';
 

@@ -1,5 +1,5 @@
 import type { FaultKind } from '#harness/simulation/faults/kinds';
-import type { NetworkOptions } from '#harness/simulation/simulated-network';
+import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
 import type { ScenarioContext } from '#harness/scenario/context';
 
 /** A program that runs in the simulation: it starts stores, acts as their clients, and checks properties. */

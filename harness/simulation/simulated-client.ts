@@ -4,8 +4,8 @@ import { printRequest } from '#harness/trace/print-request';
 import { clientAddress } from '#harness/simulation/address';
 import type { EventSubject } from '#harness/simulation/event-queue';
 import { type MethodOf, type NodeAnswer, OpenCalls, type RequestOf, type ResponseOf } from '#harness/simulation/node-call';
-import { requestMessage } from '#harness/simulation/request-message';
-import type { SimulatedNetwork } from '#harness/simulation/simulated-network';
+import { requestMessage } from './network/request-message';
+import type { SimulatedNetwork } from './network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 

@@ -1,4 +1,4 @@
-import type { CommandAnswer } from '#cluster/store/command-answer';
+import type { CommandAnswer } from '#cluster/services/command-answer';
 import type { LeaderSnapshot, Store } from '#cluster/store/store';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MemEngine } from '#kit/engines/mem-engine';

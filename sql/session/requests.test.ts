@@ -1,6 +1,6 @@
 /** Goal: a statement sends no request to the cluster that it does not need. Method: data in memory, with a count of all requests. */
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import { ProcessRuntime } from '#cluster/processes/process-runtime';
+import { ProcessRuntime } from '#server/system/process-runtime';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';

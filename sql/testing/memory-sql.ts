@@ -1,6 +1,6 @@
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
-import { ProcessRuntime } from '#cluster/processes/process-runtime';
+import { ProcessRuntime } from '#server/system/process-runtime';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode, type SqlNodeOptions } from '#sql/sql-node';

@@ -31,8 +31,8 @@ describe('no-node-api', () => {
   it.each([
     'kit/engines/level-engine.ts',
     'kit/engines/level-engine.test.ts',
-    'cluster/grpc/server.ts',
-    'cluster/processes/store.ts',
+    'server/grpc/server.ts',
+    'server/supervisor/local-cluster.ts',
     'harness/workers/pool/child.ts',
     'harness/workers/loader/module-loader.ts',
     'harness/simulation/yield.ts',

@@ -1,5 +1,32 @@
 'use strict';
 
+/** The modules and folders of `cluster/` and `server/`, from the bottom up. Each may import only those before it. */
+const ORDER = {
+  cluster: [
+    'coverage|profiles|keys|services',
+    'production',
+    'raft|raft-node|raw-node',
+    'client',
+    'scheduler',
+    'store',
+    'transactions',
+    'changes',
+    'scheduler-group',
+    'assemble-store',
+  ],
+  server: ['system', 'grpc', 'directory', 'connect', 'store-process', 'supervisor'],
+};
+
+const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
+  layers.slice(0, -1).map((layer, i) => ({
+    name: `${top}-imports-one-way`,
+    comment: `The folders of ${top}/ import only those before them: ${layers.join(', ')}.`,
+    severity: 'error',
+    from: { path: `^${top}/(${layer})[/.]`, pathNot: '[.]test[.]ts$|/testing/' },
+    to: { path: `^${top}/(${layers.slice(i + 1).join('|')})[/.]` },
+  })),
+);
+
 /**
  * Rejects import cycles between files, also of imports that are types only. `npm run lint` runs it with dependency-cruiser:
  * a rule of ESLint looks at one file at a time, and would parse the whole repository for each.
@@ -15,6 +42,7 @@ module.exports = {
       from: {},
       to: { circular: true },
     },
+    ...oneWay,
   ],
   options: {
     // Imports that are gone after compilation count, too.

@@ -4,11 +4,8 @@
 // eslint-disable-next-line typekv/layout
 const LISTED = require('../../kit/parts.json').map((part) => part.folder);
 
-/** Parts whose reference is being written. They have no stubs and no graded tests yet, so they are not in kit/parts.json. */
-const UNLISTED = [];
-
 /** The folders of the parts, in the order of the course: a part may import the parts before it, never a later one. */
-const PARTS = [...new Set([...LISTED, ...UNLISTED])];
+const PARTS = [...new Set(LISTED)];
 
 /** Folders that contain the parts, one folder each. Both have the same import names, `#labs/lab1/…`. */
 const PART_FOLDERS = ['labs', 'reference'];
@@ -18,18 +15,19 @@ const MAY_IMPORT = {
   kit: ['kit'],
   part: ['kit', 'part'],
   cluster: ['kit', 'part', 'cluster'],
+  server: ['kit', 'part', 'cluster', 'server'],
   sql: ['kit', 'part', 'cluster', 'sql'],
   releases: ['kit', 'releases'],
-  harness: ['kit', 'part', 'cluster', 'sql', 'releases', 'harness'],
-  tools: ['kit', 'part', 'cluster', 'sql', 'releases', 'harness', 'tools'],
-  grader: ['kit', 'part', 'cluster', 'sql', 'releases', 'harness', 'tools', 'grader'],
-  browser: ['kit', 'part', 'cluster', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser'],
-  docs: ['kit', 'part', 'cluster', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser', 'docs'],
-  cli: ['kit', 'part', 'cluster', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser', 'docs', 'cli'],
+  harness: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness'],
+  tools: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools'],
+  grader: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader'],
+  browser: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser'],
+  docs: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser', 'docs'],
+  cli: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser', 'docs', 'cli'],
 };
 
 /** Tests in these folders may run their code in the simulation: nothing imports a test, so this cannot close a cycle. */
-const TESTS_MAY_USE_HARNESS = ['part', 'cluster'];
+const TESTS_MAY_USE_HARNESS = ['part', 'cluster', 'server'];
 
 /** Folders whose code may read files in the root folder, for example package.json. Tests may do so everywhere. */
 const MAY_READ_ROOT = ['harness', 'tools', 'grader', 'browser', 'docs', 'cli'];

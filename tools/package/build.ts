@@ -27,7 +27,7 @@ const PAGES = {
 const ROOT = join(__dirname, '..', '..');
 
 /** The names by which the compiled files and their types import each other. */
-const IMPORTS = { '#kit/*': './kit/*.js', '#cluster/*': './cluster/*.js' };
+const IMPORTS = { '#kit/*': './kit/*.js', '#cluster/*': './cluster/*.js', '#server/*': './server/*.js' };
 
 const FOR_NODE = { absWorkingDir: ROOT, platform: 'node', target: 'node20', format: 'cjs', keepNames: true } satisfies BuildOptions;
 
@@ -49,7 +49,7 @@ export function compilePrograms(output: string): void {
   writeTypes(output);
   writeFileSync(join(output, 'package.json'), `${JSON.stringify({ imports: IMPORTS }, null, 2)}\n`);
   compileKit(output);
-  const client = { entryPoints: ['cluster/database/connect.ts'], outfile: join(output, 'index.js') };
+  const client = { entryPoints: ['server/connect/connect.ts'], outfile: join(output, 'index.js') };
   buildSync({ ...FOR_NODE, ...client, bundle: true, packages: 'external', external: ['#kit/*'] });
   writeFileSync(join(output, 'kv.js'), bundleProgram(ROOT, 'cli/kv/main.ts').code);
   for (const [name, entryPoint] of Object.entries(PAGES))

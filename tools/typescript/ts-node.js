@@ -16,7 +16,7 @@ const IS_INSTALLED = ROOT.split(sep).includes('node_modules');
 const project = Module.createRequire(join(ROOT.split(`${sep}node_modules${sep}`)[0], 'package.json'));
 
 function fileOf(name, importer) {
-  if (!IS_INSTALLED) return name === 'typekv' ? join(ROOT, 'cluster', 'database', 'connect.ts') : undefined;
+  if (!IS_INSTALLED) return name === 'typekv' ? join(ROOT, 'server', 'connect', 'connect.ts') : undefined;
   const isGivenCode = importer?.startsWith(ROOT + sep) === true && importer.endsWith('.ts');
   return isGivenCode && /^#(?:labs|kit)\//.test(name) ? project.resolve(name) : undefined;
 }

@@ -1,6 +1,6 @@
 import { entriesIn } from '#browser/figures/scenes/disk-entries';
 import type { DiskRecord } from '#browser/debugger/messages';
-import type { SimulatedDisk } from '#harness/simulation/disk';
+import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import { toHex } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';

@@ -1,5 +1,5 @@
 import type { End, NamedFile } from '#browser/debugger/messages';
-import type { ReplayFile } from '#grader/run/replay-file';
+import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { PARTS } from '#kit/parts';
 
 import { literal } from './literal';

@@ -12,7 +12,7 @@ import type {
   StepEvent,
   StoreState,
 } from '#browser/debugger/messages';
-import type { ReplayFile } from '#grader/run/replay-file';
+import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { reportEvents } from '#harness/report/report-events';
 import type { CodeSource } from '#harness/scenario/code-source';
 import type { RunVariation } from '#harness/scenario/context';

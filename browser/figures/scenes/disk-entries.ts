@@ -1,4 +1,4 @@
-import type { SimulatedDisk } from '#harness/simulation/disk';
+import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { KeyValue } from '#kit/engine';
 
 /** What a disk has in a column family, in the order of the keys. */

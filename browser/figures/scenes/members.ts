@@ -1,5 +1,5 @@
 import type { Scene, Stage } from '#browser/figures/scene';
-import { wholeRegion } from '#cluster/store/whole-region';
+import { wholeRegion } from '#cluster/keys/whole-region';
 import { OrderClient, additionOf, removalOf } from '#grader/scenarios/regions/region-orders';
 import { modelScheduler } from '#harness/scenario/scheduler/model-scheduler';
 import { StoreGroup } from '#harness/scenario/store/store-group';

@@ -1,6 +1,6 @@
 import type { Box } from '#browser/figures/scene';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
-import type { SimulatedDisk } from '#harness/simulation/disk';
+import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import { decodeLockKey, decodeVersionKey, versionKey } from '#kit/mvcc/keys';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 

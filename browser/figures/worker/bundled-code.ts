@@ -18,7 +18,7 @@ export const bundledCode: CodeSource = {
 const MODULES: Readonly<Record<string, () => unknown>> = {
   '#cluster/raft-node': () => require('#cluster/raft-node') as unknown,
   '#cluster/scheduler/scheduler': () => require('#cluster/scheduler/scheduler') as unknown,
-  '#cluster/store/kv-service': () => require('#cluster/store/kv-service') as unknown,
+  '#cluster/store/service/kv-service': () => require('#cluster/store/service/kv-service') as unknown,
   '#cluster/store/store': () => require('#cluster/store/store') as unknown,
   '#cluster/transactions/transaction-service': () => require('#cluster/transactions/transaction-service') as unknown,
 };

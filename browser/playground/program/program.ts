@@ -1,5 +1,5 @@
 /** The grader of the playground, and the program of its workers. They share nearly all of their code, so they are one script. */
-import { describeDeath } from '#grader/run/describe-death';
+import { describeDeath } from '#grader/run/explain/describe-death';
 import type { GradePool } from '#grader/run/make-pool';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
 import { SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protocol';

@@ -1,6 +1,6 @@
 /** The regions of the measured cluster, and which keys they have. */
-import { wholeRegion } from '#cluster/store/whole-region';
-import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/transactions/key-ranges';
+import { wholeRegion } from '#cluster/keys/whole-region';
+import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { bytesOf, concatBytes, EMPTY_BYTES } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 import type { Region } from '#kit/wire/meta';

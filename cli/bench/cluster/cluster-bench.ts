@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { ClusterClient } from '#cluster/processes/cluster-client';
-import { freePorts } from '#cluster/processes/free-ports';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { freePorts } from '#server/supervisor/free-ports';
 import { storeProgram } from '#cli/store-program';
 
 import { alternate, type ClusterFigure } from './alternate';

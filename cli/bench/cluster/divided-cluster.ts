@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 
-import { writeClusterFile } from '#cluster/processes/cluster-file';
-import { LocalCluster } from '#cluster/processes/local-cluster';
-import { CLUSTER_ID } from '#cluster/processes/scheduler-access';
-import type { StoreProgram } from '#cluster/processes/store-process';
-import { bootstrap } from '#cluster/store/bootstrap';
+import { writeClusterFile } from '#server/directory/cluster-file';
+import { LocalCluster } from '#server/supervisor/local-cluster';
+import { CLUSTER_ID } from '#server/connect/scheduler-access';
+import type { StoreProgram } from '#server/supervisor/supervised-store';
+import { bootstrap } from '#cluster/store/disk/bootstrap';
 import { LevelEngine } from '#kit/engines/level-engine';
 
 import { regionsOn } from './benched-regions';

@@ -2,9 +2,9 @@ import { KvClient } from '#cluster/client/kv-client';
 import { RegionRequests } from '#cluster/client/region-requests';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import type { ClusterClient } from '#cluster/processes/cluster-client';
-import { ProcessRuntime } from '#cluster/processes/process-runtime';
-import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/transactions/key-ranges';
+import type { ClusterClient } from '#server/connect/cluster-client';
+import { ProcessRuntime } from '#server/system/process-runtime';
+import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 
 import { checkFound, type MeasuredDatabase, SCANNED_ENTRIES, VALUE } from './measured-database';
 

@@ -1,6 +1,6 @@
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
-import { STORE_SERVICE } from '#cluster/grpc/client-methods';
-import { openChannel } from '#cluster/grpc/open-channel';
+import { STORE_SERVICE } from '#server/grpc/client-methods';
+import { openChannel } from '#server/grpc/open-channel';
 import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import type { StoreMethods } from '#cluster/services/store-methods';
 

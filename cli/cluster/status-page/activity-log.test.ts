@@ -1,4 +1,4 @@
-import type { PeerInspection } from '#cluster/processes/store-inspection';
+import type { PeerInspection } from '#server/store-process/store-inspection';
 
 import { ActivityLog } from './activity-log';
 

@@ -1,4 +1,4 @@
-import type { PeerInspection } from '#cluster/processes/store-inspection';
+import type { PeerInspection } from '#server/store-process/store-inspection';
 
 export type ActivityKind =
   | 'elected'

@@ -1,6 +1,6 @@
-import type { ClusterStatus } from '#cluster/processes/cluster-status';
-import type { LocalCluster } from '#cluster/processes/local-cluster';
-import { requestCount, type StoreMetrics } from '#cluster/processes/store-metrics';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import { requestCount, type StoreMetrics } from '#server/store-process/store-metrics';
 
 import type { Activity, ActivityLog } from './activity-log';
 import type { StoreWatch } from './store-watch';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 
 import { runTypekv } from '#cli/testing/run-typekv';
-import { freePorts } from '#cluster/processes/free-ports';
+import { freePorts } from '#server/supervisor/free-ports';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 
 /** Elections and starts of processes take long on a busy machine. */

@@ -1,6 +1,6 @@
-import type { ControlRoutes, PublicFiles } from '#cluster/processes/control-server';
-import type { LocalCluster } from '#cluster/processes/local-cluster';
-import { PROMETHEUS_TYPE, prometheusText } from '#cluster/processes/prometheus-text';
+import type { ControlRoutes, PublicFiles } from '#server/supervisor/control-server';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import { PROMETHEUS_TYPE, prometheusText } from '#server/store-process/prometheus-text';
 import { htmlBundle } from '#grader/output/html-bundle';
 
 import type { ActivityLog } from './activity-log';

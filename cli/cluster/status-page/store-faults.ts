@@ -1,5 +1,5 @@
-import { ClusterError } from '#cluster/processes/cluster-error';
-import type { LocalCluster } from '#cluster/processes/local-cluster';
+import { ClusterError } from '#server/directory/cluster-error';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
 
 export type Fault = 'killed' | 'paused' | 'resumed' | 'started';
 

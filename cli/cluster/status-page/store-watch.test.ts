@@ -1,5 +1,5 @@
-import type { StoreInspection } from '#cluster/processes/store-inspection';
-import { MetricsCollector } from '#cluster/processes/store-metrics';
+import type { StoreInspection } from '#server/store-process/store-inspection';
+import { MetricsCollector } from '#server/store-process/store-metrics';
 
 import { StoreWatch } from './store-watch';
 

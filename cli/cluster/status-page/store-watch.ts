@@ -1,6 +1,6 @@
-import type { KnownStore } from '#cluster/processes/cluster-status';
-import type { LocalCluster } from '#cluster/processes/local-cluster';
-import type { StoreInspection } from '#cluster/processes/store-inspection';
+import type { KnownStore } from '#server/supervisor/cluster-status';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import type { StoreInspection } from '#server/store-process/store-inspection';
 
 /** A store, and whether it answers now. A paused one does not; then `inspection` is its last answer. */
 export interface WatchedStore extends KnownStore {

@@ -8,7 +8,7 @@ import { type Mutation, Op, ScanResponse } from '#kit/wire/kvrpc';
 import type { CommitOutcome } from './commit-outcome';
 import { CommitRequests } from './commit-requests';
 import { commitTransaction } from './commit-transaction';
-import { KeySpace } from './key-space';
+import { KeySpace } from '#cluster/keys/key-space';
 import type { LockResolver } from './lock-resolver';
 import { type BoundedRange, type ComputedPart, SnapshotReads, type StoreComputation, type StoredEntries } from './snapshot-reads';
 import { TOO_OLD, type TransactionOptions, isTooOld } from './transaction-options';

@@ -7,7 +7,7 @@ import { ClientTransaction } from './client-transaction';
 import type { CommitOutcome } from './commit-outcome';
 import { EarlyTimestamps } from './early-timestamps';
 import { EarlyTransaction } from './early-transaction';
-import { KeySpace } from './key-space';
+import { KeySpace } from '#cluster/keys/key-space';
 import { LockResolver } from './lock-resolver';
 import { readKey } from './snapshot-reads';
 import { NotCommitted, OutcomeUnknown } from './transaction-errors';

@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 
-import type { System } from '#cluster/processes/system/system';
-import { macos, WINDOWS } from '#cluster/processes/system/testing/fake-systems';
+import type { System } from '#server/system/system';
+import { macos, WINDOWS } from '#server/system/testing/fake-systems';
 
 import { GradeProcess, missingLimits } from './grade-process';
 import type { JobSettings } from './job';

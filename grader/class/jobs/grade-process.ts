@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 
-import { type Exit, type System, THIS_SYSTEM } from '#cluster/processes/system/system';
+import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { PARTS } from '#kit/parts';
 import { quantity } from '#kit/quantity';

@@ -10,9 +10,9 @@ import { reportSource } from '#grader/output/report-source';
 import { gradeBudget } from '#grader/run/budgets';
 import { collect } from '#grader/run/collect';
 import { makePool } from '#grader/run/make-pool';
-import { type Selection, select } from '#grader/run/plan';
+import { type Selection, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { foldersFor } from '#grader/run/solution';
+import { foldersFor } from '#grader/run/plan/solution';
 import { PARTS } from '#kit/parts';
 
 import type { JobResults, JobSettings } from './job';

@@ -1,4 +1,4 @@
-import type { ProcessEntry } from '#cluster/processes/system/process-table';
+import type { ProcessEntry } from '#server/system/process-table';
 
 export interface TreeUse {
   readonly processes: number;

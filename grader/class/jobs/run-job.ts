@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
-import { makeTemporaryFolder, removeFolder } from '#cluster/processes/system/files';
+import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { assert } from '#kit/assert';

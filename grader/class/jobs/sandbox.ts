@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { type System, THIS_SYSTEM } from '#cluster/processes/system/system';
+import { type System, THIS_SYSTEM } from '#server/system/system';
 import { PROJECT_ROOT } from '#grader/root';
 
 /** How a program is started so that it reaches nothing but its own folder. */
@@ -22,7 +22,7 @@ const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/etc/ld.so.cache', '
 
 /** What a grade loads of TypeKV, and what earlier processes have compiled. */
 const OWN = [
-  ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'sql', 'releases', 'harness', 'tools', 'labs'],
+  ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'labs'],
   ...['compiled', 'bytecode', 'solution-code'].map((name) => `.cache/${name}`),
   ...['cache-folder', 'edition', 'file-error', 'root', 'usage-error', 'version'].map((name) => `grader/${name}.ts`),
   ...['catalogue', 'class', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),

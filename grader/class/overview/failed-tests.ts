@@ -1,4 +1,4 @@
-import { reasonOf } from '#grader/run/reasons';
+import { reasonOf } from '#grader/run/explain/reasons';
 import { escapeMarkup as text } from '#harness/report/html/escape';
 import { quantity } from '#kit/quantity';
 

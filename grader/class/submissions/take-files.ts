@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { type Dirent, lstatSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-import { adviceFor, hasFilesOf, partsHome, similarFolder } from '#grader/run/parts-home';
+import { adviceFor, hasFilesOf, partsHome, similarFolder } from '#grader/run/plan/parts-home';
 import { findFile, folded } from '#harness/workers/loader/find-file';
 import { isForeign } from '#harness/workers/loader/similar-names';
 import { quantity } from '#kit/quantity';

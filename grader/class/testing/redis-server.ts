@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 
-import { freePorts } from '#cluster/processes/free-ports';
+import { freePorts } from '#server/supervisor/free-ports';
 
 /** Whether Debian's `redis-server` is installed. */
 export function hasRedis(): boolean {

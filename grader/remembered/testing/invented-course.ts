@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import type { PlannedTest } from '#grader/run/plan';
+import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
-import { type Solution, foldersFor } from '#grader/run/solution';
+import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
 import { PARTS } from '#kit/parts';
 

@@ -1,8 +1,8 @@
 import { partsNamed } from '#kit/parts';
 import type { GradePool } from '#grader/run/make-pool';
-import { type SelectOptions, select } from '#grader/run/plan';
+import { type SelectOptions, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
-import { foldersFor } from '#grader/run/solution';
+import { foldersFor } from '#grader/run/plan/solution';
 import type { TestRun } from '#grader/run/test-run';
 
 /** Runs one graded test of lab1 on a shared pool. */

@@ -1,4 +1,4 @@
-import { wholeRegion } from '#cluster/store/whole-region';
+import { wholeRegion } from '#cluster/keys/whole-region';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { modelScheduler } from '#harness/scenario/scheduler/model-scheduler';

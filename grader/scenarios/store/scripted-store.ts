@@ -4,7 +4,7 @@ import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/scenario/property';
 import type { ModuleScope } from '#harness/scenario/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { SimulatedDisk } from '#harness/simulation/disk';
+import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { Simulation } from '#harness/simulation/simulation';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 

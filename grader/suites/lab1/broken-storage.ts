@@ -1,5 +1,5 @@
 import { check } from '#harness/scenario/check';
-import { openedAt } from '#harness/simulation/simulated-engine';
+import { openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
 

@@ -1,7 +1,7 @@
 import type { ServiceError } from '@grpc/grpc-js';
 
-import { GrpcRawClient } from '#cluster/grpc/grpc-raw-client';
-import { startServer } from '#cluster/grpc/serve';
+import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
+import { startServer } from '#server/grpc/serve/serve';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/scenario/code-source';
 import { violation } from '#harness/scenario/verdict';

@@ -1,6 +1,6 @@
-import type { LoadedPeer } from '#cluster/store/load-peers';
+import type { LoadedPeer } from '#cluster/store/disk/load-peers';
 import type { Peer, PeerEnvironment } from '#cluster/store/peer';
-import { SnapshotSender } from '#cluster/store/snapshot-sender';
+import { SnapshotSender } from '#cluster/store/snapshots/snapshot-sender';
 import { storeConfigWithDefaults } from '#cluster/store/store-config';
 import { NOBODY } from '#cluster/store/store-observer';
 import { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
@@ -14,7 +14,7 @@ import type { Transport } from '#kit/transport';
  * @param engine the solution gets it: the view of an engine, not the engine
  */
 export async function loadPeer(code: ModuleScope, engine: Engine, transport: Transport = NO_TRANSPORT): Promise<Peer> {
-  const { loadPeers } = code.load<{ loadPeers(engine: Engine): Promise<LoadedPeer[]> }>('#cluster/store/load-peers');
+  const { loadPeers } = code.load<{ loadPeers(engine: Engine): Promise<LoadedPeer[]> }>('#cluster/store/disk/load-peers');
   const { Peer: PeerClass } = code.load<{ Peer: typeof Peer }>('#cluster/store/peer');
   const [loaded] = await loadPeers(engine);
   return new PeerClass(loaded!, environment(engine, transport));

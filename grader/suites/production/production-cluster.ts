@@ -1,7 +1,7 @@
 /** The cluster of `typekv cluster` in the simulation. Only sizes and times are smaller, so that regions split and move within a few seconds. */
 import { type RaftParts, productionConfig, raftFeatures } from '#cluster/profiles';
-import { wholeRegion } from '#cluster/store/whole-region';
-import { TRANSACTION_PREFIX } from '#cluster/transactions/key-ranges';
+import { wholeRegion } from '#cluster/keys/whole-region';
+import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { makeRegions, startAll } from '#grader/scenarios/regions/simulate-regions';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { RequestLog } from '#harness/scenario/transactions/request-log';

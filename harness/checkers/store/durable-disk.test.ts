@@ -2,7 +2,7 @@ import type { WriteBatch } from '#kit/engine';
 import { makeEntry } from '#kit/raft/message';
 import { putApplyState, putEntry, putRaftState } from '#kit/store/records';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
-import { SimulatedDisk } from '#harness/simulation/disk';
+import { SimulatedDisk } from '#harness/simulation/disk/disk';
 
 import { DurableDisk } from './durable-disk';
 

@@ -4,7 +4,7 @@ import type { HardState } from '#kit/wire/raft';
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import type { RegionStates } from '#harness/checkers/store/disk-change';
 import { applyStateOf, raftStateOf, termOfEntry } from '#harness/checkers/store/decoded';
-import type { SimulatedDisk } from '#harness/simulation/disk';
+import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 
 /** The durable Raft state of a region on a store's disk, read through the given key layout. */
 export class DurableDisk implements DurableLog {

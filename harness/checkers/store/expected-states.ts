@@ -1,6 +1,6 @@
 import type { MemTree } from '#kit/engines/mem-tree';
 import { check } from '#harness/scenario/check';
-import type { SimulatedDisk } from '#harness/simulation/disk';
+import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 
 import type { RegionStates } from './disk-change';
 import { DurableDisk } from './durable-disk';

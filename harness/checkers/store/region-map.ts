@@ -2,7 +2,7 @@ import { equalBytes, printBytes } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import type { LogState } from '#kit/raft/state';
 import { initialLog } from '#kit/store/initial-peer';
-import { RegionIndex } from '#cluster/store/region-index';
+import { RegionIndex } from '#cluster/keys/region-index';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Peer, Region } from '#kit/wire/meta';
 import { check } from '#harness/scenario/check';

@@ -6,7 +6,7 @@ import { type DurableApplyState, type DurableRaftState, deleteEntry, putApplySta
 import type { RunFailed } from '#harness/scenario/verdict';
 
 import { SeededChoices } from '#harness/simulation/choices/seeded';
-import { SimulatedDisk } from '#harness/simulation/disk';
+import { SimulatedDisk } from '#harness/simulation/disk/disk';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 
 import { RegionMap } from './region-map';

@@ -6,7 +6,7 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import { check } from '#harness/scenario/check';
-import type { SimulatedDisk } from '#harness/simulation/disk';
+import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 
 import { divideBatch, isHosted, type RegionStep } from './batch-steps';
 import { DataCheck } from './check-data';

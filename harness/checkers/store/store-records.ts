@@ -1,4 +1,4 @@
-import { RegionIndex } from '#cluster/store/region-index';
+import { RegionIndex } from '#cluster/keys/region-index';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { contains } from '#kit/store/key-range';
 import { RAFT_COLUMN_FAMILY, regionStateKey, regionStateRange } from '#kit/store/layout';

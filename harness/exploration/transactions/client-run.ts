@@ -5,7 +5,7 @@ import { LockResolver } from '#cluster/client/transactions/lock-resolver';
 import { type TransactionOptions, transactionOptions } from '#cluster/client/transactions/transaction-options';
 import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import type { StoreMethods } from '#cluster/services/store-methods';
-import { copyMessage } from '#harness/simulation/copy-message';
+import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
 import { bytesOf } from '#kit/bytes';
 

@@ -1,7 +1,7 @@
 import type { RaftNode } from '#cluster/raft-node';
-import type { bootstrap } from '#cluster/store/bootstrap';
-import type { loadPeers } from '#cluster/store/load-peers';
-import { wholeRegion } from '#cluster/store/whole-region';
+import type { bootstrap } from '#cluster/store/disk/bootstrap';
+import type { loadPeers } from '#cluster/store/disk/load-peers';
+import { wholeRegion } from '#cluster/keys/whole-region';
 import type { Replicator } from '#labs/lab5d/replicator';
 import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
@@ -52,8 +52,8 @@ export class ReplicatorGroup {
 
   private async boot(interfaces: NodeInterfaces, code: ModuleScope): Promise<ReplicatorStore> {
     const { address: storeId, engine, runtime } = interfaces;
-    const given = code.load<{ bootstrap: typeof bootstrap }>('#cluster/store/bootstrap');
-    const loader = code.load<{ loadPeers: typeof loadPeers }>('#cluster/store/load-peers');
+    const given = code.load<{ bootstrap: typeof bootstrap }>('#cluster/store/disk/bootstrap');
+    const loader = code.load<{ loadPeers: typeof loadPeers }>('#cluster/store/disk/load-peers');
     const { RaftNode: Node } = code.load<{ RaftNode: typeof RaftNode }>('#cluster/raft-node');
     const { Replicator: ReplicatorClass } = code.load<{ Replicator: typeof Replicator }>('#labs/lab5d/replicator');
     const incarnation = ++this.incarnations[storeId - 1]!;

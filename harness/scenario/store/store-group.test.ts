@@ -1,5 +1,5 @@
 /** Goal: each invariant is violated by a store with the bug that it should detect, and no invariant by the reference. */
-import { KvService } from '#cluster/store/kv-service';
+import { KvService } from '#cluster/store/service/kv-service';
 import { Store, type StoreEnvironment } from '#cluster/store/store';
 import type { StoreConfig } from '#cluster/store/store-config';
 import { bytesOf } from '#kit/bytes';
@@ -31,7 +31,10 @@ async function script(context: ScenarioContext): Promise<void> {
 }
 
 function run(StoreClass: typeof Store = Store): Promise<RunResult> {
-  const modules: Record<string, object> = { '#cluster/store/store': { Store: StoreClass }, '#cluster/store/kv-service': { KvService } };
+  const modules: Record<string, object> = {
+    '#cluster/store/store': { Store: StoreClass },
+    '#cluster/store/service/kv-service': { KvService },
+  };
   const code = { instance: () => ({ load: <Module>(name: string) => modules[name] as Module }) };
   return runScenario({ id: 'store group', faults: [], run: script, maxMilliseconds: 10_000 }, { seed: 1, code, keepEvents: true });
 }

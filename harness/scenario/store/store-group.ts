@@ -5,7 +5,7 @@ import { GROUP_REGION_ID } from '#cluster/scheduler-group/group-region';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { Store } from '#cluster/store/store';
 import type { StoreConfig } from '#cluster/store/store-config';
-import { wholeRegion } from '#cluster/store/whole-region';
+import { wholeRegion } from '#cluster/keys/whole-region';
 import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import type { Engine, EngineSnapshot } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
@@ -21,7 +21,7 @@ import type { ModuleScope } from '#harness/scenario/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedNode, NodeInterfaces } from '#harness/simulation/simulated-node';
-import { SimulatedTransport } from '#harness/simulation/simulated-transport';
+import { SimulatedTransport } from '#harness/simulation/network/simulated-transport';
 
 import { IncarnationObserver } from './incarnation-observer';
 import { ReplicatedScheduler, type ReplicatedSchedulerOptions } from './replicated-scheduler';

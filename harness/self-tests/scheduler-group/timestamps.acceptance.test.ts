@@ -11,7 +11,7 @@ import { Store } from '#cluster/store/store';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { SimulatedTransport } from '#harness/simulation/simulated-transport';
+import { SimulatedTransport } from '#harness/simulation/network/simulated-transport';
 import { Unavailable } from '#kit/unavailable';
 
 const CLUSTER_ID = 1;

@@ -2,7 +2,7 @@ import type { Decision } from '#harness/simulation/decisions/decision';
 import type { DecisionEffects } from '#harness/simulation/decisions/decided-events';
 import type { ScheduledEvent } from '#harness/simulation/event-queue';
 import type { Address } from '#harness/simulation/address';
-import type { Flight, SimulatedNetwork } from '#harness/simulation/simulated-network';
+import type { Flight, SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 

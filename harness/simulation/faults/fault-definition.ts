@@ -1,7 +1,7 @@
 import type { Address } from '#harness/simulation/address';
 import type { LinkCondition, StoreCondition, Window } from '#harness/simulation/faults/conditions';
 import type { FaultDraw } from '#harness/simulation/faults/fault-draw';
-import type { SimulatedNetwork } from '#harness/simulation/simulated-network';
+import type { SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 
 /** A fault as plain data. Each kind adds its own fields. */

@@ -1,7 +1,7 @@
 import type { ActiveFaults } from '#harness/simulation/faults/active-faults';
 import type { FaultEnvironment } from '#harness/simulation/faults/fault-definition';
 import { type Fault, type FaultPlan, definitionOf } from '#harness/simulation/faults/kinds';
-import type { SimulatedNetwork } from '#harness/simulation/simulated-network';
+import type { SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';

@@ -233,7 +233,7 @@ test('of a part that was not given, a host finds functions that nobody has writt
 test.each([
   ['a way out of a folder by name', "export * from '#labs/../lab2/secret';", "imports '#labs/../lab2/secret'"],
   ['a way out of the given code', "export * from '#kit/../grader/root';", "imports '#kit/../grader/root'"],
-  ['the hosts of the parts', "import '#cluster/grpc/serve';", "imports '#cluster/grpc/serve'"],
+  ['the hosts of the parts', "import '#server/grpc/serve/serve';", "imports '#server/grpc/serve/serve'"],
   ['engines on the real disk', "import '#kit/engines/level-engine';", "imports '#kit/engines/level-engine'"],
 ])('%s is refused', (_, text, message) => {
   const { instance } = tree({ 'parts/lab1/main.ts': text });

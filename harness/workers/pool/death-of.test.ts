@@ -1,4 +1,4 @@
-import { WINDOWS } from '#cluster/processes/system/testing/fake-systems';
+import { WINDOWS } from '#server/system/testing/fake-systems';
 import { deathOf, type ProcessExit } from '#harness/workers/pool/death-of';
 
 const KILLED: ProcessExit = { code: null, signal: 'SIGKILL', stderr: '', ranTask: true, residentBytes: 300, maxBytes: 500 };

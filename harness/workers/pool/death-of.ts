@@ -1,4 +1,4 @@
-import { type Exit, type System, THIS_SYSTEM } from '#cluster/processes/system/system';
+import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
 import type { Death } from '#harness/workers/pool/protocol';
 
 /** How a process has ended that the pool did not end itself. */

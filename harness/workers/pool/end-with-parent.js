@@ -5,7 +5,7 @@
  */
 const { Worker, isMainThread, workerData } = require('node:worker_threads');
 
-const { parentIsGone } = require('../../../cluster/processes/system/parent-is-gone.js');
+const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
 
 const CHECK_MS = 250;
 

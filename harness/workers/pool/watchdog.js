@@ -13,7 +13,7 @@ const { writeSync } = require('node:fs');
 const inspector = require('node:inspector');
 const { workerData } = require('node:worker_threads');
 
-const { parentIsGone } = require('../../../cluster/processes/system/parent-is-gone.js');
+const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
 
 /** @type {{ beats: SharedArrayBuffer, blockedSeconds: number, maxHeapMegabytes?: number, maxBytes: number, descriptor: number, parent?: number }} */
 const { beats, blockedSeconds, maxHeapMegabytes, maxBytes, descriptor } = workerData;

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
-import { NO_WINDOW } from '#cluster/processes/system/system';
+import { NO_WINDOW } from '#server/system/system';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { deathOf } from '#harness/workers/pool/death-of';
 import { type PoolWorker, type TaskEnd, overBudget } from '#harness/workers/pool/pool-worker';

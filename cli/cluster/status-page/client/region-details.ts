@@ -1,4 +1,4 @@
-import type { RegionStatus } from '#cluster/processes/cluster-status';
+import type { RegionStatus } from '#server/supervisor/cluster-status';
 import { element } from '#harness/report/html/client/element';
 import { printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';

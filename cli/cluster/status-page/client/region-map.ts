@@ -1,4 +1,4 @@
-import type { RegionStatus } from '#cluster/processes/cluster-status';
+import type { RegionStatus } from '#server/supervisor/cluster-status';
 import { byId, element } from '#harness/report/html/client/element';
 
 import type { PageState } from '../page-state';

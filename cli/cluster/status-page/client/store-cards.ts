@@ -1,4 +1,4 @@
-import type { RegionStatus, StoreStatus } from '#cluster/processes/cluster-status';
+import type { RegionStatus, StoreStatus } from '#server/supervisor/cluster-status';
 import { button, byId, element } from '#harness/report/html/client/element';
 
 import type { PageState, ProcessState } from '../page-state';

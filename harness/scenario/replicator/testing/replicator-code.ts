@@ -1,6 +1,6 @@
 import { RaftNode } from '#cluster/raft-node';
-import { bootstrap } from '#cluster/store/bootstrap';
-import { loadPeers } from '#cluster/store/load-peers';
+import { bootstrap } from '#cluster/store/disk/bootstrap';
+import { loadPeers } from '#cluster/store/disk/load-peers';
 import type { CodeSource } from '#harness/scenario/code-source';
 import type { ReplicatorHost } from '#kit/store/replicator-host';
 
@@ -8,8 +8,8 @@ import type { ReplicatorHost } from '#kit/store/replicator-host';
 export function codeWith(Replicator: new (host: ReplicatorHost) => { wake(): void }): CodeSource {
   const modules: Record<string, object> = {
     '#cluster/raft-node': { RaftNode },
-    '#cluster/store/bootstrap': { bootstrap },
-    '#cluster/store/load-peers': { loadPeers },
+    '#cluster/store/disk/bootstrap': { bootstrap },
+    '#cluster/store/disk/load-peers': { loadPeers },
     '#labs/lab5d/replicator': { Replicator },
   };
   return { instance: () => ({ load: <Module>(name: string) => modules[name] as Module }) };

@@ -1,0 +1,98 @@
+import type { WriteBatch, WriteOptions } from '#kit/engine';
+import { makeEntry, makeMessage } from '#kit/raft/message';
+import type { RaftState } from '#kit/raft/state';
+import { type Message, MessageType } from '#kit/wire/raft';
+import type { RaftMessage } from '#kit/wire/raft-server';
+
+import { earlyAppends } from './parallel-writes';
+import { ALL, putOf, StoreCluster } from '#cluster/store/testing/store-cluster';
+
+const REGION = 7;
+
+async function started(): Promise<StoreCluster> {
+  const cluster = await StoreCluster.started(3, { profile: 'production' });
+  await cluster.elect(1);
+  await cluster.put(REGION, 'a', '1');
+  return cluster;
+}
+
+/** Calls `before` before each write of a store. */
+function watch(cluster: StoreCluster, storeId: number, before: (options: WriteOptions) => Promise<void> | void): void {
+  const disk = cluster.disk(storeId);
+  const write = disk.write.bind(disk) as (batch: WriteBatch, options: WriteOptions) => Promise<void>;
+  disk.write = async (batch: WriteBatch, options?: WriteOptions) => {
+    await before(options!);
+    return write(batch, options!);
+  };
+}
+
+test('for a put, each store syncs once', async () => {
+  const cluster = await started();
+  const syncs = [0, 0, 0];
+  for (const storeId of [1, 2, 3]) watch(cluster, storeId, ({ sync }) => void (sync && syncs[storeId - 1]!++));
+  await cluster.put(REGION, 'b', '2');
+  for (let i = 0; i < 5; i++) await cluster.tick();
+  expect(syncs).toEqual([1, 1, 1]);
+  expect(await cluster.data(3)).toEqual(['default/a=1', 'default/b=2']);
+});
+
+test('followers write an entry while the leader does, and the client gets its answer when the leader has written it, too', async () => {
+  const cluster = await started();
+  const last = (storeId: number): number => cluster.peer(storeId, REGION)!.raftState.lastIndex;
+  const before = last(2);
+  let finish = (): void => undefined;
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  watch(cluster, 1, () => finished);
+  let isAnswered = false;
+  const answer = cluster.store(1).execute(putOf(cluster.peer(1, REGION)!.region, 'b', '2'));
+  void answer.then(() => (isAnswered = true));
+  await cluster.settle();
+  expect([last(2), last(3), isAnswered]).toEqual([before + 1, before + 1, false]);
+  finish();
+  await cluster.settle();
+  expect(isAnswered).toBe(true);
+});
+
+test('proposals that arrive together are written in one round, and leave in one append per follower', async () => {
+  const cluster = await started();
+  const appends: number[] = [];
+  cluster.passes = (message: RaftMessage) => {
+    if (message.message?.msgType === MessageType.MsgAppend) appends.push(message.message.entries.length);
+    return ALL(message);
+  };
+  const { region } = cluster.peer(1, REGION)!;
+  const answers = Array.from({ length: 10 }, (_, i) => cluster.store(1).execute(putOf(region, `b${i}`, '2')));
+  await cluster.settle();
+  await Promise.all(answers);
+  expect(appends).toEqual([10, 10]);
+});
+
+function leaderWith(messages: Message[], stable: number): RaftState {
+  const config = { maxAppendBytes: 10 };
+  return { role: 'leader', term: 2, persisted: { term: 2 }, log: { stable }, config, messages } as unknown as RaftState;
+}
+
+function append(index: number, bytes: number, commit = 0): Message {
+  return makeMessage(MessageType.MsgAppend, 2, { index, commit, entries: [makeEntry(2, index + 1, new Uint8Array(bytes))] });
+}
+
+test('an early append says of no entry that it is committed before the leader has written it', () => {
+  const { appends } = earlyAppends(leaderWith([append(5, 1, 5)], 3));
+  expect(appends.map(({ commit }) => commit)).toEqual([3]);
+});
+
+test('appends with a gap between them, and those that are too large together, stay apart; other messages stay where they are', () => {
+  const heartbeat = makeMessage(MessageType.MsgHeartbeat, 2);
+  const { appends, others } = earlyAppends(leaderWith([append(1, 4), append(2, 4), heartbeat, append(3, 4), append(8, 1)], 3));
+  expect(appends.map(({ index, entries }) => [index, entries.length])).toEqual([
+    [1, 2],
+    [3, 1],
+    [8, 1],
+  ]);
+  expect(others).toEqual([heartbeat]);
+});
+
+test('a leader whose term is not durable yet sends nothing early', () => {
+  const state = { ...leaderWith([append(1, 1)], 3), term: 3 };
+  expect(earlyAppends(state)).toEqual({ appends: [], others: state.messages });
+});

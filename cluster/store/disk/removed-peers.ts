@@ -1,0 +1,75 @@
+import type { Engine, KeyRange } from '#kit/engine';
+import { overlaps } from '#kit/store/key-range';
+import { peerOnStore } from '#kit/store/region';
+import { rangeOf } from '#kit/store/snapshot-data';
+import type { HardState } from '#kit/wire/raft';
+
+import { type Removal, deleteRegion } from './delete-region';
+import type { Remains } from './load-tombstones';
+import { type Tombstone, hasKeys } from '#cluster/store/region-host';
+
+/**
+ * What a store still has of regions without a peer: tombstones, hard states, and data to delete. The data are deleted between two rounds of the store's loop.
+ * No snapshot and no new peer can use their keys before.
+ */
+export class RemovedPeers {
+  /** Keyed by region id. */
+  readonly tombstones = new Map<number, Tombstone>();
+  /** The hard states on disk, keyed by region id. */
+  readonly hardStates = new Map<number, HardState>();
+  private removals: Removal[] = [];
+
+  /** Takes over what a restarted store has on its disk. */
+  load(storeId: number, { tombstones, hardStates }: Remains): void {
+    for (const tombstone of tombstones) this.tombstones.set(tombstone.id, tombstone);
+    for (const [regionId, hardState] of hardStates) this.hardStates.set(regionId, hardState);
+    this.removals = unfinishedRemovals(storeId, tombstones, hardStates);
+  }
+
+  /**
+   * A peer was removed, and has stopped. One batch deletes all of a region, and ends with a tombstone without keys. So a removal that is not finished yet becomes
+   * one with the keys of the later one: two of them would leave keys behind in a crash between them.
+   */
+  add(removal: Removal): void {
+    this.tombstones.set(removal.tombstone.id, removal.tombstone);
+    const position = this.removals.findIndex(({ tombstone }) => tombstone.id === removal.tombstone.id);
+    const earlier = this.removals[position];
+    if (earlier === undefined) this.removals.push(removal);
+    else this.removals[position] = { ...removal, log: earlier.log };
+  }
+
+  /** Whether there are data to delete. */
+  get hasData(): boolean {
+    return this.removals.length > 0;
+  }
+
+  hasDataOf(regionId: number): boolean {
+    return this.removals.some(({ tombstone }) => tombstone.id === regionId);
+  }
+
+  hasDataIn(range: KeyRange): boolean {
+    return this.removals.some((removal) => overlaps(removal.range, range));
+  }
+
+  /** Deletes the data. @param deleted called for each region */
+  async deleteData(engine: Engine, deleted: (regionId: number) => void): Promise<void> {
+    for (let removal = this.removals[0]; removal !== undefined; removal = this.removals[0]) {
+      const { id } = removal.tombstone;
+      const { log } = removal;
+      await deleteRegion(engine, removal);
+      if (log !== 'keep' && log.hardState !== undefined) this.hardStates.set(id, log.hardState);
+      deleted(id);
+      this.removals.shift();
+    }
+  }
+}
+
+/** The tombstones on a disk whose keys a crash has left. Hard states stay: they may belong to a newer, uninitialized peer. */
+function unfinishedRemovals(storeId: number, tombstones: readonly Tombstone[], hardStates: ReadonlyMap<number, HardState>): Removal[] {
+  return tombstones.filter(hasKeys).map((tombstone) => ({
+    tombstone,
+    removed: peerOnStore(tombstone, storeId)!,
+    range: rangeOf(tombstone),
+    log: { hardState: hardStates.get(tombstone.id) },
+  }));
+}

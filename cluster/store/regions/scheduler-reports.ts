@@ -1,0 +1,140 @@
+import { TypeKVError } from '#kit/errors';
+import type { SchedulerClient } from '#kit/scheduler-client';
+import { adminCommand } from '#kit/store/command';
+import { isInitialized } from '#kit/store/region';
+import { type Peer as PeerId, type Region, StoreState } from '#kit/wire/meta';
+import { AdminCmdType, type AdminRequest, type RaftCmdRequest } from '#kit/wire/raft-command';
+import { type RegionHeartbeatResponse, StoreStats } from '#kit/wire/scheduler';
+
+import type { Peer } from '#cluster/store/peer';
+import type { StoreConfig } from '#cluster/store/store-config';
+
+export interface ReportsEnvironment {
+  readonly scheduler: SchedulerClient;
+  readonly regionCount: () => number;
+  /** See `SnapshotSender`. */
+  readonly bytesSent: (peer: Peer, to: number) => number;
+  readonly execute: (command: RaftCmdRequest) => Promise<unknown>;
+  readonly log: (message: string) => void;
+}
+
+/** The last report of a region's leader to the scheduler. */
+interface Report {
+  readonly region: Region;
+  readonly term: number;
+  readonly tick: number;
+  /** The first report since which the region has always had pending peers; `undefined` if it has none. */
+  readonly pendingSince: number | undefined;
+}
+
+/** How long a region has pending peers before its reports say how much of their snapshots was sent, in ticks. Most peers need less. */
+const SLOW_SNAPSHOT_TICKS = 600;
+
+/**
+ * Reports the regions that this store leads to the scheduler, and executes its orders. A region reports in regular intervals, and at once
+ * when it has changed or has a new leader. An order is a command like any other: it is refused if the region has changed since.
+ */
+export class SchedulerReports {
+  /** The last report of each peer that leads. */
+  private reported = new WeakMap<Peer, Report>();
+  private ticks = 0;
+  /** Whether the scheduler knows the store: the first one creates the cluster, the others join it. */
+  private isRegistered = false;
+  /** It is logged once, not with every report. */
+  private lastRefusal = '';
+
+  constructor(
+    private readonly config: Required<StoreConfig>,
+    private readonly environment: ReportsEnvironment,
+  ) {
+    environment.scheduler.onRegionOrder((order) => this.follow(order));
+  }
+
+  /** Advances the time by one tick. */
+  tick(): void {
+    if (this.ticks++ % this.config.reportTicks !== 0) return;
+    // A report that fails is repeated when the next one is due.
+    this.reportStore().catch((error: unknown) => this.failed(error));
+  }
+
+  /** A scheduler that refuses the store may not know it: its disk can be an older copy. So the store registers again. */
+  private failed(error: unknown): void {
+    if (!(error instanceof TypeKVError && error.code === 'InvalidArgument')) return;
+    this.isRegistered = false;
+    if (error.message !== this.lastRefusal) this.environment.log(`store ${this.config.storeId} is refused: ${error.message}`);
+    this.lastRefusal = error.message;
+  }
+
+  private async reportStore(): Promise<void> {
+    const { scheduler, regionCount } = this.environment;
+    const { storeId: id, address, hasLearners } = this.config;
+    if (!this.isRegistered) {
+      const store = { id, address, state: StoreState.Up, ...(hasLearners && { jointConsensus: true }) };
+      if (!(await scheduler.bootstrap(store))) await scheduler.putStore(store);
+      this.isRegistered = true;
+    }
+    await scheduler.sendStoreHeartbeat(StoreStats.create({ storeId: id, regionCount: regionCount() }));
+  }
+
+  /** The scheduler knows no region any more: all reports are due. */
+  repeatAll(): void {
+    this.reported = new WeakMap();
+  }
+
+  /** Reports the peer's region, if it leads and the report is due. */
+  report(peer: Peer): void {
+    this.reportEvery(peer, this.config.reportTicks);
+  }
+
+  /** Like `report`, for a peer that hibernates. */
+  reportHibernating(peer: Peer): void {
+    this.reportEvery(peer, this.config.hibernatingReportTicks);
+  }
+
+  private reportEvery(peer: Peer, interval: number): void {
+    const { region } = peer;
+    const { role, term } = peer.raft.inspect();
+    if (role !== 'leader' || !isInitialized(region)) return void this.reported.delete(peer);
+    const last = this.reported.get(peer);
+    const isDue = last === undefined || last.region !== region || last.term !== term || this.ticks - last.tick >= interval;
+    if (!isDue) return;
+    const pending = pendingPeers(peer);
+    const pendingSince = pending.length === 0 ? undefined : (last?.pendingSince ?? this.ticks);
+    this.reported.set(peer, { region, term, tick: this.ticks, pendingSince });
+    const approximateSize = peer.approximateSize + (peer.bytesWritten === Infinity ? 0 : peer.bytesWritten);
+    const heartbeat = { region, leader: peer.self, term, pendingPeers: pending, approximateSize };
+    const isSlow = pendingSince !== undefined && this.ticks - pendingSince >= SLOW_SNAPSHOT_TICKS;
+    this.environment.scheduler.sendRegionHeartbeat(
+      isSlow ? { ...heartbeat, snapshotKilobytes: this.kilobytesSent(peer, pending) } : heartbeat,
+    );
+  }
+
+  private kilobytesSent(peer: Peer, pending: readonly PeerId[]): number {
+    return Math.ceil(pending.reduce((sum, { id }) => sum + this.environment.bytesSent(peer, id), 0) / 1024);
+  }
+
+  private follow(order: RegionHeartbeatResponse): void {
+    const { regionId, regionEpoch } = order;
+    const request = requestOf(order);
+    if (request === undefined) return;
+    const command = adminCommand({ regionId, regionEpoch, peer: undefined, term: 0 }, request);
+    // The scheduler sees in the next report whether the region followed, and repeats the order if not.
+    this.environment.execute(command).catch(() => undefined);
+  }
+}
+
+/** The command for an order; `undefined` if there is nothing to do. */
+export function requestOf({
+  changePeer,
+  changePeerV2,
+  transferLeader,
+}: Pick<RegionHeartbeatResponse, 'changePeer' | 'changePeerV2' | 'transferLeader'>): AdminRequest | undefined {
+  if (changePeer !== undefined) return { cmdType: AdminCmdType.ChangePeer, changePeer: { ...changePeer } };
+  if (changePeerV2 !== undefined) return { cmdType: AdminCmdType.ChangePeerV2, changePeerV2: { ...changePeerV2 } };
+  return transferLeader && { cmdType: AdminCmdType.TransferLeader, transferLeader: { peer: transferLeader.peer } };
+}
+
+/** The peers that are too far behind to count as replicas. */
+export function pendingPeers(peer: Peer): PeerId[] {
+  return peer.region.peers.filter((other) => peer.isPending(other));
+}

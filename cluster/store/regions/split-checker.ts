@@ -1,0 +1,82 @@
+import type { Engine } from '#kit/engine';
+import { TypeKVError } from '#kit/errors';
+import type { SchedulerClient } from '#kit/scheduler-client';
+import { adminCommand } from '#kit/store/command';
+import { Unavailable } from '#kit/unavailable';
+import type { Region } from '#kit/wire/meta';
+import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
+
+import type { Peer } from '#cluster/store/peer';
+import { measureRegion } from './measure-region';
+import { regionSize } from './region-size';
+import type { StoreConfig } from '#cluster/store/store-config';
+
+export interface SplitEnvironment {
+  readonly engine: Engine;
+  readonly scheduler: SchedulerClient;
+  readonly execute: (command: RaftCmdRequest) => Promise<unknown>;
+  /** Called with an error that is neither of the scheduler nor of the proposal: the store cannot continue. */
+  readonly failed: (error: unknown) => void;
+}
+
+/**
+ * Splits the regions that this store leads, when they become too large. Each peer counts the bytes that were written since the last
+ * check. Only if they are an eighth of the maximum, or not known, the checker reads all data of the region for its exact size. A region cannot have
+ * more than it had then and what was written since.
+ */
+export class SplitChecker {
+  /** The regions that are checked now. */
+  private readonly checking = new Set<number>();
+
+  constructor(
+    private readonly config: Pick<Required<StoreConfig>, 'regionMaxBytes' | 'profile'>,
+    private readonly environment: SplitEnvironment,
+  ) {}
+
+  /** Checks the peer's region, if it leads and has written enough. Does not wait. */
+  check(peer: Peer): void {
+    if (peer.status().role !== 'leader' || !this.isDue(peer) || this.checking.has(peer.regionId)) return;
+    this.checking.add(peer.regionId);
+    this.checkNow(peer)
+      .catch((error: unknown) => {
+        // Checks again later: the size is not known.
+        peer.bytesWritten = Infinity;
+        if (!isTransient(error)) this.environment.failed(error);
+      })
+      .finally(() => this.checking.delete(peer.regionId));
+  }
+
+  /** Measuring scans the region. The production profile waits until the writes since the last scan can have exceeded the maximum. */
+  private isDue({ bytesWritten, approximateSize }: Peer): boolean {
+    const { regionMaxBytes: maxBytes, profile } = this.config;
+    return bytesWritten >= maxBytes / 8 && (profile === 'course' || approximateSize + bytesWritten > maxBytes);
+  }
+
+  private async checkNow(peer: Peer): Promise<void> {
+    const { engine, scheduler, execute } = this.environment;
+    const { regionMaxBytes: maxBytes, profile } = this.config;
+    const { region } = peer;
+    peer.bytesWritten = 0;
+    const reader = engine.snapshot();
+    const measured = profile === 'production' ? measureRegion(reader, region, maxBytes) : regionSize(reader, region);
+    const { bytes, middle } = await measured.finally(() => reader.close());
+    peer.approximateSize = bytes;
+    if (bytes <= maxBytes || middle === undefined) return;
+    const { newRegionId, newPeerIds } = await scheduler.askSplit(region);
+    // The size of both halves is not known. If the split is refused, for example because the epoch has changed, it is checked again.
+    peer.bytesWritten = Infinity;
+    await execute(splitCommand(region, middle, newRegionId, newPeerIds));
+  }
+}
+
+function splitCommand(region: Region, splitKey: Uint8Array, newRegionId: number, newPeerIds: readonly number[]): RaftCmdRequest {
+  const header = { regionId: region.id, peer: undefined, regionEpoch: region.regionEpoch, term: 0 };
+  return adminCommand(header, { cmdType: AdminCmdType.Split, split: { splitKey, newRegionId, newPeerIds: [...newPeerIds] } });
+}
+
+/** The scheduler is away, or knows another epoch; or the store has stopped. */
+function isTransient(error: unknown): boolean {
+  return (
+    error instanceof Unavailable || (error instanceof TypeKVError && ['InvalidArgument', 'Stopped', 'ReaderClosed'].includes(error.code))
+  );
+}

@@ -1,0 +1,71 @@
+import type { Engine } from '#kit/engine';
+import type { StorePeer } from '#kit/store/store-peer';
+import type { Transport } from '#kit/transport';
+import { Unavailable } from '#kit/unavailable';
+import type { Message } from '#kit/wire/raft';
+
+import { envelope } from '#cluster/store/envelope';
+import { openSnapshot } from './open-snapshot';
+
+/**
+ * Sends snapshots: reads a region's current data in chunks while the store continues to work. At most one transfer to each peer
+ * is in flight. Raft requests a snapshot again until the follower has acknowledged one.
+ */
+export class SnapshotSender {
+  /** How many bytes were sent, by transfer. */
+  private readonly inFlight = new Map<string, number>();
+
+  /** @param failed called with an error that is not a network error: the store cannot continue */
+  constructor(
+    private readonly engine: Engine,
+    private readonly transport: Transport,
+    private readonly chunkBytes: number,
+    private readonly failed: (error: unknown) => void,
+  ) {}
+
+  send(peer: StorePeer, message: Message): void {
+    const key = keyOf(peer, message.to);
+    if (this.inFlight.has(key)) return;
+    this.inFlight.set(key, 0);
+    this.sendNow(peer, message, (bytes) => this.inFlight.set(key, this.inFlight.get(key)! + bytes))
+      .catch((error: unknown) => {
+        if (!(error instanceof Unavailable)) this.failed(error);
+      })
+      .finally(() => this.inFlight.delete(key));
+  }
+
+  /** How many bytes of a snapshot were sent to another peer; 0 if no snapshot is in flight to it. */
+  bytesSent(peer: StorePeer, to: number): number {
+    return this.inFlight.get(keyOf(peer, to)) ?? 0;
+  }
+
+  private async sendNow(peer: StorePeer, message: Message, sent: (bytes: number) => void): Promise<void> {
+    // Before `openSnapshot`: an opened snapshot that nobody reads would stay open.
+    const whole = envelope(peer, message);
+    if (whole === undefined) return;
+    const { region, metadata, chunks } = await openSnapshot(this.engine, peer.regionId, this.chunkBytes);
+    // The receiver compares the range of the data with its regions, and the sender's region may be another one by now.
+    const { startKey, endKey, regionEpoch } = region;
+    const snapshot = { data: new Uint8Array(0), metadata };
+    await this.transport.sendSnapshot(
+      { ...whole, startKey, endKey, regionEpoch, message: { ...message, snapshot } },
+      counted(chunks, sent),
+    );
+  }
+}
+
+function keyOf({ regionId }: StorePeer, to: number): string {
+  return `${regionId} ${to}`;
+}
+
+/** The transport takes the next chunk when it has sent the one before. */
+function counted(chunks: AsyncGenerator<Uint8Array, void, undefined>, sent: (bytes: number) => void): AsyncIterable<Uint8Array> {
+  let bytes = 0;
+  const next = async (): Promise<IteratorResult<Uint8Array, void>> => {
+    sent(bytes);
+    const result = await chunks.next();
+    bytes = result.value?.length ?? 0;
+    return result;
+  };
+  return { [Symbol.asyncIterator]: () => ({ next, return: () => chunks.return() }) };
+}

@@ -1,0 +1,52 @@
+/**
+ * Goal: the result of a test does not depend on the order in which its seeds run. Method: mutants that fail at different seeds are graded
+ * with different seeds first, and by the obvious way: one worker runs the seeds one after the other until one fails.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import type { PartFolders, SeedsResult } from '#grader/worker/task';
+import { injectMutant } from '#grader/zoo/inject-mutant';
+import { combineHashes } from '#harness/trace/hash';
+import { partsNamed } from '#kit/parts';
+
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { type PlannedTest, select } from './plan';
+import { runTests } from '#grader/run/run-tests';
+import { foldersFor } from './solution';
+const folder = mkdtempSync(join(tmpdir(), 'typekv-order-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+let pool: GradePool;
+beforeAll(() => void (pool = makePool(2)));
+afterAll(() => pool.close());
+
+async function oneAfterTheOther({ test, firstSeed, seeds }: PlannedTest, folders: PartFolders): Promise<unknown> {
+  const end = await pool.submit({ kind: 'seeds', testId: test.id, folders, firstSeed, seeds }).end;
+  const { runs, failure } = (end as { result: SeedsResult }).result;
+  return { seed: runs.at(-1)!.seed, failure, seedsRun: runs.length, traceHash: combineHashes(runs.map((run) => run.traceHash)) };
+}
+
+test.each([
+  ['lab1/batch-first-change-wins', 'lab1/batch-in-order', 1],
+  ['lab1/batches-unsynced', 'lab1/acknowledged-survives-crash', 3],
+  ['lab1/scan-sorted-as-text', 'lab1/like-an-ordered-map', 9],
+  ['lab1/cache-keyed-by-short-hex', 'lab1/like-an-ordered-map', 21],
+  ['lab2a/hard-state-taken-at-advance', 'lab2ac/simulated-host', 10],
+  ['lab2b/leader-answers-reads-at-once', 'lab2b/restart', 1],
+])('%s fails %s at seed %i, whichever seeds run first', async (mutant, id, seed) => {
+  const solution = join(folder, mutant);
+  expect(injectMutant({ file: join(PROJECT_ROOT, 'grader', 'zoo', `${mutant}.patch`) }, solution)).toBeUndefined();
+  const [part] = id.split('/');
+  const folders = foldersFor({ name: mutant, folder: join(solution, 'reference') }, partsNamed(part!)!, new Set());
+  const [plan] = select({ parts: [part!], test: id }).tests;
+  const expected = await oneAfterTheOther(plan!, folders);
+  expect(expected).toMatchObject({ seed, failure: { message: expect.any(String) as string } });
+  for (const failedSeed of [undefined, seed, seed + 1, plan!.seeds]) {
+    const [run] = await runTests(pool, folders, [{ ...plan!, failedSeed }], { confirm: false });
+    const { seedsRun, traceHash } = run!.summary();
+    expect({ ...run!.smallestFailure, seedsRun, traceHash }).toEqual(expected);
+  }
+});

@@ -1,0 +1,111 @@
+import type { Engine, EngineIterator, EngineSnapshot, WriteBatch, WriteOptions } from '#kit/engine';
+import { CheckedEngine } from '#kit/engines/checked-engine';
+import type { SimulatedDisk } from './disk';
+import type { DiskTiming } from './disk-timing';
+import { textOf } from '#harness/simulation/failure-from';
+import type { Incarnation } from '#harness/simulation/incarnation';
+import { ownBytes, ownRange, ownText } from '#harness/simulation/own-data';
+import { SimulatedBackend } from './simulated-backend';
+
+/** Snapshots and iterators that were opened and not closed. */
+export interface OpenHandles {
+  readonly snapshots: number;
+  readonly iterators: number;
+  /** Ends a message about them: the stack of the first reader that is open. Empty if it is not known. */
+  readonly openedAt: string;
+}
+
+/** The end of a message about a reader that is still open. @param site made when it was opened */
+export function openedAt(site: Error): string {
+  return ` A reader was opened here and not closed:\n${textOf(site).split('\n').slice(1).join('\n')}`;
+}
+
+/**
+ * The engine of one incarnation of a store. The store may crash in the middle of any call. After that, no call has an effect,
+ * and none is ever answered.
+ */
+export class SimulatedEngine implements Engine {
+  private readonly engine: CheckedEngine;
+  private readers = 0;
+  /** Where the open readers were opened. Empty if events are not kept. */
+  private readonly sites = new Map<number, Error>();
+
+  constructor(
+    readonly incarnation: Incarnation,
+    readonly disk: SimulatedDisk,
+    timing: DiskTiming,
+  ) {
+    this.engine = new CheckedEngine(new SimulatedBackend(incarnation, disk, timing));
+  }
+
+  open(): Promise<void> {
+    return this.incarnation.call(() => this.engine.open());
+  }
+
+  close(): Promise<void> {
+    return this.incarnation.call(() => this.engine.close());
+  }
+
+  write(batch: WriteBatch, { sync }: WriteOptions): Promise<void> {
+    return this.incarnation.call(() => this.engine.write(batch, { sync: Boolean(sync) }));
+  }
+
+  snapshot(): EngineSnapshot {
+    const opened = this.incarnation.callNow(() => this.engine.snapshot());
+    const reader = ++this.readers;
+    this.note(reader, true);
+    if (this.incarnation.simulation.trace.keepsEvents) this.sites.set(reader, new Error());
+    const snapshot = snapshotOf(this.incarnation, opened, () => {
+      this.note(reader, false);
+      this.sites.delete(reader);
+    });
+    this.incarnation.countCall();
+    return snapshot;
+  }
+
+  private note(reader: number, opened: boolean): void {
+    const { simulation, actor } = this.incarnation;
+    simulation.note(actor, 'reader', () => ({ reader, opened, by: simulation.callerOfInterface() }));
+  }
+
+  /** An idle store has none. */
+  openHandles(): OpenHandles {
+    const [site] = this.sites.values();
+    return { ...this.engine.openHandles(), openedAt: site === undefined ? '' : openedAt(site) };
+  }
+
+  /** The object for the store's code. It has only the methods of `Engine`, so that the code cannot reach the simulation. */
+  facade(): Engine {
+    return Object.freeze<Engine>({
+      open: () => this.open(),
+      close: () => this.close(),
+      write: (batch, options) => this.write(batch, options),
+      snapshot: () => this.snapshot(),
+    });
+  }
+}
+
+function snapshotOf(incarnation: Incarnation, snapshot: EngineSnapshot, closed: () => void): EngineSnapshot {
+  return Object.freeze<EngineSnapshot>({
+    get: (cf, key) => incarnation.call(() => snapshot.get(ownText(cf), ownBytes(key))),
+    iterator: (cf, range) => {
+      const iterator = iteratorOf(
+        incarnation,
+        incarnation.callNow(() => snapshot.iterator(ownText(cf), ownRange(range))),
+      );
+      incarnation.countCall();
+      return iterator;
+    },
+    close: () => {
+      snapshot.close();
+      closed();
+    },
+  });
+}
+
+function iteratorOf(incarnation: Incarnation, iterator: EngineIterator): EngineIterator {
+  return Object.freeze<EngineIterator>({
+    next: () => incarnation.call(() => iterator.next()),
+    close: () => iterator.close(),
+  });
+}

@@ -1,0 +1,244 @@
+import { type Choices, chooseBetween, latencyPurpose, purpose } from '#harness/simulation/choices/choices';
+import type { LinkCondition, LinkConditions, Window } from '#harness/simulation/faults/conditions';
+import { RunningHash } from '#harness/trace/hash';
+import { type Address, actorName, isClient } from '#harness/simulation/address';
+import { Batches } from './batches';
+import { copyMessage } from './copy-message';
+import type { MessagesInFlight } from '#harness/simulation/event-queue';
+import { SentMessages } from './flood';
+import type { NodeCall } from '#harness/simulation/node-call';
+import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+
+const LATENCY = latencyPurpose('network: latency');
+const LOSS = purpose('network: is it lost');
+const DUPLICATION = purpose('network: does it come twice');
+const SECOND_LATENCY = latencyPurpose('network: how much later the second time');
+const REORDERING = latencyPurpose('network: is it late');
+const LATENESS = latencyPurpose('network: how late');
+
+export interface NetworkOptions {
+  /** Virtual microseconds from sender to receiver without faults, both inclusive. */
+  readonly latencyMin: number;
+  readonly latencyMax: number;
+}
+
+/** A message. `body` is plain data; the receiver gets a copy. */
+export interface Message {
+  /** For people and for filters: `append`, `vote response`. */
+  readonly type: string;
+  readonly body: unknown;
+  /** One line for people, made of the copy, and only if events are kept. */
+  readonly summary?: (body: unknown) => string;
+  /** A request to a node, copied like the body. That of a client follows from the seed, and is not part of the hash. */
+  readonly call?: NodeCall;
+  /** Whether the body is a `NodeAnswer`. */
+  readonly isAnswer?: boolean;
+  /** Messages with a region that are sent in the same event share network messages; see `Batches`. Other messages leave alone. */
+  readonly region?: number;
+  /** Assigned by the network, unique in a run. */
+  readonly number?: number;
+}
+
+/** @param messages those of one network message, in the order of sending */
+export type Receive = (from: Address, messages: readonly Message[]) => void;
+
+interface Link {
+  readonly key: number;
+  readonly from: Address;
+  readonly to: Address;
+  sent: number;
+  /** Without reordering, messages arrive in the order of sending. */
+  lastArrival: number;
+  readonly batches: Batches<Flight>;
+  readonly recent: SentMessages;
+}
+
+/** A network message. */
+export interface Flight extends MessagesInFlight {
+  readonly link: Link;
+  /** The number of the network message on its link. Link and number are its identity in choices. */
+  readonly ordinal: number;
+  readonly messages: Message[];
+  /** How many copies have not arrived yet. */
+  copies: number;
+  /** Why it was lost when it departed. */
+  lost?: string;
+}
+
+/** Greater than any address. */
+const ADDRESSES = 65_536;
+
+/**
+ * Delivers messages between stores, clients and the scheduler. Each direction of each link has its own latency, losses,
+ * duplicates, reordering, stalls and asymmetric partitions.
+ */
+export class SimulatedNetwork {
+  private readonly choices: Choices;
+  private readonly links = new Map<number, Link>();
+  private readonly receivers = new Map<Address, Receive>();
+  private readonly held = new Map<Window, Flight[]>();
+  private messages = 0;
+
+  constructor(
+    private readonly simulation: Simulation,
+    private readonly faults: LinkConditions,
+    private readonly options: NetworkOptions,
+  ) {
+    this.choices = simulation.choices;
+  }
+
+  /** Calls `receive` with each message for `address`, until the returned function is called. */
+  attach(address: Address, receive: Receive): () => void {
+    this.receivers.set(address, receive);
+    return () => {
+      if (this.receivers.get(address) === receive) this.receivers.delete(address);
+    };
+  }
+
+  /**
+   * Sends a copy of `message`. The sender does not learn of losses.
+   * @param sending is called with the copy of the body before it is sent
+   * @throws TypeKVError `InvalidArgument` for a body that is not plain data
+   * @throws RunFailed if the sender floods the receiver. So a loop that sends ends, too
+   */
+  send(from: Address, to: Address, message: Message, sending?: (body: unknown) => void): void {
+    const hash = new RunningHash();
+    const body = copyMessage(message.body, hash);
+    try {
+      sending?.(body);
+    } catch (error) {
+      this.noteAttempt(from, to, { ...message, body });
+      throw error;
+    }
+    const number = ++this.messages;
+    const call = message.call && copyMessage(message.call, isClient(from) ? new RunningHash() : hash);
+    const { type, region, summary, isAnswer } = message;
+    const copy: Message = { type, body, summary, call, isAnswer, region, number };
+    const link = this.link(from, to);
+    hash.addText(type);
+    const digest = hash.shortDigest();
+    const begun = region === undefined ? undefined : link.batches.next(this.simulation.events, region);
+    const data = { message: number, to: actorName(to), type, digest };
+    const shown = begun === undefined ? data : { ...data, with: begun.messages[0]!.number! };
+    this.simulation.record(actorName(from), 'send', shown, () => ({
+      summary: summary?.(body) ?? '',
+      ...this.simulation.lineOfSolution(),
+    }));
+    if (begun !== undefined) return this.join(begun, copy);
+    if (link.recent.add(this.simulation.now)) throw this.simulation.flood();
+    const flight: Flight = { kind: 'message', link, ordinal: ++link.sent, messages: [copy], copies: 1 };
+    if (region !== undefined) link.batches.begin(flight);
+    this.depart(flight, this.faults.link(from, to));
+  }
+
+  /** A message that may not be sent is in the trace, too: it explains the end of the run. */
+  private noteAttempt(from: Address, to: Address, { type, body, summary, region }: Message): void {
+    this.simulation.note(actorName(from), 'attempt', () => ({
+      to: actorName(to),
+      type,
+      summary: summary?.(body) ?? '',
+      region,
+      ...this.simulation.lineOfSolution(),
+    }));
+  }
+
+  /** Adds a message to a network message that has departed in this event. The latency and the faults of the network message apply to both. */
+  private join(flight: Flight, message: Message): void {
+    flight.messages.push(message);
+    if (flight.lost !== undefined) this.drop([message], flight.lost, flight.link.from);
+  }
+
+  private link(from: Address, to: Address): Link {
+    const key = from * ADDRESSES + to;
+    let link = this.links.get(key);
+    if (link === undefined)
+      this.links.set(key, (link = { key, from, to, sent: 0, lastArrival: 0, batches: new Batches(), recent: new SentMessages() }));
+    return link;
+  }
+
+  private depart(flight: Flight, condition: Readonly<LinkCondition>): void {
+    if (condition.cut) return this.lose(flight, 'cut');
+    if (this.happens(LOSS, flight, condition.lossPerMille)) return this.lose(flight, 'loss');
+    if (condition.stall !== undefined) return this.hold(flight, condition.stall);
+    const arrival = this.arrivalOf(flight, condition);
+    this.simulation.schedule(arrival - this.simulation.now, () => this.arrive(flight), flight);
+    if (!this.happens(DUPLICATION, flight, condition.duplicationPerMille)) return;
+    const later = this.latency(SECOND_LATENCY, flight) * 2;
+    flight.copies = 2;
+    this.simulation.schedule(arrival + later - this.simulation.now, () => this.arrive(flight), flight);
+  }
+
+  private arrivalOf(flight: Flight, condition: Readonly<LinkCondition>): number {
+    const { link } = flight;
+    const onTime = this.simulation.now + this.latency(LATENCY, flight) + toMicroseconds(condition.delayMs);
+    if (this.happens(REORDERING, flight, condition.reorderingPerMille)) {
+      return onTime + this.choices.choose(LATENESS, link.key, flight.ordinal, toMicroseconds(condition.reorderingMs) + 1);
+    }
+    link.lastArrival = Math.max(onTime, link.lastArrival);
+    return link.lastArrival;
+  }
+
+  private latency(what: typeof LATENCY, { link, ordinal }: Flight): number {
+    return chooseBetween(this.choices, what, link.key, ordinal, this.options.latencyMin, this.options.latencyMax);
+  }
+
+  private happens(what: typeof LOSS, { link, ordinal }: Flight, perMille: number): boolean {
+    return perMille > 0 && this.choices.choose(what, link.key, ordinal, 1000) < perMille;
+  }
+
+  /** A copy of a message arrives now, and the message itself still arrives later. */
+  duplicate(flight: Flight): void {
+    flight.copies++;
+    this.arrive(flight);
+  }
+
+  /** A message that would arrive now is lost instead. */
+  loseOnArrival(flight: Flight): void {
+    flight.copies--;
+    this.drop(flight.messages, 'loss', flight.link.to);
+  }
+
+  private arrive(flight: Flight): void {
+    const { link, messages } = flight;
+    const isLastCopy = --flight.copies === 0;
+    const receive = this.receivers.get(link.to);
+    if (receive === undefined) return this.drop(messages, 'receiver down', link.to);
+    // A partition also drops messages in flight.
+    if (this.faults.link(link.from, link.to).cut) return this.drop(messages, 'cut', link.to);
+    for (const { number } of messages)
+      this.simulation.record(actorName(link.to), 'receive', { message: number!, from: actorName(link.from) });
+    // The receiver may change what it gets. That must not affect the second copy.
+    receive(link.from, isLastCopy ? messages : messages.map(copyOf));
+  }
+
+  private lose(flight: Flight, why: string): void {
+    flight.lost = why;
+    this.drop(flight.messages, why, flight.link.from);
+  }
+
+  private drop(messages: readonly Message[], why: string, where: Address): void {
+    for (const { number } of messages) this.simulation.record(actorName(where), 'drop', { message: number!, why });
+  }
+
+  private hold(flight: Flight, stall: Window): void {
+    const flights = this.held.get(stall);
+    if (flights === undefined) this.held.set(stall, [flight]);
+    else flights.push(flight);
+  }
+
+  /** A stall ended: the messages that it held continue, in order. */
+  release(stall: Window): void {
+    const flights = this.held.get(stall) ?? [];
+    this.held.delete(stall);
+    for (const flight of flights) this.depart(flight, this.faults.link(flight.link.from, flight.link.to));
+  }
+}
+
+function copyOf(message: Message): Message {
+  const { body, call } = copyMessage({ body: message.body, call: message.call }, new RunningHash());
+  return { ...message, body, call };
+}
+
+function toMicroseconds(milliseconds: number): number {
+  return Math.round(milliseconds * MICROSECONDS_PER_MILLISECOND);
+}

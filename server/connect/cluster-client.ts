@@ -1,0 +1,109 @@
+import type { ChangeReaderOptions } from '#cluster/changes/change-reader';
+import { ExpiredLocks } from '#cluster/changes/expired-locks';
+import { KvClient } from '#cluster/client/kv-client';
+import type { RegionSource } from '#cluster/client/region-cache';
+import { RegionRequests, type RegionRequestsOptions } from '#cluster/client/region-requests';
+import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
+import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
+import { type CallFailure, GrpcConnection } from '#server/grpc/client/grpc-connection';
+import { wholeRegion } from '#cluster/keys/whole-region';
+import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
+import type { ClusterFile } from '#server/directory/cluster-record';
+import { allAddresses, securityOf } from '#server/directory/network-record';
+import { ProcessRuntime } from '#server/system/process-runtime';
+import { SchedulerAccess } from './scheduler-access';
+
+export type CallTimes = Pick<RegionRequestsOptions, 'tryTimeoutMs' | 'timeoutMs'>;
+
+export type TransactionTimes = CallTimes &
+  Pick<
+    TransactionOptions,
+    'lockWaitMs' | 'lockTtlMs' | 'usesOnePhaseCommit' | 'usesAsyncCommit' | 'usesEarlyTimestamps' | 'keyPrefix' | 'origin'
+  >;
+
+/** After an election, a client notices the new leader within this time. The stores are few and near, so frequent attempts are cheap. */
+const RETRY_DELAY_MAX_MS = 80;
+
+/** On a busy machine, an answer can take longer than the usual timeout of an attempt. Then clients wait for up to this time. */
+const TRY_TIMEOUT_MAX_MS = 5_000;
+
+/** The locks of crashed clients last this long. See `TransactionOptions`. */
+const LOCK_TTL_MS = 3_000;
+
+/** What a client must know of a cluster. */
+export interface ReachableCluster extends Pick<ClusterFile, 'addresses' | 'network'> {
+  /** Missing if the cluster has no scheduler. */
+  readonly scheduler?: object;
+}
+
+/** A client's connections to the stores and the scheduler of a cluster of processes. */
+export class ClusterClient {
+  readonly connection: GrpcConnection;
+  /** Missing if the cluster has one region, which never changes. */
+  readonly scheduler: SchedulerAccess | undefined;
+  // A client sets no timers, so no callback can fail.
+  private readonly runtime = new ProcessRuntime(() => undefined);
+  private readonly regions: RegionSource;
+
+  /** @param failed called for each call to a store without an answer */
+  constructor(cluster: ReachableCluster, failed?: (failure: CallFailure) => void) {
+    const addresses = allAddresses(cluster);
+    const security = securityOf(cluster);
+    this.scheduler = cluster.scheduler && new SchedulerAccess(addresses, { ...(security && { security }) });
+    this.connection = new GrpcConnection(addresses, failed, this.scheduler?.addressOf, security);
+    const region = wholeRegion(addresses.size);
+    this.regions = this.scheduler?.regions ?? (() => Promise.resolve(region));
+  }
+
+  /** The options of everything that sends requests to regions. */
+  requests(times: CallTimes = {}): RegionRequestsOptions {
+    const { connection, regions, runtime } = this;
+    return { connection, regions, runtime, retryDelayMaxMs: RETRY_DELAY_MAX_MS, tryTimeoutMsMax: TRY_TIMEOUT_MAX_MS, ...times };
+  }
+
+  /** A client for keys outside of transactions. */
+  keys(times?: CallTimes): KvClient {
+    return new KvClient(this.requests(times), RAW_KEYS_END);
+  }
+
+  /** A client for transactions. @throws NoTransactions if the cluster has no scheduler */
+  transactions(options: TransactionTimes = {}): TransactionClient {
+    const { scheduler, runtime } = this;
+    if (scheduler === undefined) throw new NoTransactions();
+    const { tryTimeoutMs, timeoutMs, ...times } = options;
+    return new TransactionClient({
+      requests: new RegionRequests(this.requests({ ...(tryTimeoutMs && { tryTimeoutMs }), ...(timeoutMs && { timeoutMs }) })),
+      runtime,
+      keyPrefix: TRANSACTION_PREFIX,
+      timestamp: () => scheduler.client.timestamp(),
+      ...times,
+    });
+  }
+
+  /** The options of a `ChangeReader`, for the stored keys in a range. @throws NoTransactions if the cluster has no scheduler */
+  changes({ range, from, skipsCopies }: Pick<ChangeReaderOptions, 'range' | 'from' | 'skipsCopies'>): ChangeReaderOptions {
+    const { scheduler, runtime } = this;
+    if (scheduler === undefined) throw new NoTransactions();
+    const requests = new RegionRequests(this.requests({ tryTimeoutMs: TRY_TIMEOUT_MAX_MS }));
+    const timestamp = (): Promise<bigint> => scheduler.client.timestamp();
+    const expiredLocks = new ExpiredLocks({ requests, runtime, timestamp });
+    const safePoint = (): Promise<bigint> => scheduler.client.gcSafePoint();
+    return {
+      requests,
+      runtime,
+      range,
+      from,
+      skipsCopies,
+      feedId: runtime.random(2 ** 32),
+      safePoint,
+      expiredLocks,
+      lockTtlMs: LOCK_TTL_MS,
+    };
+  }
+
+  close(): void {
+    this.scheduler?.close();
+    this.connection.close();
+  }
+}

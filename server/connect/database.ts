@@ -1,0 +1,66 @@
+import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import type { ClusterClient } from './cluster-client';
+import type { KeyValue } from '#kit/engine';
+
+import { type Bytes, type Data, type ScanOptions, Transaction } from './data';
+import { RawData } from './raw-data';
+
+/**
+ * The data of a cluster. `get`, `put`, `delete` and `scan` are transactions with one operation each. So they see what other transactions have
+ * written, and the other way round.
+ *
+ * All methods reject with `NotCommitted` or `Unavailable` if the cluster does not answer in time: then nothing was written. They reject with
+ * `OutcomeUnknown` if a write may have taken effect, and with `RequestRefused` or `TypeKVError` if a request is invalid.
+ */
+export class Database implements Data {
+  /** The data outside of transactions. A cluster without a scheduler has only these. */
+  readonly raw: Data;
+  readonly #cluster: ClusterClient;
+  readonly #timeoutMs: number;
+  #transactions: TransactionClient | undefined;
+
+  /** @internal */
+  constructor(cluster: ClusterClient, timeoutMs: number) {
+    this.#cluster = cluster;
+    this.#timeoutMs = timeoutMs;
+    this.raw = new RawData(cluster.keys({ timeoutMs }));
+  }
+
+  /**
+   * Runs `work` in a transaction, and commits it. After a conflict with another transaction, it runs `work` again with a new one. So `work` should have no
+   * effect besides the transaction. If `work` throws, nothing is written.
+   *
+   * @returns the result of `work`
+   * @throws NoTransactions if the cluster has no scheduler
+   */
+  async transaction<Result>(work: (transaction: Transaction) => Promise<Result> | Result): Promise<Result> {
+    return this.#client.run(async (transaction) => work(new Transaction(transaction)), this.#timeoutMs);
+  }
+
+  get(key: Bytes): Promise<Uint8Array | undefined> {
+    return this.transaction((transaction) => transaction.get(key));
+  }
+
+  put(key: Bytes, value: Bytes): Promise<void> {
+    return this.transaction((transaction) => transaction.put(key, value));
+  }
+
+  delete(key: Bytes): Promise<void> {
+    return this.transaction((transaction) => transaction.delete(key));
+  }
+
+  /** All entries are from one moment: the begin of the iteration. It must end within 10 minutes. */
+  async *scan(options?: ScanOptions): AsyncGenerator<KeyValue> {
+    yield* new Transaction(await this.#client.begin()).scan(options);
+  }
+
+  /** Closes the connections. Otherwise, the process does not end. */
+  async close(): Promise<void> {
+    this.#cluster.close();
+  }
+
+  get #client(): TransactionClient {
+    const timeoutMs = this.#timeoutMs;
+    return (this.#transactions ??= this.#cluster.transactions({ timeoutMs, lockWaitMs: timeoutMs, usesOnePhaseCommit: true }));
+  }
+}

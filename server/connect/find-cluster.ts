@@ -1,0 +1,66 @@
+import { askStore } from '#server/grpc/client/ask-store';
+import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
+import type { Security } from '#server/grpc/security';
+import { Unavailable } from '#kit/unavailable';
+import { GetMembersRequest, type GetMembersResponse } from '#kit/wire/scheduler';
+import type { ReachableCluster } from './cluster-client';
+import { ClusterError } from '#server/directory/cluster-error';
+import { readClusterFile } from '#server/directory/cluster-file';
+import type { StoreAddresses } from '#server/directory/cluster-record';
+import { readSecurity } from '#server/directory/security-files';
+
+/**
+ * Asks stores of a cluster for the addresses of those that may be its scheduler. One of the stores has to answer.
+ * @param places `host:port`, or several of them with commas
+ * @throws Unavailable if none does; the message names each store and the cause
+ */
+export async function findCluster(places: string, security: Security | undefined): Promise<StoreAddresses> {
+  const problems: string[] = [];
+  for (const address of places.split(',')) {
+    try {
+      const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create());
+      const members = (found as GetMembersResponse).members.flatMap(({ name, clientUrls }) => {
+        const storeId = Number(/^store-(\d+)$/.exec(name)?.[1]);
+        return storeId > 0 && clientUrls.length > 0 ? [[storeId, clientUrls[0]!.replace(/^\w+:\/\//, '')] as const] : [];
+      });
+      if (members.length > 0) return new Map(members);
+      problems.push(`the store at ${address} does not know the scheduler yet`);
+    } catch (error) {
+      problems.push((error as Error).message);
+    }
+  }
+  throw new Unavailable(problems.join('\n'));
+}
+
+/** Where a client finds a cluster. */
+export interface ClusterPlace {
+  /** The directory of a cluster on this machine. */
+  readonly directory: string;
+  /** The address of a store of a cluster on any machine, or several of them with commas. Then the directory is not read. */
+  readonly address?: string | undefined;
+  /** See `SecurityFiles`. */
+  readonly ca?: string | undefined;
+  readonly tokenFile?: string | undefined;
+}
+
+/**
+ * @returns `undefined` if there is no cluster in the directory
+ * @throws ClusterError if a file is missing or wrong
+ * @throws Unavailable if no store answers at the address
+ */
+export async function reachCluster({ directory, address, ca, tokenFile }: ClusterPlace): Promise<ReachableCluster | undefined> {
+  if ((ca === undefined) !== (tokenFile === undefined)) throw new ClusterError('--ca and --token-file belong together: name both, or none');
+  const security = ca !== undefined && tokenFile !== undefined ? { ca, tokenFile } : undefined;
+  if (address !== undefined) {
+    const addresses = await findCluster(address, security && readSecurity(security));
+    return { addresses, scheduler: {}, ...(security && { network: { listen: addresses, others: new Map(), security } }) };
+  }
+  const found = readClusterFile(directory);
+  return found?.network !== undefined && security !== undefined ? { ...found, network: { ...found.network, security } } : found;
+}
+
+/** What the user has set for all programs of a terminal. */
+export function placeInEnvironment(): Omit<ClusterPlace, 'directory'> {
+  const { TYPEKV_ADDRESS: address, TYPEKV_CA: ca, TYPEKV_TOKEN_FILE: tokenFile } = process.env;
+  return { address, ca, tokenFile };
+}

@@ -1,0 +1,52 @@
+import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
+import type { AddressSource } from '#server/grpc/address-book';
+import { SchedulerConnection, type SchedulerConnectionOptions } from '#server/grpc/client/scheduler-connection';
+import type { StoreAddress } from '#server/grpc/store-address';
+import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
+import type { SchedulerClient } from '#kit/scheduler-client';
+import { Unavailable } from '#kit/unavailable';
+
+/** All clusters of processes have this id. */
+export const CLUSTER_ID = 1;
+
+/** A client of a cluster's scheduler, and what clients and stores look up with it. */
+export class SchedulerAccess {
+  readonly client: SchedulerClient;
+  readonly regions: RegionSource;
+  private readonly connection: SchedulerConnection;
+
+  /** @param addresses of the stores, by their ids: one of them is the scheduler. If it is a list, no other store is ever asked */
+  constructor(addresses: ReadonlyMap<number, string> | readonly string[], options: SchedulerConnectionOptions = {}) {
+    const request = { header: { clusterId: CLUSTER_ID }, excludeTombstoneStores: false };
+    this.connection =
+      addresses instanceof Map
+        ? new SchedulerConnection(addresses, { ...options, stores: async () => (await this.connection.calls.getAllStores(request)).stores })
+        : new SchedulerConnection(new Map((addresses as readonly string[]).entries()), options);
+    this.client = new SchedulerCallClient(CLUSTER_ID, this.connection.calls);
+    this.regions = regionsOf(this.client);
+  }
+
+  /** The number of replicas that each region should have. */
+  async replicas(): Promise<number> {
+    const { cluster } = await this.connection.calls.getClusterConfig({ header: { clusterId: CLUSTER_ID } });
+    if (cluster === undefined) throw new Unavailable('the scheduler does not know the cluster yet');
+    return cluster.maxPeerCount;
+  }
+
+  readonly addressOf: AddressSource = async (storeId) => {
+    const address = (await this.client.getStore(storeId))?.address;
+    // A client that works needs the scheduler seldom. By then, all stores that it knew at first may be gone.
+    if (address !== undefined) this.hear({ storeId, address });
+    return address;
+  };
+
+  /** See `SchedulerConnection`. */
+  hear(sender: StoreAddress): void {
+    this.connection.hear(sender);
+  }
+
+  close(): void {
+    this.client.close();
+    this.connection.close();
+  }
+}

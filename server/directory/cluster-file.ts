@@ -1,0 +1,95 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseListenAddress } from '#server/grpc/listen-address';
+import { DATA_FORMAT, formatProblem } from '#kit/data-format';
+import { decodeText } from '#kit/decode-text';
+import { makeFolder } from '#kit/engines/make-folder';
+import { ClusterError } from './cluster-error';
+import type { ClusterFile, SchedulerRecord } from './cluster-record';
+import { networkIn, networkJson } from './network-record';
+import { replaceFile, syncFolder } from '#server/system/files';
+
+const NAME = 'cluster.json';
+
+/**
+ * Reads the file of a cluster from its directory. Undefined if there is no cluster yet.
+ * @throws ClusterError if the file cannot be read
+ */
+export function readClusterFile(directory: string): ClusterFile | undefined {
+  const file = join(directory, NAME);
+  try {
+    return clusterIn(decodeText(readFileSync(file)));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw new ClusterError(`${file} cannot be read: ${(error as Error).message}. Use another directory with --directory.`);
+  }
+}
+
+/** @throws Error if the text does not have the format of `writeClusterFile` */
+function clusterIn(text: string): ClusterFile {
+  const { schema, stores, initialized, scheduler, network } = (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
+  const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
+  if (problem !== undefined) throw new Error(problem);
+  const found = network === undefined ? storesIn(stores) : networkIn(network);
+  // The first release recorded no list. Its stores exist since the cluster was started, so none of them may start on an empty disk.
+  const ids = initialized ?? [...found.addresses.keys()];
+  if (!isIds(ids)) throw new Error('its list of initialized stores is not a list of ids');
+  return { ...found, initialized: new Set(ids), ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }) };
+}
+
+function storesIn(stores: unknown): Pick<ClusterFile, 'addresses' | 'removed'> {
+  if (!Array.isArray(stores) || stores.length === 0) throw new Error('it contains no list of stores');
+  const addresses = new Map<number, string>();
+  const removed = new Set<number>();
+  (stores as (string | null)[]).forEach((address, i) => {
+    if (address === null) return void removed.add(i + 1);
+    parseListenAddress(String(address));
+    addresses.set(i + 1, address);
+  });
+  return { addresses, ...(removed.size > 0 && { removed }) };
+}
+
+function schedulerIn(found: unknown): SchedulerRecord {
+  const { founders, initialized, replicas, regionMaxBytes } = (found ?? {}) as Partial<Record<string, unknown>>;
+  if (!isIds(founders) || founders.length === 0 || !isIds(initialized) || !isIds([replicas, regionMaxBytes ?? 1]))
+    throw new Error('its record of the scheduler is incomplete');
+  return {
+    founders,
+    initialized: new Set(initialized),
+    replicas: replicas as number,
+    ...(regionMaxBytes !== undefined && { regionMaxBytes: regionMaxBytes as number }),
+  };
+}
+
+function isIds(found: unknown): found is number[] {
+  return Array.isArray(found) && found.every((id) => Number.isSafeInteger(id) && id > 0);
+}
+
+/** Writes the file of a cluster, durably. @throws ClusterError if the directory cannot be written to */
+export function writeClusterFile(directory: string, cluster: ClusterFile): void {
+  const { initialized, scheduler, network } = cluster;
+  const file = join(directory, NAME);
+  const content = {
+    schema: DATA_FORMAT,
+    ...(network === undefined ? { stores: storeList(cluster) } : { stores: [], network: networkJson(cluster) }),
+    initialized: sorted(initialized),
+    ...(scheduler && { scheduler: { ...scheduler, initialized: sorted(scheduler.initialized) } }),
+  };
+  try {
+    makeFolder(directory);
+    writeFileSync(`${file}.new`, `${JSON.stringify(content, undefined, 2)}\n`, { flush: true });
+    replaceFile(`${file}.new`, file);
+    syncFolder(directory);
+  } catch (error) {
+    throw new ClusterError(`${directory} cannot be written to: ${(error as Error).message}. Use another directory with --directory.`);
+  }
+}
+
+/** A removed store is `null`, so that the others keep their ids. */
+function storeList({ addresses, removed = new Set() }: ClusterFile): (string | null)[] {
+  return Array.from({ length: Math.max(...addresses.keys(), ...removed) }, (_, i) => addresses.get(i + 1) ?? null);
+}
+
+function sorted(ids: ReadonlySet<number>): number[] {
+  return [...ids].sort((left, right) => left - right);
+}

@@ -1,0 +1,53 @@
+import { parseListenAddress } from '#server/grpc/listen-address';
+import type { Security } from '#server/grpc/security';
+import type { ClusterFile, StoreAddresses } from './cluster-record';
+import { readSecurity, type SecurityFiles } from './security-files';
+
+type Reachable = Pick<ClusterFile, 'addresses' | 'network'>;
+
+/** The addresses of all stores of the cluster, those of this directory first. */
+export function allAddresses({ addresses, network }: Reachable): StoreAddresses {
+  return new Map([...addresses, ...(network?.others ?? [])]);
+}
+
+/** With what a program of this machine calls the stores. @throws ClusterError if a file is missing or wrong */
+export function securityOf({ network }: Reachable): Security | undefined {
+  return network?.security && readSecurity(network.security);
+}
+
+/** The record as JSON, with the addresses of the directory's stores. An earlier release must not find them: it would serve them to everybody. */
+export function networkJson({ addresses, removed = new Set(), network }: ClusterFile): object {
+  const { listen, others, security } = network!;
+  return {
+    addresses: Object.fromEntries(addresses),
+    removed: [...removed],
+    listen: Object.fromEntries(listen),
+    others: Object.fromEntries(others),
+    security,
+  };
+}
+
+/** The inverse of `networkJson`. @throws Error if it has another form */
+export function networkIn(found: unknown): Pick<ClusterFile, 'addresses' | 'removed' | 'network'> {
+  const { addresses, removed, listen, others, security } = (found ?? {}) as Partial<Record<string, unknown>>;
+  const ids = removed as number[];
+  return {
+    addresses: addressesIn(addresses),
+    ...(Array.isArray(removed) && removed.length > 0 && { removed: new Set(ids) }),
+    network: {
+      listen: addressesIn(listen),
+      others: addressesIn(others),
+      ...(security !== undefined && { security: security as SecurityFiles }),
+    },
+  };
+}
+
+function addressesIn(found: unknown): StoreAddresses {
+  const entries = Object.entries((found ?? {}) as Record<string, unknown>);
+  return new Map(
+    entries.map(([id, address]) => {
+      parseListenAddress(String(address));
+      return [Number(id), String(address)];
+    }),
+  );
+}

@@ -1,0 +1,43 @@
+import { Metadata, type MethodDefinition, type ServiceError, status } from '@grpc/grpc-js';
+import { Unavailable } from '#kit/unavailable';
+import { connectionProblem } from '#server/grpc/connection-problem';
+import { becomesReady, openChannel } from '#server/grpc/open-channel';
+import type { Security } from '#server/grpc/security';
+
+/**
+ * Sends one request to one store, on a connection of its own.
+ * @throws Unavailable if there is no answer; the message names the store and the cause
+ */
+export async function askStore<Request, Response>(
+  address: string,
+  security: Security | undefined,
+  { path, requestSerialize, responseDeserialize }: MethodDefinition<Request, Response>,
+  request: Request,
+  timeoutMs = 2_000,
+): Promise<Response> {
+  const client = openChannel(address, security);
+  try {
+    if (!(await becomesReady(client, timeoutMs))) {
+      const problem =
+        (await connectionProblem(address, security, timeoutMs)) ?? 'its connections may be encrypted: see --ca and --token-file';
+      throw new Unavailable(`no connection to the store at ${address}: ${problem}`);
+    }
+    return await new Promise<Response>((resolve, reject) => {
+      const answer = (error: ServiceError | null, response?: Response): void =>
+        error === null
+          ? resolve(response!)
+          : reject(new Unavailable(`the store at ${address} refuses the request: ${error.details || status[error.code]}`));
+      client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        new Metadata(),
+        { deadline: Date.now() + timeoutMs },
+        answer,
+      );
+    });
+  } finally {
+    client.close();
+  }
+}

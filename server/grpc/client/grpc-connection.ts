@@ -1,0 +1,170 @@
+import { Metadata, status } from '@grpc/grpc-js';
+import { NotOffered, RequestRefused, ResponseTooLarge } from '#cluster/client/request-refused';
+import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
+import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
+import { asBuffer } from '#server/grpc/as-buffer';
+import { type CallError, CommandStream } from './command-stream';
+import { AddressBook, type AddressSource } from '#server/grpc/address-book';
+import { STORE_SERVICE } from '#server/grpc/client-methods';
+import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
+import { becomesReady, openChannel } from '#server/grpc/open-channel';
+import type { Outcome } from '#server/grpc/outcome';
+import type { Security } from '#server/grpc/security';
+import { MAX_BATCH_BYTES } from '#server/grpc/take-batch';
+
+/** A call without an answer, and the reason in human-readable form. */
+export interface CallFailure {
+  readonly storeId: number;
+  readonly address: string;
+  readonly reason: string;
+}
+
+/** The connection to one store. */
+class KnownStore {
+  readonly client: TinyKvClient;
+  private commands: CommandStream | undefined;
+  /** A store of an earlier release takes each request alone. */
+  private takesCommands = true;
+
+  constructor(
+    readonly address: string,
+    security: Security | undefined,
+  ) {
+    this.client = openChannel(address, security);
+  }
+
+  /** @param request encoded */
+  async send(method: keyof StoreMethods, request: Buffer, timeoutMs: number): Promise<Outcome<object, CallError>> {
+    if (!this.takesCommands || request.length > MAX_BATCH_BYTES) return this.sendAlone(method, request, timeoutMs);
+    if (this.commands === undefined || this.commands.isOver)
+      this.commands = new CommandStream(this.client, () => (this.takesCommands = false));
+    const outcome = await this.commands.send(method, request, timeoutMs);
+    if ('response' in outcome) return { response: STORE_SERVICE[method]!.responseDeserialize(asBuffer(outcome.response)) };
+    return this.takesCommands ? outcome : this.sendAlone(method, request, timeoutMs);
+  }
+
+  close(): void {
+    this.commands?.close();
+    this.client.close();
+  }
+
+  private sendAlone(method: keyof StoreMethods, request: Buffer, timeoutMs: number): Promise<Outcome<object, CallError>> {
+    const { path, responseDeserialize } = STORE_SERVICE[method]!;
+    const options = { deadline: Date.now() + timeoutMs };
+    return new Promise((resolve) => {
+      const answer = (error: CallError | null, response?: object): void => resolve(error ? { error } : { response: response! });
+      this.client.makeUnaryRequest(path, (bytes: Buffer) => bytes, responseDeserialize, request, new Metadata(), options, answer);
+    });
+  }
+}
+
+/** The timeout for connecting, in milliseconds. A store that takes longer is paused or down: the client tries another one. */
+const CONNECT_TIMEOUT_MS = 1_000;
+
+/** The request has the same outcome on every store, and no effect. */
+const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTICATED];
+
+/**
+ * A client's connections to stores over gRPC: one per store, opened at its first call.
+ *
+ * A call is `refused` only if the connection failed, so nothing was sent. After the request was sent, any failure (a timeout, a
+ * lost connection, a store that stops) makes it `unknown`.
+ */
+export class GrpcConnection implements StoreConnection {
+  private readonly clients = new Map<number, KnownStore>();
+  private readonly addresses: AddressBook;
+  private isClosed = false;
+
+  /**
+   * @param addresses the address of each store, by its id: `host:port`
+   * @param failed called for each call without an answer
+   * @param source looks up other stores
+   * @param security of the cluster, if its connections are encrypted
+   */
+  constructor(
+    addresses: ReadonlyMap<number, string>,
+    private readonly failed: (failure: CallFailure) => void = () => undefined,
+    source?: AddressSource,
+    private readonly security?: Security,
+  ) {
+    this.addresses = new AddressBook(addresses, source);
+    for (const [storeId, address] of addresses) this.clients.set(storeId, new KnownStore(address, security));
+  }
+
+  /**
+   * @throws RequestRefused if the request is invalid or too large, or the store's code for it is not implemented; nothing was changed
+   * @throws ResponseTooLarge
+   */
+  async call<Method extends keyof StoreMethods>(
+    storeId: number,
+    method: Method,
+    request: StoreMethods[Method]['request'],
+    timeoutMs: number,
+  ): Promise<CallResult<StoreMethods[Method]['response']>> {
+    const known = this.clients.get(storeId) ?? (await this.connect(storeId));
+    if (known === undefined) return { kind: 'refused' };
+    const { address } = known;
+    const message = encode(method, request);
+    const deadline = Date.now() + timeoutMs;
+    if (!(await becomesReady(known.client, Math.min(timeoutMs, CONNECT_TIMEOUT_MS)))) {
+      this.failed({ storeId, address, reason: 'connection failed' });
+      return { kind: 'refused' };
+    }
+    const outcome = await known.send(method, message, Math.max(1, deadline - Date.now()));
+    if (!('error' in outcome)) return { kind: 'answered', response: outcome.response };
+    if (outcome.error.code === status.UNIMPLEMENTED) throw new NotOffered(outcome.error.details);
+    if (REFUSALS.includes(outcome.error.code)) throw new RequestRefused(refusalOf(outcome.error, known.address));
+    if (STORE_METHODS[method].isRepeatable && isTooLarge(outcome.error))
+      throw new ResponseTooLarge(`InvalidArgument: the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes: request less at once`);
+    this.failed({ storeId, address, reason: reasonOf(outcome.error) });
+    return { kind: 'unknown' };
+  }
+
+  private async connect(storeId: number): Promise<KnownStore | undefined> {
+    const address = await this.addresses.find(storeId);
+    if (address === undefined || this.isClosed) return undefined;
+    // Another call may have connected while this one waited.
+    const known = this.clients.get(storeId) ?? new KnownStore(address, this.security);
+    this.clients.set(storeId, known);
+    return known;
+  }
+
+  /** Whether any store can be reached. Completes as soon as one can, or after `timeoutMs` milliseconds. */
+  async reachesAny(timeoutMs: number): Promise<boolean> {
+    const attempts = [...this.clients.values()].map(async ({ client }) => {
+      if (!(await becomesReady(client, timeoutMs))) throw new Error('not this one');
+    });
+    // Does not wait for slow stores after one was reached.
+    return Promise.any(attempts).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Closes the connections. Calls in flight still complete. */
+  close(): void {
+    this.isClosed = true;
+    for (const store of this.clients.values()) store.close();
+  }
+}
+
+/** @throws RequestRefused if the message is too large: gRPC would refuse to send it, with the status of a request that a store has received */
+function encode<Method extends keyof StoreMethods>(method: Method, request: StoreMethods[Method]['request']): Buffer {
+  const message = STORE_SERVICE[method]!.requestSerialize(request);
+  if (message.length <= MAX_STORE_MESSAGE_BYTES) return message;
+  throw new RequestRefused(`InvalidArgument: the request has ${message.length} bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}`);
+}
+
+/** The status alone does not say it: a connection that is used up has it, too. */
+function isTooLarge({ code, details }: CallError): boolean {
+  return code === status.RESOURCE_EXHAUSTED && details.includes('larger than');
+}
+
+function refusalOf({ code, details }: CallError, address: string): string {
+  return code === status.UNAUTHENTICATED ? `the store at ${address} says that ${details}` : details;
+}
+
+function reasonOf({ code, details }: CallError): string {
+  return code === status.DEADLINE_EXCEEDED ? 'no answer in time' : `${status[code]}: ${details}`;
+}

@@ -1,0 +1,69 @@
+/** Goal: a client finds the scheduler on a store that did not exist when the client began. Method: two servers, one after the other. */
+import { Server } from '@grpc/grpc-js';
+import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { Unavailable } from '#kit/unavailable';
+import { StoreState } from '#kit/wire/meta';
+import { AllocIDResponse } from '#kit/wire/scheduler';
+import { type RunningServer, runServer, shutDown } from '#server/grpc/serve/run-server';
+import { SchedulerConnection } from './scheduler-connection';
+import { addSchedulerService } from '#server/grpc/scheduler-service';
+
+function serve(allocID: () => Promise<number>): Promise<RunningServer> {
+  const grpc = new Server();
+  const calls = { allocID: async () => AllocIDResponse.create({ id: await allocID() }) };
+  addSchedulerService(grpc, calls as Partial<SchedulerCalls> as SchedulerCalls);
+  return runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));
+}
+
+test('a store that joined later is asked when all the others are gone; a tombstone is not asked', async () => {
+  let askedTombstone = 0;
+  const first = await serve(async () => 1);
+  const tombstone = await serve(() => (askedTombstone++, Promise.reject(new Unavailable('not the scheduler'))));
+  const later = await serve(async () => 3);
+  const stores = [
+    { id: 1, address: 'an old address', state: StoreState.Up },
+    { id: 2, address: tombstone.address, state: StoreState.Tombstone },
+    { id: 3, address: later.address, state: StoreState.Up },
+  ];
+  const addresses = new Map([
+    [1, first.address],
+    [2, tombstone.address],
+  ]);
+  const connection = new SchedulerConnection(addresses, { stores: async () => stores, timeoutMs: 20_000 });
+  const next = async (): Promise<number> => (await connection.calls.allocID({ header: undefined })).id;
+  try {
+    expect([await next(), await next()]).toEqual([1, 1]);
+    // On a busy machine, the first call may have tried the tombstone before the client knew of it.
+    askedTombstone = 0;
+    await first.stop();
+    expect(await next()).toBe(3);
+    expect(askedTombstone).toBe(0);
+  } finally {
+    connection.close();
+    await Promise.all([tombstone.stop(), later.stop()]);
+  }
+});
+
+test('a store of an earlier release, which cannot be the scheduler, is passed over', async () => {
+  const grpc = new Server();
+  const old = await runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));
+  const scheduler = await serve(async () => 7);
+  const connection = new SchedulerConnection(new Map([old, scheduler].map(({ address }, i) => [i + 1, address])));
+  try {
+    expect((await connection.calls.allocID({ header: undefined })).id).toBe(7);
+  } finally {
+    connection.close();
+    await Promise.all([old.stop(), scheduler.stop()]);
+  }
+});
+
+test('a scheduler that always takes longer than the first timeout still answers', async () => {
+  const slow = await serve(() => new Promise((resolve) => setTimeout(() => resolve(5), 150)));
+  const connection = new SchedulerConnection(new Map([[1, slow.address]]), { tryTimeoutMs: 50, timeoutMs: 20_000 });
+  try {
+    expect((await connection.calls.allocID({ header: undefined })).id).toBe(5);
+  } finally {
+    connection.close();
+    await slow.stop();
+  }
+});

@@ -1,0 +1,120 @@
+import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import { TypeKVError } from '#kit/errors';
+import type { Transport } from '#kit/transport';
+import { Unavailable } from '#kit/unavailable';
+import { MessageType } from '#kit/wire/raft';
+import type { RaftMessage } from '#kit/wire/raft-server';
+import { AddressBook, type AddressSource } from '#server/grpc/address-book';
+import { openChannel } from '#server/grpc/open-channel';
+import { RaftStream } from './raft-stream';
+import type { Security } from '#server/grpc/security';
+import type { StoreAddress } from '#server/grpc/store-address';
+import { sendSnapshot } from './send-snapshot';
+
+export interface TransportOptions {
+  /** Of the cluster, if its connections are encrypted. */
+  readonly security?: Security | undefined;
+  /** This store, for stores that do not know it yet. */
+  readonly sender?: StoreAddress;
+  /** Called when a stream to a store has ended, or cannot begin. Without a reason, that store has ended it, because it stops. */
+  readonly lost?: (address: string, reason: string | undefined) => void;
+  /** Called when the connection for heartbeats has ended: usually the process of that store has. */
+  readonly disconnected?: (storeId: number) => void;
+}
+
+/** The transport between stores over gRPC: two connections per store, each with one long stream of Raft messages, and one stream per snapshot. */
+export class GrpcTransport implements Transport {
+  private readonly links = new Map<number, Link>();
+  private readonly addresses: AddressBook;
+  private isClosed = false;
+
+  /**
+   * @param addresses the address of each other store, by its id: `host:port`. Connections are opened later
+   * @param source looks up other stores. Messages to them are dropped until their address is known
+   */
+  constructor(
+    addresses: ReadonlyMap<number, string>,
+    source?: AddressSource,
+    private readonly options: TransportOptions = {},
+  ) {
+    this.addresses = new AddressBook(addresses, source);
+  }
+
+  send(message: RaftMessage): void {
+    this.linkOf(message)?.send(message);
+  }
+
+  async sendSnapshot(message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const link = this.linkOf(message);
+    if (link !== undefined) return sendSnapshot(link.client, message, chunks);
+    // A generator that has not started does not clean up when it is returned. So the first chunk is read and dropped.
+    const iterator = chunks[Symbol.asyncIterator]();
+    await iterator.next();
+    await iterator.return?.();
+    throw new Unavailable(`cannot send the snapshot: the address of store ${message.toPeer!.storeId} is not known`);
+  }
+
+  /** A store has called this one, and said its address. With it, a vote can be answered while nobody else can be asked for the address. */
+  hear({ storeId, address }: StoreAddress): void {
+    this.addresses.hear(storeId, address);
+  }
+
+  /** Closes all connections. Later calls throw `Stopped`. */
+  close(): void {
+    this.isClosed = true;
+    for (const link of this.links.values()) link.close();
+  }
+
+  private linkOf({ toPeer }: RaftMessage): Link | undefined {
+    if (toPeer === undefined) throw new TypeKVError('InvalidArgument', 'the message has no receiver: set toPeer');
+    if (this.isClosed) throw new TypeKVError('Stopped', 'the transport was closed');
+    return this.links.get(toPeer.storeId) ?? this.connect(toPeer.storeId);
+  }
+
+  private connect(storeId: number): Link | undefined {
+    const address = this.addresses.get(storeId);
+    if (address === undefined) return undefined;
+    const link = new Link(address, this.options, () => this.options.disconnected?.(storeId));
+    this.links.set(storeId, link);
+    return link;
+  }
+}
+
+/** The messages with which the members of a group detect failures and elect leaders. All of them are small. */
+const LIVENESS_MESSAGES: readonly (MessageType | undefined)[] = [
+  MessageType.MsgHeartbeat,
+  MessageType.MsgHeartbeatResponse,
+  MessageType.MsgRequestVote,
+  MessageType.MsgRequestVoteResponse,
+  MessageType.MsgTimeoutNow,
+];
+
+/**
+ * The connections to one store. Heartbeats and votes have a connection of their own. Behind an entry of many megabytes they would arrive too late:
+ * the followers would elect another leader, and the entry would never be replicated. A stream of its own is not enough: HTTP/2 may send the streams
+ * of a connection one after the other.
+ */
+class Link {
+  readonly client: TinyKvClient;
+  private readonly livenessClient: TinyKvClient;
+  private readonly liveness: RaftStream;
+  private readonly others: RaftStream;
+
+  constructor(address: string, { security, sender, lost = () => undefined }: TransportOptions, disconnected: () => void) {
+    this.client = openChannel(address, security);
+    this.livenessClient = openChannel(address, security);
+    this.liveness = new RaftStream(this.livenessClient, sender, (reason) => {
+      lost(address, reason);
+      disconnected();
+    });
+    this.others = new RaftStream(this.client, sender, (reason) => lost(address, reason));
+  }
+
+  send(message: RaftMessage): void {
+    (LIVENESS_MESSAGES.includes(message.message?.msgType) ? this.liveness : this.others).send(message);
+  }
+
+  close(): void {
+    for (const part of [this.liveness, this.others, this.livenessClient, this.client]) part.close();
+  }
+}

@@ -1,0 +1,114 @@
+import type { ClientWritableStream } from '@grpc/grpc-js';
+import { TinyKvService, type TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import { BatchRaftMessage, type Done, type RaftMessage } from '#kit/wire/raft-server';
+import { asBuffer } from '#server/grpc/as-buffer';
+import { isDown } from '#server/grpc/open-channel';
+import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
+import { MAX_BATCH_BYTES, takeBatch } from '#server/grpc/take-batch';
+
+/**
+ * The limits of the queue to one store, in bytes and in messages: enough for the appends of several round trips. Older messages
+ * are of little use to Raft, which sends them again.
+ */
+const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
+export const MAX_QUEUED_MESSAGES = 4_096;
+
+/** The pause after a stream broke, in milliseconds, so that a store that accepts connections but no streams is not asked constantly. */
+const REOPEN_DELAY_MS = 100;
+
+/**
+ * The stream of Raft messages to one store. The first message opens it; if it breaks, the first message after a pause opens it
+ * again. `send` never waits: it drops messages while the store is down or the queue is full.
+ *
+ * The messages that are sent without waiting in between leave as one batch, because gRPC takes about as long for a large message as for a
+ * small one. So do the messages that have waited for a full stream.
+ */
+export class RaftStream {
+  private call: ClientWritableStream<Uint8Array> | undefined;
+  /** The messages that have not left yet, each encoded as a batch. Batches that are joined are the encoding of one batch. */
+  private queue: Uint8Array[] = [];
+  private queuedBytes = 0;
+  private isBlocked = false;
+  /** The large appends that have not left yet: the name of each, by its encoding. */
+  private readonly large = new Map<Uint8Array, string>();
+  private pausedUntil = 0;
+
+  /**
+   * @param sender this store
+   * @param lost called when the stream has ended, with the reason if the other store did not end it
+   */
+  constructor(
+    private readonly client: TinyKvClient,
+    private readonly sender?: StoreAddress,
+    private readonly lost: (reason: string | undefined) => void = () => undefined,
+  ) {}
+
+  send(message: RaftMessage): void {
+    const call = this.call ?? this.open();
+    if (call === undefined || this.queue.length >= MAX_QUEUED_MESSAGES || this.queuedBytes >= MAX_QUEUED_BYTES) return;
+    const name = nameOfLarge(message);
+    if (name !== undefined && [...this.large.values()].includes(name)) return;
+    if (this.queue.length === 0) queueMicrotask(() => this.flush(call));
+    // Encoded immediately, because the sender may modify the message afterwards.
+    const bytes = BatchRaftMessage.encode({ messages: [message] }).finish();
+    if (name !== undefined) this.large.set(bytes, name);
+    this.queue.push(bytes);
+    this.queuedBytes += bytes.length;
+  }
+
+  /** Closes the stream. Later messages are dropped. */
+  close(): void {
+    this.pausedUntil = Infinity;
+    this.call?.cancel();
+  }
+
+  private open(): ClientWritableStream<Uint8Array> | undefined {
+    if (performance.now() < this.pausedUntil || isDown(this.client)) return undefined;
+    const { path, responseDeserialize } = TinyKvService.batchRaft;
+    const call = this.client.makeClientStreamRequest<Uint8Array, Done>(
+      path,
+      asBuffer,
+      responseDeserialize,
+      metadataOf(this.sender),
+      {},
+      (error) => this.ended(call, error?.details),
+    );
+    call.on('drain', () => {
+      if (call === this.call) this.isBlocked = false;
+      this.flush(call);
+    });
+    // The callback gets the end too.
+    call.on('error', () => undefined);
+    return (this.call = call);
+  }
+
+  private flush(call: ClientWritableStream<Uint8Array>): void {
+    while (call === this.call && this.queue.length > 0 && !this.isBlocked) {
+      const batch = takeBatch(this.queue);
+      this.queuedBytes -= batch.length;
+      this.isBlocked = !call.write(batch, () => this.large.delete(batch));
+    }
+  }
+
+  /** Called with or without an error: a stream normally does not end. */
+  private ended(call: ClientWritableStream<Uint8Array>, reason: string | undefined): void {
+    if (call !== this.call) return;
+    if (this.pausedUntil !== Infinity) this.lost(reason);
+    this.call = undefined;
+    this.queue = [];
+    this.large.clear();
+    this.queuedBytes = 0;
+    this.isBlocked = false;
+    this.pausedUntil = Math.max(this.pausedUntil, performance.now() + REOPEN_DELAY_MS);
+  }
+}
+
+/**
+ * Identifies an append whose entry is larger than a batch; undefined for all other messages. Raft sends an append again if its answer takes
+ * long, because it may be lost. One that still waits here is not, and each copy would take as long again.
+ */
+function nameOfLarge({ regionId, message }: RaftMessage): string | undefined {
+  const [entry] = message?.entries ?? [];
+  const isLarge = entry !== undefined && entry.data.length > MAX_BATCH_BYTES;
+  return isLarge ? `region ${regionId}, term ${message!.term}, index ${entry.index}` : undefined;
+}

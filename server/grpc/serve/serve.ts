@@ -1,0 +1,85 @@
+import { Server } from '@grpc/grpc-js';
+import type { RawCalls } from '#cluster/services/store-methods';
+import { ServerHealth } from './health-service';
+import { addInspection } from './inspection-service';
+import { MESSAGE_LIMITS, STORE_MESSAGE_LIMITS } from '#server/grpc/limits';
+import { addRawService } from '#server/grpc/client-methods';
+import { addReflection } from './reflection-service';
+import { type RunningServer, runServer, shutDown } from './run-server';
+import { requireToken, type Security, serverCredentials } from '#server/grpc/security';
+import { type StoreHandlers, StoreService } from './store-service';
+
+export interface ServerOptions<Handlers> {
+  /** `host:port`; port 0 takes any free one; `[::1]:port` for IPv6. */
+  readonly listen: string;
+  readonly handlers: Handlers;
+}
+
+export interface StoreServerOptions extends ServerOptions<StoreHandlers> {
+  /** Of the cluster. Without it, connections are not encrypted, and everybody who reaches the port may call. */
+  readonly security?: Security;
+  /** Returns the state of the store, for `INSPECT`. */
+  readonly inspect?: () => Promise<object>;
+  /** See `requireToken`. */
+  readonly refused?: (reason: string, caller: string) => void;
+}
+
+/** How long `stop` waits for calls in flight, in milliseconds. */
+const STOP_GRACE_MS = 2000;
+
+/** The same for a server of a cluster: if all stores stop, some calls never get an answer. */
+const STORE_STOP_GRACE_MS = 500;
+
+/** Channelz counts the calls of each connection, which takes time in each call. Stores do not offer its service. */
+const STORE_OPTIONS = { ...STORE_MESSAGE_LIMITS, 'grpc.enable_channelz': 0 };
+
+/**
+ * Serves raw requests over gRPC (lab1). Completes when clients can connect.
+ * @throws TypeKVError `InvalidArgument` if `listen` is not an address
+ * @throws ListenError if the port is taken, or this user may not use it
+ */
+export async function startServer({ listen, handlers }: ServerOptions<RawCalls>): Promise<RunningServer> {
+  const server = new Server(MESSAGE_LIMITS);
+  addRawService(server, handlers);
+  const health = describe(server, [STORE_SERVICE_NAME]);
+  return runServer(server, listen, () => {
+    health.stop();
+    return shutDown(server, STOP_GRACE_MS);
+  });
+}
+
+/**
+ * Serves clients and other stores over gRPC. Completes when they can connect.
+ * @throws TypeKVError `InvalidArgument` if `listen` is not an address
+ * @throws ListenError if the port is taken, or this user may not use it
+ */
+export async function startStoreServer({
+  listen,
+  handlers,
+  security,
+  inspect,
+  refused = () => undefined,
+}: StoreServerOptions): Promise<RunningServer> {
+  const server = new Server({ ...STORE_OPTIONS, ...(security && { interceptors: [requireToken(security, refused)] }) });
+  const service = new StoreService(handlers);
+  service.addTo(server);
+  if (inspect !== undefined) addInspection(server, inspect);
+  const health = describe(server, [STORE_SERVICE_NAME, ...(handlers.scheduler === undefined ? [] : [SCHEDULER_SERVICE_NAME])]);
+  const stop = (): Promise<void> => {
+    health.stop();
+    service.stop(STORE_STOP_GRACE_MS);
+    return shutDown(server, STORE_STOP_GRACE_MS);
+  };
+  return runServer(server, listen, stop, security && serverCredentials(security));
+}
+
+const STORE_SERVICE_NAME = 'tinykvpb.TinyKv';
+const SCHEDULER_SERVICE_NAME = 'schedulerpb.Scheduler';
+
+/** Adds the services with which generic tools look at a server. */
+function describe(server: Server, services: readonly string[]): ServerHealth {
+  const health = new ServerHealth(services);
+  health.addTo(server);
+  addReflection(server, [...services, 'grpc.health.v1.Health', 'grpc.reflection.v1.ServerReflection']);
+  return health;
+}

@@ -1,0 +1,156 @@
+import {
+  status,
+  type sendUnaryData,
+  type Server,
+  type ServerDuplexStream,
+  type ServerReadableStream,
+  type ServiceDefinition,
+} from '@grpc/grpc-js';
+import type { MemberCalls, SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { methodNames } from '#cluster/services/method-table';
+import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
+import { concatBytes } from '#kit/bytes';
+import { errorText, TypeKVError } from '#kit/errors';
+import { type CommandBatch, type RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
+import { type BatchRaftMessage, Done, type RaftMessage, type SnapshotChunk } from '#kit/wire/raft-server';
+import { asBuffer } from '#server/grpc/as-buffer';
+import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
+import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
+import { addSchedulerService } from '#server/grpc/scheduler-service';
+import { serveCommands } from './serve-commands';
+import { senderIn, type StoreAddress } from '#server/grpc/store-address';
+
+export interface StoreHandlers {
+  /** Handles requests of clients. */
+  readonly calls: Partial<StoreCalls> & Pick<StoreCalls, 'rawPut'>;
+  /** Receives the messages of other stores, those of one network message together; a snapshot alone, with all its data. Must not throw. */
+  readonly receive: (messages: readonly RaftMessage[]) => void;
+  /** Another store begins to send messages, and says its address. */
+  readonly hear?: (sender: StoreAddress) => void;
+  /** Answers requests for the scheduler, if the store may be the scheduler. */
+  readonly scheduler?: SchedulerCalls & Partial<MemberCalls>;
+}
+
+/** The answers of `commands` are already encoded when they are written. */
+const SERVED = {
+  ...STORE_SERVICE,
+  commands: { ...STORE_SERVICE['commands']!, responseSerialize: asBuffer },
+} as unknown as ServiceDefinition;
+
+/** The service `tinykvpb.TinyKv` of one store: requests of clients, and streams of other stores. */
+export class StoreService {
+  /** Ends each open stream of Raft messages. A stream ends when one of the two stores stops. */
+  private readonly open = new Set<(graceMs: number) => void>();
+  private readonly calls: Partial<StoreCalls>;
+
+  constructor(private readonly handlers: StoreHandlers) {
+    const { calls } = handlers;
+    const names = methodNames(STORE_METHODS).filter((name) => calls[name] !== undefined);
+    this.calls = {
+      ...Object.fromEntries(names.map((name) => [name, (request: never) => calls[name]!(request)])),
+      rawPut: async (request) => refusalOfSize(request) ?? calls.rawPut(request),
+    };
+  }
+
+  addTo(server: Server): void {
+    server.addService(SERVED, {
+      ...clientMethods(this.calls),
+      commands: (call: ServerDuplexStream<CommandBatch, Uint8Array>) => this.takeCommands(call),
+      raft: (call: ServerReadableStream<RaftMessage, Done>, done: sendUnaryData<Done>) =>
+        this.takeMessages(call, done, (message) => [message]),
+      batchRaft: (call: ServerReadableStream<BatchRaftMessage, Done>, done: sendUnaryData<Done>) =>
+        this.takeMessages(call, done, ({ messages }) => messages),
+      snapshot: (call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>) => this.takeSnapshot(call, done),
+    });
+    if (this.handlers.scheduler !== undefined) addSchedulerService(server, this.handlers.scheduler);
+  }
+
+  /** Ends the streams, so that the server can shut down. Requests in flight have `graceMs` milliseconds for their answers. */
+  stop(graceMs: number): void {
+    for (const end of [...this.open]) end(graceMs);
+  }
+
+  private takeCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>): void {
+    const end = serveCommands(call, this.calls);
+    this.open.add(end);
+    call.on('finish', () => this.open.delete(end)).on('cancelled', () => this.open.delete(end));
+  }
+
+  private takeMessages<Part>(
+    call: ServerReadableStream<Part, Done>,
+    done: sendUnaryData<Done>,
+    messagesOf: (part: Part) => readonly RaftMessage[],
+  ): void {
+    const sender = senderIn(call.metadata);
+    if (sender !== undefined) this.handlers.hear?.(sender);
+    const end = onceEnded(call, (answer) => {
+      this.open.delete(end);
+      if (answer) done(null, Done.create());
+    });
+    this.open.add(end);
+    call.on('data', (part: Part) => this.handlers.receive(messagesOf(part)));
+  }
+
+  private takeSnapshot(call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>): void {
+    const snapshot = new IncomingSnapshot();
+    call.on('data', (chunk: SnapshotChunk) => snapshot.take(chunk));
+    onceEnded(call, (answer) => {
+      if (!answer) return snapshot.discard();
+      const message = snapshot.finish();
+      if (message === undefined) return done({ code: status.ABORTED, details: 'the stream ended before the snapshot was complete' });
+      this.handlers.receive([message]);
+      done(null, Done.create());
+    });
+  }
+}
+
+/**
+ * Calls `ended` once when the stream ends; with true if the sender expects an answer.
+ * @returns a function that ends the stream from this side
+ */
+function onceEnded<Message>(call: ServerReadableStream<Message, Done>, ended: (answer: boolean) => void): () => void {
+  let isOver = false;
+  const over = (answer: boolean) => () => {
+    if (!isOver) ended(answer);
+    isOver = true;
+  };
+  call.on('end', over(true)).on('cancelled', over(false)).on('error', over(false));
+  return over(true);
+}
+
+/** The refusal of a put that would not fit into a message to another store. After replication has begun, it would be too late to refuse. */
+function refusalOfSize({ key, value }: RawPutRequest): RawPutResponse | undefined {
+  const bytes = key.length + value.length;
+  if (bytes <= MAX_MESSAGE_BYTES) return undefined;
+  const error = new TypeKVError(
+    'InvalidArgument',
+    `the key and the value have ${bytes} bytes together; the maximum is ${MAX_MESSAGE_BYTES}`,
+  );
+  return RawPutResponse.create({ error: errorText(error) });
+}
+
+/** Assembles a snapshot from its chunks: first the message, then the data, then a chunk without data as the end mark. */
+class IncomingSnapshot {
+  private message: RaftMessage | undefined;
+  private readonly data: Uint8Array[] = [];
+  private isWhole = false;
+
+  take(chunk: SnapshotChunk): void {
+    if (this.message === undefined) this.message = chunk.message;
+    else if (chunk.data.length > 0) this.data.push(chunk.data);
+    else this.isWhole = true;
+  }
+
+  /** The call can stay in memory for a while. */
+  discard(): void {
+    this.data.length = 0;
+  }
+
+  /** The message with all data; `undefined` if the end mark is missing. */
+  finish(): RaftMessage | undefined {
+    const snapshot = this.message?.message?.snapshot;
+    if (!this.isWhole || this.message === undefined || snapshot === undefined) return undefined;
+    const data = concatBytes(...this.data.splice(0));
+    return { ...this.message, message: { ...this.message.message!, snapshot: { ...snapshot, data } } };
+  }
+}

@@ -1,0 +1,95 @@
+/** Goal: the store of a process answers all requests of clients. Method: one store on LevelDB, and clients over gRPC. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { RegionRequests } from '#cluster/client/region-requests';
+import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { GrpcConnection } from '#server/grpc/client/grpc-connection';
+import { wholeRegion } from '#cluster/keys/whole-region';
+import { bytesOf } from '#kit/bytes';
+import { MAX_BATCH_BYTES } from '#kit/limits';
+import { CommitRequest, GetRequest, Op, PrewriteRequest } from '#kit/wire/kvrpc';
+
+import { freePorts } from '#server/supervisor/free-ports';
+import { ProcessRuntime } from '#server/system/process-runtime';
+import { type RunningStore, runStore } from './running-store';
+
+const [KEY, VALUE] = [bytesOf('key'), bytesOf('value')];
+
+/** Not exact as a number. */
+const START = 2n ** 60n + 1n;
+
+let directory: string;
+let store: RunningStore;
+let connection: GrpcConnection;
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'typekv-'));
+  const port = await freePorts(1);
+  const address = `127.0.0.1:${port}`;
+  let leads = (): void => undefined;
+  const elected = new Promise<void>((resolve) => (leads = resolve));
+  const failed = (error: unknown): void => {
+    throw error;
+  };
+  const options = { storeId: 1, addresses: [[1, address]] as const, directory, wasInitialized: false };
+  store = await runStore(
+    options,
+    { load: (name) => jest.requireActual<never>(name) },
+    { initialized: async () => undefined, leads, failed },
+  );
+  connection = new GrpcConnection(new Map([[1, address]]));
+  await elected;
+  // On a busy machine, connecting can take longer than a call allows for it.
+  await connection.reachesAny(20_000);
+});
+
+afterAll(async () => {
+  connection.close();
+  await store.stop();
+  await rm(directory, { recursive: true });
+});
+
+const prewrite = PrewriteRequest.create({
+  mutations: [{ op: Op.Put, key: KEY, value: VALUE }],
+  primaryLock: KEY,
+  startVersion: START,
+  lockTtl: 9,
+});
+
+test('what a transaction prewrites and commits can be read, at exactly its commit timestamp', async () => {
+  const answered = { kind: 'answered' };
+  expect(await connection.call(1, 'kvPrewrite', prewrite, 5_000)).toMatchObject({ ...answered, response: { errors: [] } });
+  const commit = CommitRequest.create({ keys: [KEY], startVersion: START, commitVersion: START + 1n });
+  expect(await connection.call(1, 'kvCommit', commit, 5_000)).toMatchObject({ ...answered, response: { error: undefined } });
+  const read = (version: bigint) => connection.call(1, 'kvGet', GetRequest.create({ key: KEY, version }), 5_000);
+  expect(await read(START)).toMatchObject({ ...answered, response: { notFound: true } });
+  expect(await read(START + 1n)).toMatchObject({ ...answered, response: { notFound: false, value: VALUE } });
+});
+
+test('a request with a key or with writes that are too large is RequestRefused, and the store continues', async () => {
+  const mutation = prewrite.mutations[0]!;
+  const tooLarge = { ...prewrite, mutations: [{ ...mutation, value: new Uint8Array(MAX_BATCH_BYTES - 60) }], startVersion: START + 5n };
+  await expect(connection.call(1, 'kvPrewrite', tooLarge, 20_000)).rejects.toMatchObject({
+    name: 'RequestRefused',
+    message: expect.stringMatching(/^InvalidArgument: a request writes \d+ bytes/),
+  });
+  await expect(connection.call(1, 'kvGet', GetRequest.create({ key: new Uint8Array(4_000) }), 5_000)).rejects.toMatchObject({
+    name: 'RequestRefused',
+    message: expect.stringMatching(/^KeyTooLarge: a key has 4000 bytes/),
+  });
+  expect(await connection.call(1, 'kvGet', GetRequest.create({ key: KEY }), 5_000)).toMatchObject({ kind: 'answered' });
+});
+
+test('the transaction client works over gRPC', async () => {
+  const runtime = new ProcessRuntime(() => undefined);
+  let last = START + 100n;
+  const requests = new RegionRequests({ connection, regions: async () => wholeRegion(1), runtime });
+  const client = new TransactionClient({ requests, runtime, timestamp: async () => ++last });
+  const writer = await client.begin();
+  for (const key of ['a', 'b', 'c']) writer.put(bytesOf(key), VALUE);
+  expect((await writer.commit()).kind).toBe('committed');
+  const entries = await (await client.begin()).scan({ limit: 10 });
+  expect(entries.map(({ key }) => new TextDecoder().decode(key))).toEqual(['a', 'b', 'c', 'key']);
+});

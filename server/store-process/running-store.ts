@@ -1,0 +1,166 @@
+import { AssembledStore, type StoreCode } from '#cluster/assemble-store';
+import { AddressBook } from '#server/grpc/address-book';
+import { GrpcConnection } from '#server/grpc/client/grpc-connection';
+import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
+import { startStoreServer } from '#server/grpc/serve/serve';
+import { productionConfig } from '#cluster/profiles';
+import type { StoreCalls } from '#cluster/services/store-methods';
+import type { StoreConfig } from '#cluster/store/store-config';
+import { observers } from '#cluster/store/store-observer';
+import { wholeRegion } from '#cluster/keys/whole-region';
+import type { Coprocessor } from '#cluster/transactions/coprocessor';
+import { LevelEngine } from '#kit/engines/level-engine';
+import type { RaftMessage } from '#kit/wire/raft-server';
+import { LeaderWatch } from './leader-watch';
+import { EventLog } from './log/event-log';
+import type { Log } from './log/store-log';
+import { memberCalls } from './member-calls';
+import { ProcessRuntime } from '#server/system/process-runtime';
+import { CLUSTER_ID, SchedulerAccess } from '#server/connect/scheduler-access';
+import { inspectPeer, type PeerInspection, type RemoteInspection, type StoreInspection } from './store-inspection';
+import type { StoreProcessOptions } from './store-messages';
+import { MetricsCollector } from './store-metrics';
+import { readSecurity } from '#server/directory/security-files';
+
+/** The code of a store, loaded with one solution. */
+export interface ProcessCode extends StoreCode {
+  /** Default: none. */
+  readonly coprocessor?: Coprocessor;
+}
+
+const NO_LOG: Log = { write: () => undefined };
+
+export interface StoreEvents {
+  /** The disk is initialized. Completes when the cluster has recorded it; before, the store must not communicate. */
+  readonly initialized: () => Promise<void>;
+  /** The store has become the leader of a region, or the region that it leads has changed. */
+  readonly leads: (region: PeerInspection) => void;
+  /** The store cannot continue: the disk failed, or a part threw. It answers nothing more; the process should end. */
+  readonly failed: (error: unknown) => void;
+}
+
+export interface RunningStore {
+  inspect(): Promise<StoreInspection>;
+  /** Answers the requests in flight, frees the port, and closes the disk. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Runs a store: the code that the labs grade, with LevelDB, gRPC and the clock of this process.
+ *
+ * @throws TypeKVError `DiskError` if the directory cannot be used, for example because another process has it open
+ * @throws DiskLost, ListenError
+ */
+export async function runStore(
+  options: StoreProcessOptions,
+  code: ProcessCode,
+  events: StoreEvents,
+  log: Log = NO_LOG,
+): Promise<RunningStore> {
+  const { storeId, directory, wasInitialized, scheduler: member } = options;
+  const addresses = new Map(options.addresses);
+  const { failed } = events;
+  const address = addresses.get(storeId)!;
+  const listen = options.listen ?? address;
+  const eventLog = new EventLog(log);
+  const security = options.security && readSecurity(options.security);
+  const scheduler =
+    member && new SchedulerAccess(addresses, { reconnected: () => assembled.store.schedulerRestarted(), ...(security && { security }) });
+  const book = new AddressBook(addresses, scheduler?.addressOf);
+  const otherAddresses = new Map(options.addresses.filter(([id]) => id !== storeId));
+  const transport = new GrpcTransport(otherAddresses, scheduler?.addressOf, {
+    security,
+    sender: { storeId, address },
+    lost: (to, reason) => eventLog.lost(to, reason),
+    disconnected: (id) => assembled.disconnected(id),
+  });
+  const watch = new LeaderWatch(events.leads);
+  const metrics = new MetricsCollector();
+  let syncBegan = 0;
+  const syncs = (): void => void (syncBegan = performance.now());
+  const synced = (): void => {
+    metrics.syncedWrites++;
+    eventLog.synced(performance.now() - syncBegan);
+  };
+  const config: StoreConfig = {
+    clusterId: CLUSTER_ID,
+    storeId,
+    address,
+    regions: [wholeRegion(member ? Math.min(member.replicas, member.founders.length) : addresses.size)],
+    wasInitialized,
+    changesRegions: scheduler !== undefined,
+    ...productionConfig(options.raft),
+    ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),
+  };
+  const assembled: AssembledStore = new AssembledStore(
+    code,
+    { config, serves: 'changes', coprocessor: code.coprocessor },
+    {
+      engine: new LevelEngine({ directory, syncs, synced, writesBehind: true }),
+      runtime: new ProcessRuntime(failed),
+      transport: eventLog.noted(transport),
+      failed,
+      observer: observers(watch, eventLog.regions),
+      // After the events of this turn of the event loop.
+      gather: () => new Promise<void>((resolve) => setImmediate(resolve)),
+      scheduler: scheduler?.client,
+      member: member && {
+        ...member,
+        scheduler: { clusterId: CLUSTER_ID, maxReplicas: member.replicas },
+        raft: options.raft,
+        engine: new LevelEngine({ directory: member.directory }),
+        wallClock: () => Date.now(),
+        elected: () => eventLog.whileScheduler(),
+        connect: () => new GrpcConnection(new Map(), undefined, scheduler!.addressOf, security),
+      },
+    },
+  );
+  const { store, group } = assembled;
+  const receive = (messages: readonly RaftMessage[]): void => {
+    try {
+      eventLog.received(messages);
+      assembled.receive(messages);
+    } catch (error) {
+      failed(error);
+    }
+  };
+  const calls = await assembled.start();
+  // Without a server it hears nothing: it cannot vote, accept an entry, or win an election.
+  await events.initialized();
+  const inspect = async (): Promise<StoreInspection> => {
+    const inspected = await group?.inspect();
+    const peers = store.allPeers();
+    return {
+      peers: peers.map(inspectPeer),
+      ...(inspected && { scheduler: inspected }),
+      metrics: metrics.collect(watch.termChanges, peers),
+    };
+  };
+  const server = await startStoreServer({
+    listen,
+    ...(security && { security }),
+    refused: (reason, caller) => eventLog.refused(reason, caller),
+    inspect: async (): Promise<RemoteInspection> => ({ storeId, process: process.pid, ...(await inspect()) }),
+    handlers: {
+      calls: metrics.counted(calls as StoreCalls),
+      receive,
+      hear(sender) {
+        transport.hear(sender);
+        scheduler?.hear(sender);
+      },
+      ...(group &&
+        scheduler && { scheduler: { ...group.calls, ...memberCalls(group, (id) => book.find(id), member.founders, security && 'https') } }),
+    },
+  });
+  eventLog.started(address, listen);
+  return {
+    inspect,
+    async stop() {
+      await server.stop();
+      await assembled.stop();
+      scheduler?.close();
+      transport.close();
+      eventLog.stopped();
+    },
+  };
+}

@@ -1,0 +1,98 @@
+import type { Peer } from '#cluster/store/peer';
+import { pendingPeers } from '#cluster/store/regions/scheduler-reports';
+import { toHex } from '#kit/bytes';
+import { areVoters, isJoint, roleOf } from '#kit/store/roles';
+import { PeerRole, type Region, type Store as StoreRecord } from '#kit/wire/meta';
+import type { StoreMetrics } from './store-metrics';
+
+/** The state of a store's process. Plain data: it is sent to the process that started the store. */
+export interface StoreInspection {
+  readonly peers: readonly PeerInspection[];
+  /** Only if this store is the cluster's scheduler now. */
+  readonly scheduler?: SchedulerInspection;
+  readonly metrics: StoreMetrics;
+}
+
+/** A peer of the store, with its region as the peer knows it. */
+export interface PeerInspection {
+  readonly regionId: number;
+  /** In hexadecimal. Empty: from the first key. */
+  readonly startKey: string;
+  /** In hexadecimal. Empty: to the last key. */
+  readonly endKey: string;
+  readonly version: number;
+  readonly confVer: number;
+  readonly term: number;
+  /** The ids of the stores with a peer of the region. Empty if this peer has no data yet. */
+  readonly stores: readonly number[];
+  /** The ids of the stores whose peers do not vote. Missing: none. */
+  readonly learners?: readonly number[];
+  /** Missing if the region is in no joint configuration. */
+  readonly joint?: JointVoters;
+  readonly leads: boolean;
+  /** The ids of the stores whose peers still receive their data. Only a leader knows them. */
+  readonly pending: readonly number[];
+  /** How many entries of the leader's log the peers on other stores lack. Only a leader knows it, and only of peers that have answered it. */
+  readonly lag: readonly StoreLag[];
+  /** The size of the region's data. Only a leader measures it; missing until then. */
+  readonly bytes?: number;
+}
+
+/** The stores of the voters of a joint configuration. A decision needs a majority of each group. */
+export interface JointVoters {
+  readonly old: readonly number[];
+  readonly new: readonly number[];
+}
+
+export interface StoreLag {
+  readonly storeId: number;
+  readonly entries: number;
+}
+
+export interface SchedulerInspection {
+  /** All stores that the cluster has ever had. */
+  readonly stores: readonly StoreRecord[];
+  /** The ids of the stores that replicate the scheduler's state. */
+  readonly members: readonly number[];
+}
+
+export function inspectPeer(peer: Peer): PeerInspection {
+  const { region, raft, approximateSize, bytesWritten } = peer;
+  const { role, term } = raft.inspect();
+  const isMeasured = role === 'leader' && bytesWritten !== Infinity;
+  return {
+    regionId: region.id,
+    startKey: toHex(region.startKey),
+    endKey: toHex(region.endKey),
+    version: region.regionEpoch?.version ?? 0,
+    confVer: region.regionEpoch?.confVer ?? 0,
+    term,
+    stores: region.peers.map(({ storeId }) => storeId),
+    ...(areVoters(region.peers) ? {} : describeRoles(region)),
+    leads: role === 'leader',
+    pending: role === 'leader' ? pendingPeers(peer).map(({ storeId }) => storeId) : [],
+    lag: role === 'leader' ? lagOfFollowers(peer) : [],
+    ...(isMeasured && { bytes: approximateSize + bytesWritten }),
+  };
+}
+
+function describeRoles(region: Region): Pick<PeerInspection, 'learners' | 'joint'> {
+  const storesOf = (...roles: readonly PeerRole[]): number[] =>
+    region.peers.filter((peer) => roles.includes(roleOf(peer))).map(({ storeId }) => storeId);
+  const joint = { old: storesOf(PeerRole.Voter, PeerRole.DemotingVoter), new: storesOf(PeerRole.Voter, PeerRole.IncomingVoter) };
+  return { learners: storesOf(PeerRole.Learner), ...(isJoint(region) && { joint }) };
+}
+
+function lagOfFollowers({ region, self, raft }: Peer): StoreLag[] {
+  const { lastIndex } = raft.status();
+  const { progress } = raft.inspect();
+  const matchOf = (id: number): number => progress.get(id)?.match ?? 0;
+  const known = region.peers.filter(({ id }) => id !== self.id && matchOf(id) > 0);
+  return known.map(({ id, storeId }) => ({ storeId, entries: lastIndex - matchOf(id) }));
+}
+
+/** The answer of a store to another machine. */
+export interface RemoteInspection extends StoreInspection {
+  readonly storeId: number;
+  readonly process: number;
+}

@@ -1,0 +1,73 @@
+/** The messages between the process of a store and the process that started it. */
+import type { RaftFeatures } from '#cluster/profiles';
+import type { LogOptions } from './log/store-log';
+import type { SecurityFiles } from '#server/directory/security-files';
+import type { PeerInspection, StoreInspection } from './store-inspection';
+
+/** The options of a store's process: the first argument of its command line, as JSON. */
+export interface StoreProcessOptions {
+  readonly storeId: number;
+  /** The address of each store of the cluster, this one included: `[1, '127.0.0.1:20160']`. */
+  readonly addresses: readonly (readonly [storeId: number, address: string])[];
+  /** Where the store listens. Default: its address. */
+  readonly listen?: string;
+  /** Default: connections are not encrypted. */
+  readonly security?: SecurityFiles;
+  /** Default: no log. */
+  readonly log?: LogOptions;
+  /** The directory of the store's data. Created if it does not exist. */
+  readonly directory: string;
+  /** See `StoreConfig`. */
+  readonly wasInitialized: boolean;
+  /** A region with more bytes is split. Default: see `StoreConfig`. */
+  readonly regionMaxBytes?: number;
+  /** Default: see `productionConfig`. */
+  readonly raft?: RaftFeatures;
+  /** The part of this store in the cluster's scheduler. Without it, the cluster has one region, which never changes. */
+  readonly scheduler?: SchedulerMemberOptions;
+}
+
+export interface SchedulerMemberOptions {
+  /** See `SchedulerRecord`. */
+  readonly founders: readonly number[];
+  /** The directory of this member's data. Created if it does not exist. */
+  readonly directory: string;
+  /** See `StoreConfig`. */
+  readonly wasInitialized: boolean;
+  /** The number of peers that each region should have. */
+  readonly replicas: number;
+}
+
+export type FromStore =
+  /** The store's disk is initialized. The store takes no part in the cluster until it is told that this was recorded. */
+  | { readonly kind: 'initialized' }
+  /** The store accepts requests. */
+  | { readonly kind: 'started' }
+  /** The store has become the leader of a region, or the region that it leads has changed. */
+  | { readonly kind: 'leads'; readonly region: PeerInspection }
+  /** The answer to `inspect`. */
+  | { readonly kind: 'inspection'; readonly inspection: StoreInspection }
+  /** The store cannot start or continue, and its process ends. */
+  | { readonly kind: 'failed'; readonly failure: StoreFailure };
+
+export type ToStore =
+  /** The cluster remembers that the store's disk is initialized. */
+  | { readonly kind: 'recorded' }
+  /** Asks a store that accepts requests for its state. */
+  | { readonly kind: 'inspect' }
+  | { readonly kind: 'stop' };
+
+/** An error in a form that can be sent to another process. */
+export interface StoreFailure {
+  readonly name: string;
+  /** The code of a `TypeKVError` or a `ListenError`. */
+  readonly code: string | undefined;
+  readonly message: string;
+  readonly stack: string | undefined;
+}
+
+export function failureOf(error: unknown): StoreFailure {
+  // Reads the fields instead of checking the class: it can be an Error of another realm.
+  const { name = 'Error', message = String(error), stack, code } = (error ?? {}) as Partial<Error> & { code?: string };
+  return { name, message, stack, code };
+}

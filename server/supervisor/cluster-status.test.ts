@@ -1,0 +1,67 @@
+import { StoreState } from '#kit/wire/meta';
+import { clusterStatus, type KnownStore } from './cluster-status';
+import type { PeerInspection, SchedulerInspection } from '#server/store-process/store-inspection';
+import { MetricsCollector } from '#server/store-process/store-metrics';
+
+function peer(changes: Partial<PeerInspection>): PeerInspection {
+  return {
+    regionId: 1,
+    startKey: '',
+    endKey: '',
+    version: 1,
+    confVer: 1,
+    term: 5,
+    stores: [1, 2, 3],
+    leads: false,
+    pending: [],
+    lag: [],
+    ...changes,
+  };
+}
+
+function store(id: number, peers: readonly PeerInspection[], scheduler?: SchedulerInspection): KnownStore {
+  return {
+    id,
+    address: `127.0.0.1:${id}`,
+    process: 100 + id,
+    inspection: { peers, ...(scheduler && { scheduler }), metrics: new MetricsCollector().collect(0, []) },
+  };
+}
+
+const regionsOf = (...known: KnownStore[]) => clusterStatus('d', 3, known).regions;
+
+test('a region is as its leader knows it, also if another store still believes that it leads', () => {
+  const old = peer({ leads: true, term: 4, bytes: 7 });
+  const leader = peer({ leads: true, confVer: 2, stores: [4, 2, 3], pending: [4], bytes: 9 });
+  const expected = [
+    { id: 1, startKey: '', endKey: '', stores: [2, 3, 4], pending: [4], learners: [], joint: null, leader: 2, term: 5, lag: [], bytes: 9 },
+  ];
+  expect(regionsOf(store(1, [old]), store(2, [leader]), store(3, [peer({})]))).toEqual(expected);
+  expect(regionsOf(store(3, [peer({})]), store(2, [leader]), store(1, [old]))).toEqual(expected);
+});
+
+test('a region without a leader is shown as its newest member knows it', () => {
+  const newer = peer({ confVer: 3, stores: [2, 3] });
+  expect(regionsOf(store(1, [peer({})]), store(2, [newer]))).toMatchObject([{ leader: null, stores: [2, 3], bytes: null }]);
+});
+
+test('the scheduler knows which stores are leaving; the process that started them knows which are down', () => {
+  const address = '';
+  const scheduler = {
+    members: [1, 2, 3],
+    stores: [
+      { id: 1, address, state: StoreState.Up },
+      { id: 2, address, state: StoreState.Offline },
+    ],
+  };
+  const down = { id: 3, address: '127.0.0.1:3', process: undefined, inspection: undefined };
+  const removed = { id: 4, address: null, process: undefined, inspection: undefined };
+  const status = clusterStatus('d', 3, [store(1, [peer({ leads: true })], scheduler), store(2, []), down, removed]);
+  expect(status.scheduler).toBe(1);
+  expect(status.stores.map(({ state, regions, leaders }) => [state, regions, leaders])).toEqual([
+    ['up', 1, 1],
+    ['leaving', 1, 0],
+    ['down', 1, 0],
+    ['tombstone', 0, 0],
+  ]);
+});

@@ -1,0 +1,132 @@
+import { StoreState } from '#kit/wire/meta';
+import type { JointVoters, PeerInspection, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
+
+/** The state of a running cluster. `cluster status --json` prints it, and the API of a running cluster serves it. */
+export interface ClusterStatus {
+  readonly directory: string;
+  /** The id of the process that runs the cluster. */
+  readonly process: number;
+  /** The number of replicas that each region should have. */
+  readonly replicas: number;
+  /** The store that is the scheduler; `null` if there is none. */
+  readonly scheduler: number | null;
+  /** The stores that replicate the scheduler's state. */
+  readonly schedulerMembers: readonly number[];
+  readonly stores: readonly StoreStatus[];
+  /** In the order of their keys. */
+  readonly regions: readonly RegionStatus[];
+}
+
+export interface StoreStatus {
+  readonly id: number;
+  /** `host:port`; `null` for a tombstone. */
+  readonly address: string | null;
+  /** The id of its process; `null` if none runs. */
+  readonly process: number | null;
+  /** `down`: its process does not run. `leaving`: its regions move to other stores. `tombstone`: it was removed. */
+  readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
+  /** The number of regions that have a replica on the store. */
+  readonly regions: number;
+  /** The number of regions that the store leads. */
+  readonly leaders: number;
+}
+
+export interface RegionStatus {
+  readonly id: number;
+  /** The first key, in hexadecimal. Empty: from the first key of all. */
+  readonly startKey: string;
+  /** The key after the last one, in hexadecimal. Empty: to the last key of all. */
+  readonly endKey: string;
+  /** The stores that have a replica. */
+  readonly stores: readonly number[];
+  /** Those of them that still receive their data. */
+  readonly pending: readonly number[];
+  /** Those of them that do not vote: they will be voters when they have the data, or will be removed. */
+  readonly learners: readonly number[];
+  /** The voters before and after a change of several replicas, while the region is in a joint configuration; otherwise `null`. */
+  readonly joint: JointVoters | null;
+  /** The store that leads the region; `null` if none does. */
+  readonly leader: number | null;
+  /** The latest term that one of its stores knows. */
+  readonly term: number;
+  /** How many entries the other stores have to receive from the leader. Missing for a store that has not answered this leader. */
+  readonly lag: readonly StoreLag[];
+  /** The approximate size of the data; `null` if it was not measured yet. */
+  readonly bytes: number | null;
+}
+
+/** A store as the process that started it knows it. */
+export interface KnownStore {
+  readonly id: number;
+  readonly address: string | null;
+  /** `undefined` if it does not run. */
+  readonly process: number | undefined;
+  /** `undefined` if it does not run or does not answer. */
+  readonly inspection: StoreInspection | undefined;
+}
+
+/** Puts together what the stores say. */
+export function clusterStatus(directory: string, replicas: number, known: readonly KnownStore[]): ClusterStatus {
+  const regions = regionsOf(known);
+  // An old scheduler may not know yet that there is a new one. It would answer only for a moment.
+  const scheduler = known.find(({ inspection }) => inspection?.scheduler !== undefined);
+  const records = new Map(scheduler?.inspection!.scheduler!.stores.map((store) => [store.id, store]));
+  const stores = known.map(({ id, address, process: pid }) => ({
+    id,
+    address,
+    process: pid ?? null,
+    state: stateOf(address, pid, records.get(id)?.state),
+    regions: regions.filter((region) => region.stores.includes(id)).length,
+    leaders: regions.filter(({ leader }) => leader === id).length,
+  }));
+  const schedulerMembers = scheduler?.inspection!.scheduler!.members ?? [];
+  return { directory, process: process.pid, replicas, scheduler: scheduler?.id ?? null, schedulerMembers, stores, regions };
+}
+
+function stateOf(address: string | null, process: number | undefined, recorded: StoreState | undefined): StoreStatus['state'] {
+  if (address === null || recorded === StoreState.Tombstone) return 'tombstone';
+  if (recorded === StoreState.Offline) return 'leaving';
+  return process === undefined ? 'down' : 'up';
+}
+
+/** Whether every key is in a region with a leader. If not, the stores do not know everything now. */
+export function isComplete(regions: readonly RegionStatus[]): boolean {
+  const hasGap = regions.some(({ startKey, leader }, i) => leader === null || startKey !== (regions[i - 1]?.endKey ?? ''));
+  return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
+}
+
+/** Whether the stores can decide for a region. */
+export function hasMajority({ stores, learners, joint }: RegionStatus, running: readonly number[]): boolean {
+  const groups = joint === null ? [stores.filter((id) => !learners.includes(id))] : [joint.old, joint.new];
+  return groups.every((voters) => 2 * voters.filter((id) => running.includes(id)).length > voters.length);
+}
+
+/** Each region as its newest peer knows it. A store may have old peers that were removed and do not know it. */
+function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
+  const newest = new Map<number, { readonly storeId: number; readonly peer: PeerInspection }>();
+  for (const { id: storeId, inspection } of known)
+    for (const peer of inspection?.peers ?? []) {
+      const other = newest.get(peer.regionId)?.peer;
+      if (peer.stores.length > 0 && (other === undefined || isNewer(peer, other))) newest.set(peer.regionId, { storeId, peer });
+    }
+  const regions = [...newest.values()].map(({ storeId, peer }) => ({
+    id: peer.regionId,
+    startKey: peer.startKey,
+    endKey: peer.endKey,
+    stores: [...peer.stores].sort((left, right) => left - right),
+    pending: peer.pending,
+    learners: peer.learners ?? [],
+    joint: peer.joint ?? null,
+    leader: peer.leads ? storeId : null,
+    term: peer.term,
+    lag: peer.lag,
+    bytes: peer.bytes ?? null,
+  }));
+  return regions.sort((left, right) => (left.startKey < right.startKey ? -1 : 1));
+}
+
+/** A leader knows the changes of its region first. Of two, the one of the later term is the leader. */
+function isNewer(peer: PeerInspection, other: PeerInspection): boolean {
+  if (peer.leads !== other.leads) return peer.leads ? peer.term >= other.term : peer.term > other.term;
+  return (peer.term - other.term || peer.version - other.version || peer.confVer - other.confVer) > 0;
+}

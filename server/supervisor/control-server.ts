@@ -1,0 +1,123 @@
+import { randomBytes } from 'node:crypto';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { isSameSecret } from '#server/grpc/is-same-secret';
+import { ClusterError } from '#server/directory/cluster-error';
+import { removeControlFile, writeControlFile } from '#server/directory/control-file';
+
+/** The methods of the API by their request: `POST /stores/2/remove` has the key `POST /stores/:id/remove`. The result is sent as JSON. */
+export type ControlRoutes = Readonly<Record<string, (storeId: number) => Promise<object>>>;
+
+/** A file that the server sends without a token, so it must not have data of the cluster's users. */
+export interface PublicFile {
+  readonly type: string;
+  readonly content: string;
+}
+
+/** The public files by their path. */
+export type PublicFiles = Readonly<Record<string, () => PublicFile | Promise<PublicFile>>>;
+
+export interface ControlServerOptions {
+  readonly routes: ControlRoutes;
+  readonly files?: PublicFiles;
+  /** Default: any free port. */
+  readonly port?: number;
+}
+
+export interface ControlServer {
+  /** The port on 127.0.0.1. */
+  readonly port: number;
+  readonly token: string;
+  /** Completes when the answers have been sent. */
+  close(): Promise<void>;
+}
+
+/** How long a client may take to receive its answer when the cluster stops, in milliseconds. */
+const CLOSE_GRACE_MS = 1_000;
+
+/**
+ * Serves the API of a running cluster on 127.0.0.1, and writes the file with which other programs of this user find it.
+ *
+ * A request needs the token of that file, unless it is for a public file. The `Host` header must name this machine: otherwise a page in a browser could
+ * reach the API under a name of its own that leads here. The `Origin` header, which browsers add, must be that of our own page.
+ */
+export async function startControlServer(
+  directory: string,
+  { routes, files = {}, port: wantedPort = 0 }: ControlServerOptions,
+): Promise<ControlServer> {
+  const token = randomBytes(32).toString('hex');
+  const server = createServer((request, response) => {
+    const { port } = server.address() as AddressInfo;
+    void answer(request, { port, token }, routes, files).then((answered) => send(response, answered));
+  });
+  await new Promise<void>((resolve, reject) => server.once('error', reject).listen(wantedPort, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  writeControlFile(directory, { port, token });
+  return {
+    port,
+    token,
+    close() {
+      removeControlFile(directory);
+      setTimeout(() => server.closeAllConnections(), CLOSE_GRACE_MS).unref();
+      return new Promise((resolve) => void server.close(() => resolve()));
+    },
+  };
+}
+
+interface Answer extends PublicFile {
+  readonly status: number;
+}
+
+async function answer(
+  request: IncomingMessage,
+  expected: { port: number; token: string },
+  routes: ControlRoutes,
+  files: PublicFiles,
+): Promise<Answer> {
+  request.resume();
+  const { host, origin, authorization = '' } = request.headers;
+  if (host !== `127.0.0.1:${expected.port}` && host !== `localhost:${expected.port}`)
+    return refused(403, 'the Host header is not this machine');
+  if (origin !== undefined && origin !== `http://${host}`) return refused(403, 'the request comes from a page of another site');
+  if (request.method === 'GET' && Object.hasOwn(files, request.url!)) return fileAnswer(files[request.url!]!);
+  if (!isSameSecret(authorization, `Bearer ${expected.token}`)) return refused(401, 'the token is missing or wrong');
+  const path = `${request.method} ${request.url}`;
+  const route = path.replace(/\/\d+(?=\/|$)/, '/:id');
+  if (!Object.hasOwn(routes, route)) return refused(404, `there is no ${path}`);
+  try {
+    return json(200, await routes[route]!(Number(/\/(\d+)(?=\/|$)/.exec(path)?.[1])));
+  } catch (error) {
+    return refused(error instanceof ClusterError ? 409 : 500, (error as Error).message);
+  }
+}
+
+async function fileAnswer(file: PublicFiles[string]): Promise<Answer> {
+  try {
+    return { status: 200, ...(await file()) };
+  } catch (error) {
+    return refused(500, (error as Error).message);
+  }
+}
+
+function refused(status: number, message: string): Answer {
+  return json(status, { error: message });
+}
+
+function json(status: number, body: object): Answer {
+  return { status, type: 'application/json', content: `${JSON.stringify(body)}\n` };
+}
+
+/** A browser runs and loads only what this server sends, and shows it in no frame of another page. */
+const HEADERS = {
+  'cache-control': 'no-store',
+  connection: 'close',
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  'cross-origin-resource-policy': 'same-origin',
+  'referrer-policy': 'no-referrer',
+  'x-content-type-options': 'nosniff',
+};
+
+function send(response: ServerResponse, { status, type, content }: Answer): void {
+  response.writeHead(status, { ...HEADERS, 'content-type': type }).end(content);
+}

@@ -1,0 +1,100 @@
+import { existsSync, readdirSync } from 'node:fs';
+import type { Store } from '#kit/wire/meta';
+
+import { ClusterError } from '#server/directory/cluster-error';
+import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
+import type { ClusterFile, NetworkRecord, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
+import { nextPlace } from './listening-places';
+import { securityOf } from '#server/directory/network-record';
+import { OtherStores } from './other-stores';
+import { type PlaceOptions, placeStores } from './place-stores';
+
+/** The stores of a cluster's directory, and what is recorded about them. After the start, each change is durable when its call returns. */
+export class DirectoryRecord {
+  addresses: StoreAddresses;
+  /** The stores of other machines. */
+  readonly others: OtherStores;
+  private network: NetworkRecord | undefined;
+  /** The content that was written last. */
+  file: ClusterFile = { addresses: new Map(), initialized: new Set() };
+
+  /** @throws ClusterError if the directory has another number of stores, or the stores would be open to everybody */
+  constructor(private readonly options: PlaceOptions) {
+    const { addresses, network } = placeStores(options, readClusterFile(options.directory));
+    [this.addresses, this.network] = [addresses, network];
+    this.others = new OtherStores(network?.others ?? new Map(), securityOf({ addresses, network }));
+  }
+
+  /** What the last start has recorded. @throws ClusterError if there are data of stores, but no record of them */
+  read(): ClusterFile | undefined {
+    const { directory } = this.options;
+    const known = readClusterFile(directory);
+    // Without the file it is not known how many stores there are, and which of them existed.
+    if (known === undefined && existsSync(directory) && readdirSync(directory).some((name) => /^store-\d+$/.test(name)))
+      throw new ClusterError(
+        `${directory} has the data of stores, but no cluster.json, which says how many there are. Use another directory with --directory.`,
+      );
+    return known;
+  }
+
+  /** Written before the stores start, so that their number is recorded. The ports of an earlier start stay until this start succeeds (`savePlaces`). */
+  begin(known: ClusterFile | undefined, scheduler: SchedulerRecord | undefined): void {
+    this.save({ ...(known ?? { ...this.places(), initialized: new Set() }), ...(scheduler && { scheduler }) });
+  }
+
+  private save(file: ClusterFile): void {
+    this.file = file;
+    writeClusterFile(this.options.directory, file);
+  }
+
+  savePlaces(): void {
+    this.save({ ...this.file, ...this.places() });
+  }
+
+  places(): Pick<ClusterFile, 'addresses' | 'network'> {
+    return { addresses: this.addresses, ...(this.network && { network: this.network }) };
+  }
+
+  /** Where the stores of this directory listen. */
+  get listen(): StoreAddresses {
+    return new Map([...this.addresses].map(([id, address]) => [id, this.network?.listen.get(id) ?? address]));
+  }
+
+  /** The disks of a store exist. */
+  initialized(storeId: number): void {
+    const { initialized, scheduler } = this.file;
+    this.save({
+      ...this.file,
+      initialized: new Set([...initialized, storeId]),
+      ...(scheduler && { scheduler: { ...scheduler, initialized: new Set([...scheduler.initialized, storeId]) } }),
+    });
+  }
+
+  /** Finds a place for a new store. @param id default: the next one. @returns its id. @throws ClusterError */
+  async add(id?: number): Promise<number> {
+    const { removed = new Set() } = this.file;
+    const storeId = id ?? Math.max(...this.addresses.keys(), ...removed) + 1;
+    const { listen, address } = await nextPlace(this);
+    if (this.network !== undefined) this.network = { ...this.network, listen: new Map([...this.network.listen, [storeId, listen]]) };
+    this.addresses = new Map([...this.addresses, [storeId, address]]);
+    this.savePlaces();
+    return storeId;
+  }
+
+  /** No store ever gets this id again. */
+  forget(storeId: number): void {
+    const { removed = [] } = this.file;
+    this.file = { ...this.file, removed: new Set([...removed, storeId]) };
+    this.addresses = new Map([...this.addresses].filter(([id]) => id !== storeId));
+    this.savePlaces();
+  }
+
+  /** @param all the stores that the scheduler knows: some may have joined from other machines. @returns whether there is a new one */
+  learn(all: readonly Store[]): boolean {
+    const { removed } = this.file;
+    if (!this.others.learn(all.filter(({ id }) => !this.addresses.has(id) && removed?.has(id) !== true))) return false;
+    this.network = { listen: this.addresses, ...this.network, others: this.others.addresses };
+    this.savePlaces();
+    return true;
+  }
+}

@@ -1,0 +1,93 @@
+import { randomBytes } from 'node:crypto';
+import { connect, createServer } from 'node:net';
+import { type ListenAddress, parseListenAddress } from '#server/grpc/listen-address';
+import type { Security } from '#server/grpc/security';
+import { ClusterError } from '#server/directory/cluster-error';
+import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
+import type { StoreAddresses } from '#server/directory/cluster-record';
+import { findCluster } from '#server/connect/find-cluster';
+import { securityOf } from '#server/directory/network-record';
+import { type PlaceOptions, placeStores } from './place-stores';
+import { SchedulerAccess } from '#server/connect/scheduler-access';
+
+export interface JoinOptions extends PlaceOptions {
+  readonly regionMaxBytes?: number;
+}
+
+/**
+ * Prepares a directory for one store that joins a running cluster. The next start of the directory is the start of this store. Does nothing if the
+ * directory has such a store already.
+ * @param at the address of a store of the cluster
+ * @throws ClusterError if the cluster cannot be reached, or cannot reach the new store
+ */
+export async function joinCluster(at: string, options: JoinOptions): Promise<void> {
+  const { directory } = options;
+  const known = readClusterFile(directory);
+  if (known !== undefined && known.network === undefined)
+    throw new ClusterError(`${directory} has a cluster of its own. Use another directory with --directory.`);
+  // Without an address, the store has left the cluster. Another one may join from here.
+  if (known !== undefined && known.initialized.size > 0 && known.addresses.size > 0) return;
+  const { addresses, network } = placeStores({ ...options, stores: 1 }, undefined);
+  const [address] = addresses.values();
+  const [listen] = (network?.listen ?? addresses).values();
+  const security = securityOf({ addresses, network });
+  await checkAdvertised(address!, parseListenAddress(listen!));
+  const { storeId, others, replicas } = await register(at, security);
+  if ([...others.values()].includes(address!))
+    throw new ClusterError(`another store of the cluster has the address ${address}. Choose another one with --listen or --advertise`);
+  writeClusterFile(directory, {
+    addresses: new Map([[storeId, address!]]),
+    initialized: new Set(),
+    network: { ...network, listen: new Map([[storeId, listen!]]), others },
+    scheduler: {
+      founders: [...others.keys()],
+      initialized: new Set(),
+      replicas,
+      ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),
+    },
+  });
+}
+
+/** Gets an id for the new store, and what it must know about the others. */
+async function register(
+  at: string,
+  security: Security | undefined,
+): Promise<{ storeId: number; others: StoreAddresses; replicas: number }> {
+  let access: SchedulerAccess | undefined;
+  try {
+    access = new SchedulerAccess(await findCluster(at, security), { ...(security && { security }) });
+    const stores = await access.client.allStores();
+    const replicas = await access.replicas();
+    return { storeId: await access.client.allocateId(), others: new Map(stores.map(({ id, address }) => [id, address])), replicas };
+  } catch (error) {
+    throw new ClusterError(`cannot join the cluster at ${at}: ${(error as Error).message}`);
+  } finally {
+    access?.close();
+  }
+}
+
+const CHECK_MS = 3_000;
+
+/** Other stores would wait in vain for a store with a wrong address. So this listens for a moment, and calls itself there. @throws ClusterError */
+async function checkAdvertised(address: string, listen: ListenAddress): Promise<void> {
+  const greeting = randomBytes(16).toString('hex');
+  const server = createServer((socket) => socket.on('error', () => undefined).end(greeting));
+  await new Promise<void>((resolve, reject) => server.once('error', reject).listen(listen.port, listen.host, resolve)).catch(
+    (error: Error) => {
+      throw new ClusterError(`the new store cannot listen: ${error.message}. Choose another address with --listen`);
+    },
+  );
+  const heard = await new Promise<string>((resolve) => {
+    let text = '';
+    const socket = connect(parseListenAddress(address));
+    socket.setTimeout(CHECK_MS, () => socket.destroy(new Error('no answer in time')));
+    socket.setEncoding('latin1').on('data', (part: string) => (text += part));
+    socket.on('end', () => resolve(text)).on('error', ({ message }) => resolve(message));
+  });
+  await new Promise((resolve) => server.close(resolve));
+  if (heard === greeting) return;
+  const reason = /^[\x20-\x7e]{1,200}$/.test(heard) ? heard : 'another program answers there';
+  throw new ClusterError(
+    `the advertised address ${address} does not lead to the new store: ${reason}. Correct --advertise, or the forwarding of the port`,
+  );
+}

@@ -1,0 +1,241 @@
+import { join } from 'node:path';
+import { ClusterError } from '#server/directory/cluster-error';
+import { concernsOneStore, explainStart, type StartFailed, StoreUnusable } from './start-failures';
+import type { ClusterFile, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
+import { clusterStatus, type ClusterStatus, type KnownStore } from './cluster-status';
+import { type RaftFeatures, raftFeatures, type RaftKind } from '#cluster/profiles';
+import type { LogOptions } from '#server/store-process/log/store-log';
+import { DirectoryRecord } from './directory-record';
+import { checkPorts } from './listening-places';
+import { allAddresses } from '#server/directory/network-record';
+import type { OtherStores } from './other-stores';
+import type { PlaceOptions } from './place-stores';
+import { schedulerRecord } from './scheduler-record';
+import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
+import type { SchedulerMemberOptions } from '#server/store-process/store-messages';
+import { type StoreEnd, StoreProcess, type StoreProgram } from './supervised-store';
+import { removeFolder } from '#server/system/files';
+
+/** The directory is created if it does not exist. */
+export interface LocalClusterOptions extends PlaceOptions {
+  /** The number of replicas that each region should have. Default: as before; 3 for a new cluster. */
+  readonly replicas?: number;
+  /** A region with more bytes is split. Default: as before; see `StoreConfig` for a new cluster. */
+  readonly regionMaxBytes?: number;
+  /** Default: `production`, as far as the code has it. */
+  readonly raft?: RaftKind;
+  /** The addresses at which a store reaches all stores, for a test of the network between them. Default: their own addresses. */
+  readonly addressesFrom?: (storeId: number) => StoreAddresses;
+  /** The log of each store, `store-1.log` in the directory. Default: none. */
+  readonly log?: Omit<LogOptions, 'file'>;
+  readonly program: StoreProgram;
+  readonly events?: Partial<ClusterEvents>;
+}
+
+export interface ClusterEvents {
+  /** A store has become the leader of a region, or the region that it leads has changed. */
+  readonly leads: (storeId: number, term: number, region: PeerInspection) => void;
+  /** A line that the process of a store has printed. */
+  readonly output: (storeId: number, line: string) => void;
+  /** A store does not start. The other stores are a majority and start. */
+  readonly notStarted: (error: StoreUnusable | StartFailed) => void;
+  /** The process of a store has ended, without `stop` or `kill`. */
+  readonly ended: (storeId: number, end: StoreEnd) => void;
+}
+
+/**
+ * A cluster of store processes on this machine, or the part of a cluster that runs on this machine. Each store has its own directory; they communicate over
+ * gRPC.
+ */
+export class LocalCluster {
+  private readonly recorded: DirectoryRecord;
+  private readonly processes = new Map<number, StoreProcess>();
+  /** The ids of the stores that should run. */
+  private readonly shouldRun = new Set<number>();
+
+  private readonly raft: RaftFeatures;
+
+  /** @throws ClusterError if the directory has another number of stores, the stores would be open to everybody, or the code cannot do what `raft` says */
+  constructor(private readonly options: LocalClusterOptions) {
+    this.raft = raftOf(options);
+    this.recorded = new DirectoryRecord(options);
+  }
+
+  /** The stores of this machine. */
+  get addresses(): StoreAddresses {
+    return this.recorded.addresses;
+  }
+
+  /** The stores of other machines. */
+  get others(): OtherStores {
+    return this.recorded.others;
+  }
+
+  /** The cluster as its directory records it. */
+  get record(): ClusterFile {
+    return this.recorded.file;
+  }
+
+  /**
+   * Completes when every store accepts requests, or a majority, if the others cannot start because of their own data or code. Otherwise, all
+   * are stopped.
+   * @throws ClusterError if a port is taken or the directory is in use; StartFailed for other errors
+   */
+  async start(): Promise<void> {
+    const { directory, program, replicas, regionMaxBytes } = this.options;
+    const known = this.recorded.read();
+    await checkPorts(this.recorded.listen, known === undefined ? '' : `; the cluster of ${directory} may already be running`);
+    const founders = [...this.addresses.keys()];
+    const { changesRegions } = program;
+    this.recorded.begin(known, schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }));
+    const ends = await Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId)));
+    const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
+    const isMajority = errors.length * 2 < this.addresses.size;
+    const fatal = errors.find((error) => !(isMajority && concernsOneStore(error)));
+    if (fatal !== undefined) {
+      await this.stop();
+      throw errors.every((error) => error instanceof StoreUnusable) ? noMajority(errors, this.addresses.size) : fatal;
+    }
+    for (const error of errors.filter(concernsOneStore)) this.options.events?.notStarted?.(error);
+    this.recorded.savePlaces();
+  }
+
+  /** Whether the store has a process, also one that is paused or still starts. */
+  hasProcess(storeId: number): boolean {
+    return this.processes.get(storeId)?.hasEnded === false;
+  }
+
+  /** Starts one store that is not running. @throws ClusterError, StartFailed */
+  async startStore(storeId: number): Promise<void> {
+    if (this.hasProcess(storeId)) throw new ClusterError(`store ${storeId} runs already`);
+    const { directory, program, addressesFrom = () => this.addresses, log, events = {} } = this.options;
+    const { network } = this.recorded.places();
+    const { initialized, scheduler } = this.record;
+    const options = {
+      storeId,
+      addresses: [...allAddresses({ addresses: addressesFrom(storeId), network })],
+      ...(network && { listen: network.listen.get(storeId)! }),
+      ...(network?.security && { security: network.security }),
+      directory: join(directory, `store-${storeId}`),
+      ...(log && { log: { ...log, file: join(directory, `store-${storeId}.log`) } }),
+      wasInitialized: initialized.has(storeId),
+      ...(scheduler?.regionMaxBytes !== undefined && { regionMaxBytes: scheduler.regionMaxBytes }),
+      raft: this.raft,
+      ...(scheduler && { scheduler: this.schedulerOptions(storeId, scheduler) }),
+    };
+    const store = new StoreProcess(options, program, {
+      initialized: () => this.recorded.initialized(storeId),
+      leads: (region) => events.leads?.(storeId, region.term, region),
+      output: (line) => events.output?.(storeId, line),
+    });
+    this.processes.set(storeId, store);
+    const end = await store.untilStarted();
+    if (end !== undefined) throw explainStart(storeId, directory, end);
+    // It was removed while it started.
+    if (!this.addresses.has(storeId)) return store.stop();
+    this.shouldRun.add(storeId);
+    void store.ended.then((how) => this.shouldRun.delete(storeId) && events.ended?.(storeId, how));
+  }
+
+  private schedulerOptions(storeId: number, { founders, initialized, replicas }: SchedulerRecord): SchedulerMemberOptions {
+    const directory = join(this.options.directory, `scheduler-${storeId}`);
+    return { founders, directory, wasInitialized: initialized.has(storeId), replicas };
+  }
+
+  /** Starts a new store, which joins the running cluster. @param id default: the next one. @returns its id. @throws ClusterError, StartFailed */
+  async addStore(id?: number): Promise<number> {
+    const storeId = await this.recorded.add(id);
+    try {
+      await this.startStore(storeId);
+    } catch (error) {
+      this.forgetStore(storeId);
+      throw error;
+    }
+    return storeId;
+  }
+
+  async stopStore(storeId: number): Promise<void> {
+    this.shouldRun.delete(storeId);
+    await this.processes.get(storeId)?.stop();
+  }
+
+  /** Deletes the data of a store that was removed from the cluster and does not run. */
+  deleteStore(storeId: number): void {
+    this.forgetStore(storeId);
+    for (const kind of ['store', 'scheduler']) removeFolder(join(this.options.directory, `${kind}-${storeId}`));
+  }
+
+  /** No store ever gets this id again. Its folder stays. */
+  forgetStore(storeId: number): void {
+    this.recorded.forget(storeId);
+  }
+
+  /** The process id of a store. */
+  pid(storeId: number): number {
+    return this.processes.get(storeId)!.pid;
+  }
+
+  /** What the stores say about themselves, put together. */
+  async status(): Promise<ClusterStatus> {
+    for (;;) {
+      const inspections = new Map(await Promise.all(this.stores().map(async ({ id }) => [id, await this.inspect(id)] as const)));
+      const known = [...inspections.values()].find((inspection) => inspection?.scheduler !== undefined)?.scheduler!.stores ?? [];
+      if (this.recorded.learn(known)) continue;
+      // The process of a store of another machine is known after its answer.
+      return this.statusFrom(this.stores().map((store) => ({ ...store, inspection: inspections.get(store.id) })));
+    }
+  }
+
+  /** All stores that the cluster has ever had, by their ids. */
+  stores(): Omit<KnownStore, 'inspection'>[] {
+    const { removed = [] } = this.record;
+    const ids = [...this.addresses.keys(), ...removed].sort((left, right) => left - right);
+    const pidOf = (id: number): number | undefined => (this.shouldRun.has(id) ? this.processes.get(id)?.pid : undefined);
+    const own = ids.map((id) => ({ id, address: this.addresses.get(id) ?? null, process: pidOf(id) }));
+    return [...own, ...this.others.all()].sort((left, right) => left.id - right.id);
+  }
+
+  /** `undefined` if the store does not run, or does not answer in time. */
+  async inspect(storeId: number): Promise<StoreInspection | undefined> {
+    if (this.others.has(storeId)) return this.others.inspect(storeId);
+    return this.shouldRun.has(storeId) ? this.processes.get(storeId)?.inspect() : undefined;
+  }
+
+  statusFrom(known: readonly KnownStore[]): ClusterStatus {
+    return clusterStatus(this.options.directory, this.record.scheduler?.replicas ?? this.addresses.size, known);
+  }
+
+  /** Kills a store immediately, as `kill -9` does. */
+  async kill(storeId: number): Promise<void> {
+    this.shouldRun.delete(storeId);
+    await this.processes.get(storeId)?.kill();
+  }
+
+  /** Stops the process of a store where it is, and lets it continue later. It does not notice. @throws ClusterError on Windows */
+  pause(storeId: number): void {
+    this.processes.get(storeId)?.pause();
+  }
+
+  resume(storeId: number): void {
+    this.processes.get(storeId)?.resume();
+  }
+
+  /** Stops all running stores. */
+  async stop(): Promise<void> {
+    this.shouldRun.clear();
+    await Promise.all([...this.processes.values()].map((store) => store.stop()));
+  }
+}
+
+function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterError {
+  const reasons = errors.map(({ message }) => message).join('\n');
+  return new ClusterError(
+    `${reasons}\nOnly ${stores - errors.length} of ${stores} stores can start. This is no majority. If you cannot repair more of them, make a new cluster from what is left: npx typekv cluster recover`,
+  );
+}
+
+function raftOf({ program, raft }: LocalClusterOptions): RaftFeatures {
+  if (raft === 'production' && !program.readsWithoutLog && !program.jointConsensus)
+    throw new ClusterError('--raft production has no effect: lab5b and lab5c of this solution are missing or have stubs.');
+  return raftFeatures(raft ?? 'production', program);
+}

@@ -1,0 +1,55 @@
+import { askStore } from '#server/grpc/client/ask-store';
+import { INSPECT } from '#server/grpc/serve/inspection-service';
+import type { Security } from '#server/grpc/security';
+import { type Store, StoreState } from '#kit/wire/meta';
+import type { StoreAddresses } from '#server/directory/cluster-record';
+import type { KnownStore } from './cluster-status';
+import type { RemoteInspection, StoreInspection } from '#server/store-process/store-inspection';
+
+/** The stores of a cluster that run on other machines. */
+export class OtherStores {
+  /** By their ids. The address of a tombstone is `null`. */
+  private readonly known: Map<number, string | null>;
+  /** The ids of the processes that answered last. */
+  private readonly processes = new Map<number, number>();
+
+  constructor(
+    addresses: StoreAddresses,
+    private readonly security: Security | undefined,
+  ) {
+    this.known = new Map(addresses);
+  }
+
+  has(storeId: number): boolean {
+    return this.known.has(storeId);
+  }
+
+  get addresses(): StoreAddresses {
+    return new Map([...this.known].flatMap(([id, address]) => (address === null ? [] : [[id, address] as const])));
+  }
+
+  all(): Omit<KnownStore, 'inspection'>[] {
+    return [...this.known].map(([id, address]) => ({ id, address, process: this.processes.get(id) }));
+  }
+
+  /** @param stores all that the scheduler knows, without those of this machine. @returns whether one of them is new or has changed */
+  learn(stores: readonly Store[]): boolean {
+    let isNews = false;
+    for (const { id, address, state } of stores) {
+      const current = state === StoreState.Tombstone ? null : address;
+      isNews ||= this.known.get(id) !== current;
+      this.known.set(id, current);
+    }
+    return isNews;
+  }
+
+  /** `undefined` if the store does not answer. */
+  async inspect(storeId: number): Promise<StoreInspection | undefined> {
+    const address = this.known.get(storeId);
+    if (address === undefined || address === null) return undefined;
+    const inspection = await askStore(address, this.security, INSPECT, {}).catch(() => undefined);
+    if (inspection === undefined) this.processes.delete(storeId);
+    else this.processes.set(storeId, (inspection as RemoteInspection).process);
+    return inspection as RemoteInspection | undefined;
+  }
+}

@@ -1,0 +1,65 @@
+/** Goal: what is left of a cluster is found. Method: the disks of a released cluster, without some of them. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { LevelEngine } from '#kit/engines/level-engine';
+import { readClusterFile } from '#server/directory/cluster-file';
+import { recoverCluster } from './recover-cluster';
+
+let directory: string;
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'typekv-recovery-'));
+  cpSync(join(__dirname, '../../../releases/154c0e9/data'), directory, { recursive: true });
+});
+
+afterEach(() => rmSync(directory, { recursive: true }));
+
+const lose = (storeId: number): void => rmSync(join(directory, `store-${storeId}`), { recursive: true });
+
+async function entriesOf(storeId: number): Promise<string[]> {
+  const engine = new LevelEngine({ directory: join(directory, `store-${storeId}`) });
+  await engine.open();
+  const reader = engine.snapshot();
+  const iterator = reader.iterator('default');
+  const entries: string[] = [];
+  const text = new TextDecoder();
+  for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next())
+    entries.push(`${text.decode(entry.key)} ${text.decode(entry.value)}`);
+  reader.close();
+  await engine.close();
+  return entries;
+}
+
+const EXPECTED = [1, 2, 4, 5, 6, 7, 9].map((i) => `key-${i} ${i === 2 ? 'changed' : `value-${i}`}`);
+
+test.each([1, 2, 3])('store %i alone is enough; the new cluster has one new store, and no old id is used again', async (survivor) => {
+  for (const storeId of [1, 2, 3]) if (storeId !== survivor) lose(storeId);
+  const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
+  // One of them is in the column family `lock`.
+  expect([storeId, entries, unreadable.size, lost, incomplete.length]).toEqual([4, EXPECTED.length + 1, 2, [], 1]);
+  expect(await entriesOf(4)).toEqual(EXPECTED);
+  const { addresses, removed } = readClusterFile(directory)!;
+  expect([[...addresses.keys()], [...removed!]]).toEqual([[4], [1, 2, 3]]);
+});
+
+test('a store without data is lost, also if a start of the cluster has created its files again', async () => {
+  for (const storeId of [2, 3]) {
+    lose(storeId);
+    const engine = new LevelEngine({ directory: join(directory, `store-${storeId}`) });
+    await engine.open();
+    await engine.close();
+  }
+  const { unreadable } = await recoverCluster(directory);
+  expect([...unreadable.keys()]).toEqual([2, 3]);
+});
+
+test('a cluster with a majority, and one without any store, are refused, and nothing is changed', async () => {
+  lose(3);
+  const before = readClusterFile(directory);
+  await expect(recoverCluster(directory)).rejects.toThrow('needs no recovery');
+  for (const storeId of [1, 2]) lose(storeId);
+  await expect(recoverCluster(directory)).rejects.toThrow('no store in');
+  expect(readClusterFile(directory)).toEqual(before);
+});

@@ -1,0 +1,211 @@
+import { copyFileSync, existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { bootstrap } from '#cluster/store/disk/bootstrap';
+import { loadPeers } from '#cluster/store/disk/load-peers';
+import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
+import { GROUP_REGION_ID, groupRegion } from '#cluster/scheduler-group/group-region';
+import { EMPTY_BYTES } from '#kit/bytes';
+import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
+import type { Engine, KeyRange, WriteOperation } from '#kit/engine';
+import { LevelEngine } from '#kit/engines/level-engine';
+import { contains } from '#kit/store/key-range';
+import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
+import { versionOf } from '#kit/store/region';
+import type { Region } from '#kit/wire/meta';
+import { ClusterError } from '#server/directory/cluster-error';
+import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
+import type { ClusterFile } from '#server/directory/cluster-record';
+import { CLUSTER_ID } from '#server/connect/scheduler-access';
+import { chooseCopies, type Piece } from './choose-copies';
+import { copiesOf, type RegionCopy } from './region-copies';
+
+export interface Recovery {
+  /** The new store, which has all that was found. */
+  readonly storeId: number;
+  readonly entries: number;
+  /** The stores that could not be read, and why. */
+  readonly unreadable: ReadonlyMap<number, string>;
+  /** The keys of which there is no copy. */
+  readonly lost: readonly KeyRange[];
+  /** The keys of regions without a majority: their last writes may be missing. */
+  readonly incomplete: readonly KeyRange[];
+}
+
+/** Ids that the lost stores may have used and nobody knows. */
+const SKIPPED_IDS = 1_000_000;
+/** The scheduler may have allocated timestamps of the next seconds. */
+const SKIPPED_TIMESTAMPS_MS = 10_000;
+
+/**
+ * Makes a cluster of one new store from what the disks of a stopped cluster still contain. It is for a cluster that has lost the majority of its stores.
+ * The old folders stay.
+ * @throws ClusterError if there is no such cluster, or if it has a majority and needs no recovery
+ */
+export async function recoverCluster(directory: string): Promise<Recovery> {
+  const known = readClusterFile(directory);
+  if (known === undefined) throw new ClusterError(`there is no cluster in ${directory}`);
+  const disks = await openDisks(directory, 'store', known);
+  const members = await openDisks(directory, 'scheduler', known);
+  try {
+    const { pieces, lost } = chooseCopies(disks.copies);
+    if (pieces.length === 0) throw new ClusterError(`no store in ${directory} can be read: ${[...disks.unreadable.values()].join('; ')}`);
+    const isRunnable = disks.engines.size * 2 > known.addresses.size && lost.length === 0 && pieces.every(({ isWhole }) => isWhole);
+    if (isRunnable && (known.scheduler === undefined || hasScheduler(members.copies)))
+      throw new ClusterError(
+        `the cluster in ${directory} needs no recovery, because a majority is there. Start it, and replace the lost stores: npx typekv cluster replace-store`,
+      );
+    const storeId = Math.max(...known.addresses.keys(), ...(known.removed ?? [])) + 1;
+    const entries = await writeStore(directory, storeId, pieces, disks.engines);
+    await writeScheduler(directory, storeId, disks.copies, await latestTimestampMs(members.engines));
+    copyFileSync(join(directory, 'cluster.json'), join(directory, 'cluster-before-recovery.json'));
+    writeClusterFile(directory, recoveredFile(known, storeId));
+    const incomplete = pieces.filter(({ isWhole }) => !isWhole).map(({ range }) => range);
+    return { storeId, entries, unreadable: disks.unreadable, lost, incomplete };
+  } finally {
+    for (const engine of [...disks.engines.values(), ...members.engines.values()]) await engine.close();
+  }
+}
+
+interface Disks {
+  /** By the ids of their stores. */
+  readonly engines: ReadonlyMap<number, Engine>;
+  readonly copies: readonly RegionCopy[];
+  readonly unreadable: ReadonlyMap<number, string>;
+}
+
+async function openDisks(directory: string, kind: 'store' | 'scheduler', { addresses }: ClusterFile): Promise<Disks> {
+  const engines = new Map<number, Engine>();
+  const copies: RegionCopy[] = [];
+  const unreadable = new Map<number, string>();
+  for (const storeId of addresses.keys()) {
+    const folder = join(directory, `${kind}-${storeId}`);
+    const engine = new LevelEngine({ directory: folder });
+    try {
+      if (!existsSync(join(folder, 'CURRENT'))) throw new Error(`${folder} has no data`);
+      await engine.open();
+      // A start of the cluster creates the files of a store that were lost, and then refuses it.
+      if (!(await hasIdentity(engine))) throw new Error(`${folder} has no data`);
+      copies.push(...(await loadPeers(engine)).flatMap((peer) => copiesOf(storeId, peer)));
+      engines.set(storeId, engine);
+    } catch (error) {
+      await engine.close();
+      const { message } = error as Error;
+      if (message.includes('has it open'))
+        throw new ClusterError(`${directory} is in use. Stop the cluster first: npx typekv cluster stop`);
+      unreadable.set(storeId, message);
+    }
+  }
+  return { engines, copies, unreadable };
+}
+
+async function hasIdentity(engine: Engine): Promise<boolean> {
+  const reader = engine.snapshot();
+  try {
+    return (await reader.get(RAFT_COLUMN_FAMILY, storeIdentKey())) !== undefined;
+  } finally {
+    reader.close();
+  }
+}
+
+function hasScheduler(copies: readonly RegionCopy[]): boolean {
+  return chooseCopies(copies).pieces.some(({ copy, isWhole }) => copy.region.id === GROUP_REGION_ID && isWhole);
+}
+
+async function latestTimestampMs(members: ReadonlyMap<number, Engine>): Promise<number> {
+  const bounds = [...members.values()].map((engine) => new SchedulerDisk(engine).timestampBoundMs());
+  return Math.max(Date.now(), ...(await Promise.all(bounds)));
+}
+
+async function newDisk(directory: string, storeId: number, region: Region): Promise<Engine> {
+  // An earlier recovery may have been interrupted.
+  rmSync(directory, { recursive: true, force: true });
+  const engine = new LevelEngine({ directory });
+  await engine.open();
+  await bootstrap(engine, { clusterId: CLUSTER_ID, storeId, regions: [region], changesRegions: true });
+  return engine;
+}
+
+/** @returns the number of entries */
+async function writeStore(
+  directory: string,
+  storeId: number,
+  pieces: readonly Piece[],
+  sources: ReadonlyMap<number, Engine>,
+): Promise<number> {
+  const version = Math.max(...pieces.map(({ copy }) => versionOf(copy.region))) + 1;
+  const peers = [{ id: storeId, storeId }];
+  const region = { id: 1, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, regionEpoch: { confVer: version, version }, peers };
+  const target = await newDisk(join(directory, `store-${storeId}`), storeId, region);
+  try {
+    for (const { range, copy } of pieces) {
+      for (const cf of DATA_COLUMN_FAMILIES) await copyRange(sources.get(copy.storeId)!, target, cf, range);
+      const writes = copy.writes.filter(({ key }) => contains(range, key));
+      if (writes.length > 0) await target.write(writes, { sync: true });
+    }
+    return await countEntries(target);
+  } finally {
+    await target.close();
+  }
+}
+
+const BATCH_BYTES = 1024 * 1024;
+
+async function copyRange(source: Engine, target: Engine, cf: string, range: KeyRange): Promise<void> {
+  const reader = source.snapshot();
+  try {
+    const entries = reader.iterator(cf, range);
+    let batch: WriteOperation[] = [];
+    let bytes = 0;
+    for (let entry = await entries.next(); entry !== undefined; entry = await entries.next()) {
+      batch.push({ type: 'put', cf, ...entry });
+      bytes += entry.key.length + entry.value.length;
+      if (bytes < BATCH_BYTES) continue;
+      await target.write(batch, { sync: true });
+      [batch, bytes] = [[], 0];
+    }
+    if (batch.length > 0) await target.write(batch, { sync: true });
+  } finally {
+    reader.close();
+  }
+}
+
+async function countEntries(engine: Engine): Promise<number> {
+  const reader = engine.snapshot();
+  try {
+    let count = 0;
+    for (const cf of DATA_COLUMN_FAMILIES) {
+      const entries = reader.iterator(cf);
+      while ((await entries.next()) !== undefined) count++;
+    }
+    return count;
+  } finally {
+    reader.close();
+  }
+}
+
+/** A new scheduler, which allocates no id and no timestamp again. */
+async function writeScheduler(directory: string, storeId: number, copies: readonly RegionCopy[], latestMs: number): Promise<void> {
+  const engine = await newDisk(join(directory, `scheduler-${storeId}`), storeId, groupRegion([storeId]));
+  try {
+    const disk = new SchedulerDisk(engine);
+    await disk.load({ id: CLUSTER_ID, maxPeerCount: 0 });
+    const ids = copies.flatMap(({ region }) => [region.id, ...region.peers.map(({ id }) => id)]);
+    await disk.putIdBound(ids.reduce((max, id) => Math.max(max, id), 0) + SKIPPED_IDS);
+    await disk.putTimestampBound(latestMs + SKIPPED_TIMESTAMPS_MS);
+  } finally {
+    await engine.close();
+  }
+}
+
+function recoveredFile({ addresses, removed = new Set(), scheduler, network }: ClusterFile, storeId: number): ClusterFile {
+  const [address] = addresses.values();
+  const ids = new Set([storeId]);
+  return {
+    addresses: new Map([[storeId, address!]]),
+    initialized: ids,
+    removed: new Set([...removed, ...addresses.keys()]),
+    scheduler: { replicas: addresses.size, ...scheduler, founders: [storeId], initialized: ids },
+    // The stores of other machines belong to the old cluster.
+    ...(network && { network: { ...network, listen: new Map([[storeId, [...network.listen.values()][0]!]]), others: new Map() } }),
+  };
+}

@@ -1,0 +1,180 @@
+import { FIRST_ALLOCATED_ID } from '#cluster/scheduler-group/group-region';
+import { quantity } from '#kit/quantity';
+import { StoreState } from '#kit/wire/meta';
+import { ClusterError } from '#server/directory/cluster-error';
+import { StartFailed } from './start-failures';
+import { type ClusterStatus, hasMajority, isComplete, type StoreStatus } from './cluster-status';
+import type { LocalCluster } from './local-cluster';
+import { allAddresses, securityOf } from '#server/directory/network-record';
+import { SchedulerAccess } from '#server/connect/scheduler-access';
+
+export interface StoreChangesEvents {
+  /** A store runs that was added. */
+  readonly joined: (storeId: number) => void;
+  /** A store has no region any more. Its process has ended, and its data were deleted. */
+  readonly left: (storeId: number) => void;
+}
+
+/** How often it is checked whether a leaving store still has regions, in milliseconds. */
+const INTERVAL_MS = 500;
+
+/** More than an election takes on a busy machine. */
+const ELECTIONS_MS = 10_000;
+
+/** Adds stores to a running cluster, and removes them. */
+export class StoreChanges {
+  private scheduler: SchedulerAccess | undefined;
+  private isClosed = false;
+  private isFinishing = false;
+  /** Completes when the last change is done: they follow one another. */
+  private last: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly cluster: LocalCluster,
+    private readonly events: StoreChangesEvents,
+  ) {}
+
+  /** Starts a new store. The scheduler then moves regions to it. @returns its id. @throws ClusterError */
+  add(): Promise<number> {
+    return this.inTurn(() => this.addNow());
+  }
+
+  /**
+   * Begins to remove a store. If it runs, its regions first move to other stores; `left` follows. If it does not run, its regions get new replicas from
+   * the others, and its folder stays.
+   * @throws ClusterError if the other stores are not enough
+   */
+  remove(storeId: number): Promise<void> {
+    return this.inTurn(async () => {
+      const status = await this.cluster.status();
+      presentStore(status, storeId);
+      const others = status.stores.filter(({ id, state }) => id !== storeId && state === 'up').length;
+      if (others < status.replicas)
+        throw new ClusterError(
+          `store ${storeId} cannot be removed: each region has ${quantity(status.replicas, 'replica')}, and only ${quantity(others, 'other store')} would remain. Add a store first: npx typekv cluster add-store`,
+        );
+      await this.retire(storeId);
+    });
+  }
+
+  /** Like `remove`, after a new store was added. @returns the id of the new store. @throws ClusterError */
+  replace(storeId: number): Promise<number> {
+    return this.inTurn(async () => {
+      const { process } = presentStore(await this.cluster.status(), storeId);
+      if (process === null) checkMajorities(await this.settledStatus(), storeId);
+      const added = await this.addNow();
+      await this.retire(storeId);
+      return added;
+    });
+  }
+
+  /** Continues to remove the stores that were leaving when the cluster stopped. */
+  resume(): void {
+    if (this.cluster.record.scheduler !== undefined) void this.finish();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.scheduler?.close();
+  }
+
+  private inTurn<Result>(change: () => Promise<Result>): Promise<Result> {
+    const result = this.last.then(() => {
+      if (this.cluster.record.scheduler !== undefined) return change();
+      throw new ClusterError('the cluster has one region on all stores, which cannot move: this needs the code of lab3');
+    });
+    this.last = result.catch(() => undefined);
+    return result;
+  }
+
+  private async addNow(): Promise<number> {
+    // On a machine that has joined, only the scheduler knows which ids are free.
+    const id = Math.max(...this.cluster.addresses.keys()) < FIRST_ALLOCATED_ID ? undefined : await this.access().client.allocateId();
+    const storeId = await this.cluster.addStore(id).catch((error: Error) => {
+      throw error instanceof StartFailed ? new ClusterError(error.message) : error;
+    });
+    this.events.joined(storeId);
+    return storeId;
+  }
+
+  private async retire(storeId: number): Promise<void> {
+    const status = await this.settledStatus();
+    const { address, process } = presentStore(status, storeId);
+    if (process === null) checkMajorities(status, storeId);
+    await this.record(storeId, address!, process === null ? StoreState.Tombstone : StoreState.Offline);
+    // A store of another machine is forgotten there.
+    if (process !== null) void this.finish();
+    else if (this.cluster.addresses.has(storeId)) this.cluster.forgetStore(storeId);
+  }
+
+  /** After the end of a store, some regions elect leaders. This waits for them, for a limited time. */
+  private async settledStatus(): Promise<ClusterStatus> {
+    for (let waitedMs = 0; ; waitedMs += INTERVAL_MS) {
+      const status = await this.cluster.status();
+      if ((isComplete(status.regions) && status.scheduler !== null) || waitedMs >= ELECTIONS_MS) return status;
+      await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
+    }
+  }
+
+  private access(): SchedulerAccess {
+    const security = securityOf(this.cluster.record);
+    return (this.scheduler ??= new SchedulerAccess(allAddresses(this.cluster.record), { ...(security && { security }) }));
+  }
+
+  private async record(id: number, address: string, state: StoreState): Promise<void> {
+    const { client } = this.access();
+    try {
+      await client.putStore({ ...(await client.getStore(id)), id, address, state });
+    } catch (error) {
+      throw new ClusterError(`the scheduler does not answer, and nothing was changed: ${(error as Error).message}`);
+    }
+  }
+
+  /** Ends the processes of leaving stores as soon as they have no regions. */
+  private async finish(): Promise<void> {
+    if (this.isFinishing) return;
+    this.isFinishing = true;
+    for (let isLeaving = true; isLeaving && !this.isClosed;) {
+      const status = await this.cluster.status();
+      const leaving = status.stores.filter(
+        ({ id, state }) => this.cluster.addresses.has(id) && (state === 'leaving' || state === 'tombstone'),
+      );
+      isLeaving = leaving.length > 0 || status.scheduler === null;
+      for (const store of leaving) if (isEmpty(status, store)) await this.bury(store).catch(() => undefined);
+      await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
+    }
+    this.isFinishing = false;
+  }
+
+  private async bury({ id, address, state }: StoreStatus): Promise<void> {
+    // The scheduler refuses a tombstone that still runs.
+    await this.cluster.stopStore(id);
+    if (state !== 'tombstone') await this.record(id, address!, StoreState.Tombstone);
+    if (this.isClosed) return;
+    this.cluster.deleteStore(id);
+    this.events.left(id);
+  }
+}
+
+function presentStore({ stores }: ClusterStatus, storeId: number): StoreStatus {
+  const store = stores.find(({ id }) => id === storeId);
+  if (store === undefined) throw new ClusterError(`there is no store ${storeId}: npx typekv cluster status lists the stores`);
+  if (store.state === 'tombstone') throw new ClusterError(`store ${storeId} was removed already`);
+  if (store.state === 'leaving') throw new ClusterError(`store ${storeId} is leaving already`);
+  return store;
+}
+
+/** Whether no region and no part of the scheduler needs the store. */
+function isEmpty({ regions, schedulerMembers }: ClusterStatus, { id }: StoreStatus): boolean {
+  return isComplete(regions) && !regions.some(({ stores }) => stores.includes(id)) && !schedulerMembers.includes(id);
+}
+
+/** Without a majority, a region cannot get a new replica. @throws ClusterError */
+function checkMajorities({ regions, stores }: ClusterStatus, lost: number): void {
+  const running = stores.filter(({ id, process }) => id !== lost && process !== null).map(({ id }) => id);
+  const broken = regions.filter((region) => !hasMajority(region, running));
+  if (broken.length === 0 && isComplete(regions)) return;
+  throw new ClusterError(
+    `store ${lost} cannot be replaced: ${broken.length === 0 ? 'some regions have no leader now' : `${quantity(broken.length, 'region has', 'regions have')} no majority without it`}. Start the other stores first.`,
+  );
+}

@@ -1,0 +1,147 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { ClusterError } from '#server/directory/cluster-error';
+import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
+import { failureOf, type FromStore, type StoreFailure, type StoreProcessOptions, type ToStore } from '#server/store-process/store-messages';
+import { type Exit, NO_WINDOW, type System, THIS_SYSTEM } from '#server/system/system';
+
+/** The program of a store's process. */
+export interface StoreProgram {
+  /** A module that calls `serveStoreProcess` with the options in the first argument of its command line. */
+  readonly script: string;
+  /** The arguments after the options. */
+  readonly words: readonly string[];
+  /** Whether the code can split and move regions. Otherwise the cluster has one region and no scheduler. */
+  readonly changesRegions: boolean;
+  /** Whether the code can read without the log (lab5b). */
+  readonly readsWithoutLog: boolean;
+  /** Whether the code has learners and joint configurations (lab5c). */
+  readonly jointConsensus: boolean;
+  /** The options of Node itself, such as those that load the compiler. */
+  readonly execArgv: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** How a process ended. */
+export interface StoreEnd {
+  /** The error that it reported; undefined if it was stopped or killed. */
+  readonly failure: StoreFailure | undefined;
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+export interface StoreProcessEvents {
+  /** The store's disk is initialized. If this throws, the store does not start. */
+  readonly initialized: () => void;
+  /** See `FromStore`. */
+  readonly leads: (region: PeerInspection) => void;
+  readonly output: (line: string) => void;
+}
+
+/** A paused process does not answer. In milliseconds. */
+const INSPECT_TIMEOUT_MS = 2_000;
+
+/** The process of one store, as seen by the process that started it. */
+export class StoreProcess {
+  /** Completes when the process has ended. */
+  readonly ended: Promise<StoreEnd>;
+  private readonly child: ChildProcess;
+  private readonly started: Promise<void>;
+  private hasStarted = false;
+  private failure: StoreFailure | undefined;
+  /** The calls of `inspect` without an answer. The answers come in their order. */
+  private readonly inspecting: ((inspection: StoreInspection) => void)[] = [];
+
+  constructor(
+    options: StoreProcessOptions,
+    { script, words, execArgv, env }: StoreProgram,
+    events: StoreProcessEvents,
+    private readonly system: System = THIS_SYSTEM,
+  ) {
+    this.child = fork(script, [JSON.stringify(options), ...words], {
+      execArgv: [...execArgv],
+      env,
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      ...NO_WINDOW,
+    });
+    this.started = new Promise((resolve) => this.child.on('message', (message: FromStore) => this.hear(message, resolve, events)));
+    for (const stream of [this.child.stdout!, this.child.stderr!]) createInterface({ input: stream }).on('line', events.output);
+    // `close` comes after all messages and output of the process.
+    this.ended = new Promise((resolve) => this.child.on('close', (code, signal) => resolve(this.endOf({ code, signal }))));
+    this.child.on('error', () => undefined);
+  }
+
+  get pid(): number {
+    return this.child.pid!;
+  }
+
+  /** Completes with undefined when the store accepts requests; with the end of the process if it ended before. */
+  untilStarted(): Promise<StoreEnd | undefined> {
+    return Promise.race([this.started.then(() => undefined), this.ended]);
+  }
+
+  /** The state of the store; `undefined` if its process has ended, or does not answer in time. */
+  async inspect(): Promise<StoreInspection | undefined> {
+    if (!this.child.connected) return undefined;
+    const answered = new Promise<StoreInspection>((resolve) => this.inspecting.push(resolve));
+    this.child.send({ kind: 'inspect' } satisfies ToStore, () => undefined);
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<undefined>((resolve) => (timer = setTimeout(() => resolve(undefined), INSPECT_TIMEOUT_MS)));
+    return Promise.race([answered, this.ended.then(() => undefined), late]).finally(() => clearTimeout(timer));
+  }
+
+  get hasEnded(): boolean {
+    return this.child.exitCode !== null || this.child.signalCode !== null;
+  }
+
+  /** Stops the store. Completes when it has closed its disk and its process has ended. */
+  async stop(): Promise<void> {
+    // A paused process would never read the message.
+    this.resume();
+    if (this.child.connected) this.child.send({ kind: 'stop' } satisfies ToStore, () => undefined);
+    await this.ended;
+  }
+
+  /** Kills the process immediately, as `kill -9` does. */
+  async kill(): Promise<void> {
+    this.child.kill('SIGKILL');
+    await this.ended;
+  }
+
+  /** Does nothing if the process has ended. @throws ClusterError if this system cannot pause a process */
+  pause(): void {
+    const reason = this.system.whyNot('pause');
+    if (reason !== undefined) throw new ClusterError(`A store cannot be paused here: ${reason}. Kill and restart it instead.`);
+    this.system.pause(this.child);
+  }
+
+  /** Does nothing if the process is not paused. */
+  resume(): void {
+    this.system.resume(this.child);
+  }
+
+  /** A store that has started reports every error in a message. Before that, Node may print the error instead. */
+  private endOf(exit: Exit): StoreEnd {
+    const { failure, hasStarted } = this;
+    return { failure, code: exit.code, signal: this.system.signalOf(exit, failure !== undefined || !hasStarted) };
+  }
+
+  private hear(message: FromStore, started: () => void, events: StoreProcessEvents): void {
+    this.hasStarted ||= message.kind === 'started';
+    if (message.kind === 'initialized') this.record(events);
+    else if (message.kind === 'started') started();
+    else if (message.kind === 'leads') events.leads(message.region);
+    else if (message.kind === 'inspection') this.inspecting.shift()?.(message.inspection);
+    else this.failure = message.failure;
+  }
+
+  private record({ initialized }: StoreProcessEvents): void {
+    try {
+      initialized();
+      this.child.send({ kind: 'recorded' } satisfies ToStore, () => undefined);
+    } catch (error) {
+      this.failure = failureOf(error);
+      this.child.kill('SIGKILL');
+    }
+  }
+}
