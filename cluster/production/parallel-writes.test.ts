@@ -61,7 +61,9 @@ test('proposals that arrive together are written in one round, and leave in one 
     return ALL(message);
   };
   const { region } = cluster.peer(1, REGION)!;
-  const answers = Array.from({ length: 10 }, (_, i) => cluster.store(1).execute(putOf(region, `b${i}`, '2')));
+  // Smaller writes would share one entry.
+  const value = 'v'.repeat(5_000);
+  const answers = Array.from({ length: 10 }, (_, i) => cluster.store(1).execute(putOf(region, `b${i}`, value)));
   await cluster.settle();
   await Promise.all(answers);
   expect(appends).toEqual([10, 10]);

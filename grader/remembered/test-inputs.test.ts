@@ -85,7 +85,7 @@ test('the folders of TypeKV whose code a worker loads are those that count', () 
   const { imports } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as { imports: object };
   const folders = Object.keys(imports).map((name) => name.slice(1).split('/')[0]!);
   const counted = new Set(GIVEN_FILES.map((file) => file.split('/')[0]));
-  expect(folders.filter((name) => !counted.has(name)).sort()).toEqual(['browser', 'cli', 'docs', 'lab*', 'labs', 'sql', 'tools']);
+  expect(folders.filter((name) => !counted.has(name)).sort()).toEqual(['browser', 'cli', 'docs', 'lab*', 'labs', 'tools']);
 });
 
 test('if a file of TypeKV was written after this process started, there is no key: the old code may be loaded', () => {

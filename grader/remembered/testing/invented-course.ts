@@ -10,6 +10,8 @@ import { PARTS } from '#kit/parts';
 
 /** Files of TypeKV that a test may load or that decide its verdict. */
 export const GIVEN_FILES = [
+  'server/grpc/limits.ts',
+  'sql/errors.ts',
   'kit/engine.ts',
   'kit/parts.json',
   'cluster/store/store.ts',

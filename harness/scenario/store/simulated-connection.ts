@@ -1,15 +1,15 @@
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import type { NodeInterfaces } from '#harness/simulation/simulated-node';
+import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 
-import type { StoreGroup } from './store-group';
+import type { SimulatedCalls } from './simulated-calls';
 
 /** The connection of a client to the stores, over the simulated network. */
 export class SimulatedConnection implements StoreConnection {
   constructor(
     private readonly client: SimulatedClient,
-    private readonly group: StoreGroup,
+    private readonly group: { readonly stores: readonly SimulatedNode<SimulatedCalls>[] },
   ) {}
 
   async call<Method extends keyof StoreMethods>(
