@@ -70,11 +70,17 @@ const MISTAKES = {
 /** People save files in several encodings, and with two kinds of line ends. */
 const TEXT_FILES = {
   selector:
-    ':matches(CallExpression[callee.name=/^readFile(Sync)?$/], CallExpression[callee.property.name=/^readFile(Sync)?$/]) > Literal[value=/^utf-?8$/]',
+    ':matches(CallExpression[callee.name=/^readFile(Sync)?$/], ' +
+    'CallExpression[callee.property.name=/^readFile(Sync)?$/]) > Literal[value=/^utf-?8$/]',
   message: 'Read text with decodeText(readFileSync(file)) of kit/decode-text.',
 };
 
-const UNUSED = { argsIgnorePattern: '^_', varsIgnorePattern: '^_', destructuredArrayIgnorePattern: '^_', ignoreRestSiblings: true };
+const UNUSED = {
+  argsIgnorePattern: '^_',
+  varsIgnorePattern: '^_',
+  destructuredArrayIgnorePattern: '^_',
+  ignoreRestSiblings: true,
+};
 
 const NODE_GLOBALS = Object.fromEntries(
   [

@@ -7,20 +7,25 @@
  * - `graded`: the graded tests of the labs (`npx jest -t lab2b`).
  * - `own`: students' tests beside their files in `labs/` (`npx jest labs/lab2a`).
  *
- * jest loads every test file before it filters by name. A command line that names neither a project nor a file means the
- * graded tests, so only their file is loaded.
+ * jest loads every test file before it filters by name. A command line that names neither a project nor a file means
+ * the graded tests, so only their file is loaded.
  */
 const { existsSync } = require('node:fs');
 const { availableParallelism } = require('node:os');
 
 const words = process.argv.slice(2);
 const namesProject = words.some((word) => word.startsWith('--selectProjects'));
-const namesFile = words.some((word) => /^--(?:testPathPatterns|runTestsByPath|findRelatedTests)|\.ts$/.test(word) || existsSync(word));
+const namesFile = words.some(
+  (word) => /^--(?:testPathPatterns|runTestsByPath|findRelatedTests)|\.ts$/.test(word) || existsSync(word),
+);
 
 const shared = {
   rootDir: __dirname,
   transform: {
-    '^.+\\.ts$': ['@swc/jest', { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } }],
+    '^.+\\.ts$': [
+      '@swc/jest',
+      { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
+    ],
   },
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   modulePathIgnorePatterns: ['<rootDir>/.cache/', '<rootDir>/reports/', '<rootDir>/site/', '<rootDir>/dist/'],
@@ -37,7 +42,8 @@ const ours = {
 const unit = {
   ...ours,
   displayName: 'unit',
-  // A test that hangs is reported within a minute. The slowest test needs about 2 s, so a busy machine does not fail it.
+  // A test that hangs is reported within a minute. The slowest test needs about 2 s, so a busy machine does not fail
+  // it.
   testTimeout: 45_000,
   testMatch: ['<rootDir>/**/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/labs/', '\\.(?:graded|acceptance|nightly)\\.test\\.ts$'],
@@ -70,14 +76,22 @@ const graded = {
   testMatch: ['<rootDir>/grader/**/*.graded.test.ts'],
 };
 
-// jest takes all words after --selectProjects as names of projects, and ignores those that are none: it would run every test.
+// jest takes all words after --selectProjects as names of projects, and ignores those that are none: it would run every
+// test.
 const afterOption = words.slice(words.findIndex((word) => word.startsWith('--selectProjects')) + 1);
-const named = namesProject ? afterOption.slice(0, (afterOption.findIndex((word) => word.startsWith('-')) + 1 || Infinity) - 1) : [];
-const noProject = named.find((word) => ![unit, acceptance, nightly, graded, own].some(({ displayName }) => displayName === word));
+const named = namesProject
+  ? afterOption.slice(0, (afterOption.findIndex((word) => word.startsWith('-')) + 1 || Infinity) - 1)
+  : [];
+const noProject = named.find(
+  (word) => ![unit, acceptance, nightly, graded, own].some(({ displayName }) => displayName === word),
+);
 if (noProject !== undefined)
-  throw new Error(`${noProject} is not a project of jest. For some files of a project: --testPathPatterns=${noProject}`);
+  throw new Error(
+    `${noProject} is not a project of jest. For some files of a project: --testPathPatterns=${noProject}`,
+  );
 
-// The limit for a test that hangs, in the other projects. A busy machine must not fail a test, so it is far more than any of them takes.
+// The limit for a test that hangs, in the other projects. A busy machine must not fail a test, so it is far more than
+// any of them takes.
 const testTimeout = 300_000;
 
 // Many acceptance tests wait for other processes.

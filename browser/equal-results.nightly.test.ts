@@ -1,4 +1,7 @@
-/** Goal: each solution has the same grade in a browser as on the command line, event by event. Method: the reference, the stubs, and a sample of the zoo. */
+/**
+ * Goal: each solution has the same grade in a browser as on the command line, event by event. Method: the reference,
+ * the stubs, and a sample of the zoo.
+ */
 import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';

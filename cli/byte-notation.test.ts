@@ -33,5 +33,9 @@ test('bytes that are no text are hexadecimal', () => {
 });
 
 test('in hexadecimal, everything is', () => {
-  expect([hex.show(bytesOf('a')), hex.showInRow(bytesOf('a')), hex.showInRow(bytesOf(''))]).toEqual(['0x61', '0x61', '0x']);
+  expect([hex.show(bytesOf('a')), hex.showInRow(bytesOf('a')), hex.showInRow(bytesOf(''))]).toEqual([
+    '0x61',
+    '0x61',
+    '0x',
+  ]);
 });

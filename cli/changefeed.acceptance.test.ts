@@ -1,6 +1,7 @@
 /**
- * Goal: the command `changefeed` works for a user: it prints each change once, also if a store is killed, continues where it was, and copies a cluster. Method:
- * two clusters of processes; the output is compared with the transactions that ran.
+ * Goal: the command `changefeed` works for a user: it prints each change once, also if a store is killed, continues
+ * where it was, and copies a cluster. Method: two clusters of processes; the output is compared with the transactions
+ * that ran.
  */
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -42,7 +43,12 @@ afterAll(async () => {
 
 async function start(stores: number): Promise<Place> {
   const directory = mkdtempSync(join(tmpdir(), 'typekv-changefeed-'));
-  const cluster = new LocalCluster({ directory, stores, basePort: await freePorts(stores), program: storeProgram('reference') });
+  const cluster = new LocalCluster({
+    directory,
+    stores,
+    basePort: await freePorts(stores),
+    program: storeProgram('reference'),
+  });
   await cluster.start();
   return { directory, cluster, client: new ClusterClient(cluster.record) };
 }
@@ -85,23 +91,37 @@ function printed(child: ChildProcess, count: number): Promise<void> {
   );
 }
 
-test('it prints each change once, in the order of the commits, while the store that leads the region is killed', async () => {
-  const feed = startTypekv('changefeed', '--directory', source.directory, '--prefix', 'killed/', '--from', '0');
-  const [end, isPrinted] = [ended(feed), printed(feed, 2 * TRANSACTIONS)];
-  await write(source, 'killed', TRANSACTIONS / 2);
-  const { regions } = await source.cluster.status();
-  await source.cluster.kill(regions[0]!.leader!);
-  await write(source, 'killed', TRANSACTIONS / 2);
-  const all = await runTypekv('changefeed', '--directory', source.directory, '--prefix', 'killed/', '--from', '0', '--once');
-  await isPrinted;
-  feed.kill('SIGINT');
-  const { status, stdout } = await end;
-  expect([status, all.status]).toEqual([EXIT.pass, EXIT.pass]);
-  const lines = linesIn(stdout);
-  const values = Array.from({ length: TRANSACTIONS }, (_, i) => String((i % (TRANSACTIONS / 2)) + 1));
-  expect(lines.map(({ key, value }) => `${key} ${value}`)).toEqual(values.flatMap((value) => [`killed/a ${value}`, `killed/b ${value}`]));
-  expect(all.stdout).toBe(stdout);
-});
+test(
+  'it prints each change once, in the order of the commits, while the store that leads the ' + 'region is killed',
+  async () => {
+    const feed = startTypekv('changefeed', '--directory', source.directory, '--prefix', 'killed/', '--from', '0');
+    const [end, isPrinted] = [ended(feed), printed(feed, 2 * TRANSACTIONS)];
+    await write(source, 'killed', TRANSACTIONS / 2);
+    const { regions } = await source.cluster.status();
+    await source.cluster.kill(regions[0]!.leader!);
+    await write(source, 'killed', TRANSACTIONS / 2);
+    const all = await runTypekv(
+      'changefeed',
+      '--directory',
+      source.directory,
+      '--prefix',
+      'killed/',
+      '--from',
+      '0',
+      '--once',
+    );
+    await isPrinted;
+    feed.kill('SIGINT');
+    const { status, stdout } = await end;
+    expect([status, all.status]).toEqual([EXIT.pass, EXIT.pass]);
+    const lines = linesIn(stdout);
+    const values = Array.from({ length: TRANSACTIONS }, (_, i) => String((i % (TRANSACTIONS / 2)) + 1));
+    expect(lines.map(({ key, value }) => `${key} ${value}`)).toEqual(
+      values.flatMap((value) => [`killed/a ${value}`, `killed/b ${value}`]),
+    );
+    expect(all.stdout).toBe(stdout);
+  },
+);
 
 test('with a position file, it continues where it was', async () => {
   const words = [
@@ -134,13 +154,23 @@ test('a later --from leaves out changes after the position', async () => {
   ];
   await runTypekv(...words);
   await write(source, 'out', 2);
-  const all = linesIn((await runTypekv('changefeed', '--directory', source.directory, '--prefix', 'out/', '--from', '0', '--once')).stdout);
+  const all = linesIn(
+    (await runTypekv('changefeed', '--directory', source.directory, '--prefix', 'out/', '--from', '0', '--once'))
+      .stdout,
+  );
   expect(linesIn((await runTypekv(...words, '--from', all[0]!.timestamp)).stdout)).toEqual(all.slice(2));
 });
 
 test('two clusters that copy each other have the same data, and copy each transaction once', async () => {
   const copy = async (from: Place, to: Place): Promise<void> => {
-    const { status, stderr } = await runTypekv('changefeed', '--directory', from.directory, '--copy-to', to.directory, '--once');
+    const { status, stderr } = await runTypekv(
+      'changefeed',
+      '--directory',
+      from.directory,
+      '--copy-to',
+      to.directory,
+      '--once',
+    );
     expect([status, stderr]).toEqual([EXIT.pass, '']);
   };
   await write(source, 'source', 2);
@@ -152,6 +182,15 @@ test('two clusters that copy each other have the same data, and copy each transa
   const data = await dataOf(source);
   expect(data).toMatchObject({ 'source/a': '2', 'target/b': '2' });
   expect(await dataOf(target)).toEqual(data);
-  const feed = await runTypekv('changefeed', '--directory', source.directory, '--prefix', 'source/', '--from', '0', '--once');
+  const feed = await runTypekv(
+    'changefeed',
+    '--directory',
+    source.directory,
+    '--prefix',
+    'source/',
+    '--from',
+    '0',
+    '--once',
+  );
   expect(linesIn(feed.stdout)).toHaveLength(4);
 });

@@ -1,6 +1,6 @@
 /**
- * Goal: a class is graded without intervention, and its results do not depend on the run. Method: six small submissions and one test; then the same
- * again, in another folder, and on a worker of a shared queue.
+ * Goal: a class is graded without intervention, and its results do not depend on the run. Method: six small submissions
+ * and one test; then the same again, in another folder, and on a worker of a shared queue.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,7 +49,9 @@ function grade(out: string, ...words: string[]): Promise<Ended> {
 /** All files that must not depend on the run. */
 function filesIn(out: string): ReadonlyMap<string, string> {
   const names = readdirSync(join(folder, out), { recursive: true, withFileTypes: true }).flatMap((entry) =>
-    entry.isFile() && entry.name !== 'times.json' && !entry.parentPath.endsWith('.finished') ? [join(entry.parentPath, entry.name)] : [],
+    entry.isFile() && entry.name !== 'times.json' && !entry.parentPath.endsWith('.finished')
+      ? [join(entry.parentPath, entry.name)]
+      : [],
   );
   return new Map(names.sort().map((name) => [name.slice(join(folder, out).length), readFileSync(name, 'utf8')]));
 }
@@ -59,7 +61,13 @@ test('every submission has a row, and a second run has the same files', async ()
   expect([status, stderr]).toEqual([0, '']);
   expect(stdout).toContain('Found 6 submissions.');
   const { submissions } = JSON.parse(readFileSync(join(folder, 'first', 'class.json'), 'utf8')) as ClassResults;
-  const rows = submissions.map(({ key, name, state, earned, tests }) => [key, name, state, earned > 0, tests[0]?.failure?.rule]);
+  const rows = submissions.map(({ key, name, state, earned, tests }) => [
+    key,
+    name,
+    state,
+    earned > 0,
+    tests[0]?.failure?.rule,
+  ]);
   expect(rows).toEqual([
     ['ada', 'ada', 'graded', true, undefined],
     ['ben', 'ben', 'graded', false, 'not implemented'],

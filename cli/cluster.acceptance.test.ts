@@ -1,9 +1,20 @@
 /**
- * Goal: a cluster of processes loses no acknowledged write, when a process is killed, when all processes restart, and when the data are those of
- * an earlier version. Method: each test starts with the data of a release; three real processes on real disks, under load; the answers to the clients are compared with the data afterwards.
- * The load is a number of puts, not a time, so the verdict does not depend on the machine.
+ * Goal: a cluster of processes loses no acknowledged write, when a process is killed, when all processes restart, and
+ * when the data are those of an earlier version. Method: each test starts with the data of a release; three real
+ * processes on real disks, under load; the answers to the clients are compared with the data afterwards. The load is a
+ * number of puts, not a time, so the verdict does not depend on the machine.
  */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -64,78 +75,88 @@ function check(entries: ReadonlyMap<string, string>, { acknowledged, refused, un
   expect(others.filter(([key, value]) => key !== value || !(acknowledged.has(key) || unknown.has(key)))).toEqual([]);
 }
 
-test('every acknowledged write is there after kill -9 of the leader, after its restart, and after all have restarted', async () => {
-  cpSync(released('09afe4b'), directory, { recursive: true });
-  const leader = new Leader();
-  const basePort = await freePorts(STORES);
-  const options = { directory, basePort, program: storeProgram('reference'), events: { leads: leader.heard } };
-  cluster = new LocalCluster(options);
-  await cluster.start();
-  const load = new WriteLoad(cluster.record, 16);
-  await load.more(200);
+test(
+  'every acknowledged write is there after kill -9 of the leader, after its restart, and after all ' + 'have restarted',
+  async () => {
+    cpSync(released('09afe4b'), directory, { recursive: true });
+    const leader = new Leader();
+    const basePort = await freePorts(STORES);
+    const options = { directory, basePort, program: storeProgram('reference'), events: { leads: leader.heard } };
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    const load = new WriteLoad(cluster.record, 16);
+    await load.more(200);
 
-  const killed = leader.storeId;
-  await cluster.kill(killed);
-  await load.more(200);
-  expect(leader.storeId).not.toBe(killed);
+    const killed = leader.storeId;
+    await cluster.kill(killed);
+    await load.more(200);
+    expect(leader.storeId).not.toBe(killed);
 
-  await cluster.startStore(killed);
-  await load.more(200);
-  await load.stop();
-  expect(load.outcomes.acknowledged.size).toBeGreaterThanOrEqual(600);
+    await cluster.startStore(killed);
+    await load.more(200);
+    await load.stop();
+    expect(load.outcomes.acknowledged.size).toBeGreaterThanOrEqual(600);
 
-  // Without this store, every quorum contains the store that was killed before. So that store must have all entries by now.
-  await cluster.kill((killed % STORES) + 1);
-  check(await entriesOf(cluster), load.outcomes);
+    // Without this store, every quorum contains the store that was killed before. So that store must have all entries
+    // by now.
+    await cluster.kill((killed % STORES) + 1);
+    check(await entriesOf(cluster), load.outcomes);
 
-  await cluster.stop();
-  cluster = new LocalCluster({ ...options, basePort: undefined });
-  await cluster.start();
-  check(await entriesOf(cluster), load.outcomes);
-});
+    await cluster.stop();
+    cluster = new LocalCluster({ ...options, basePort: undefined });
+    await cluster.start();
+    check(await entriesOf(cluster), load.outcomes);
+  },
+);
 
-test('a store whose data are gone or damaged does not start and says why; a majority of the others serves the data, and a minority does not start', async () => {
-  cpSync(released('154c0e9'), directory, { recursive: true });
-  let problems: string[] = [];
-  const basePort = await freePorts(STORES);
-  const events = { notStarted: ({ message }: Error) => void problems.push(message) };
-  const options = { directory, basePort, program: storeProgram('reference'), events };
-  cluster = new LocalCluster(options);
-  await cluster.start();
-  const load = new WriteLoad(cluster.record, 4);
-  await load.more(100);
-  await load.stop();
-  await cluster.stop();
+test(
+  'a store whose data are gone or damaged does not start and says why; ' +
+    'a majority of the others serves the data, and a minority does not start',
+  async () => {
+    cpSync(released('154c0e9'), directory, { recursive: true });
+    let problems: string[] = [];
+    const basePort = await freePorts(STORES);
+    const events = { notStarted: ({ message }: Error) => void problems.push(message) };
+    const options = { directory, basePort, program: storeProgram('reference'), events };
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    const load = new WriteLoad(cluster.record, 4);
+    await load.more(100);
+    await load.stop();
+    await cluster.stop();
 
-  renameSync(join(directory, 'store-2'), join(directory, 'away'));
-  cluster = new LocalCluster(options);
-  await cluster.start();
-  expect(problems).toEqual([expect.stringContaining('store-2 has no data')]);
-  check(await entriesOf(cluster), load.outcomes);
-  await cluster.stop();
+    renameSync(join(directory, 'store-2'), join(directory, 'away'));
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    expect(problems).toEqual([expect.stringContaining('store-2 has no data')]);
+    check(await entriesOf(cluster), load.outcomes);
+    await cluster.stop();
 
-  // With its folder back, a store has kept its promises.
-  rmSync(join(directory, 'store-2'), { recursive: true });
-  renameSync(join(directory, 'away'), join(directory, 'store-2'));
-  flipBit(join(directory, 'store-1'));
-  problems = [];
-  cluster = new LocalCluster(options);
-  await cluster.start();
-  expect(problems).toEqual([expect.stringMatching(/^store 1 does not start: .*store-1: \d+\.\w+ is damaged/)]);
-  check(await entriesOf(cluster), load.outcomes);
-  await cluster.stop();
+    // With its folder back, a store has kept its promises.
+    rmSync(join(directory, 'store-2'), { recursive: true });
+    renameSync(join(directory, 'away'), join(directory, 'store-2'));
+    flipBit(join(directory, 'store-1'));
+    problems = [];
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    expect(problems).toEqual([expect.stringMatching(/^store 1 does not start: .*store-1: \d+\.\w+ is damaged/)]);
+    check(await entriesOf(cluster), load.outcomes);
+    await cluster.stop();
 
-  rmSync(join(directory, 'store-3'), { recursive: true });
-  await expect(new LocalCluster(options).start()).rejects.toMatchObject({
-    name: 'ClusterError',
-    message: expect.stringContaining('store 1'),
-  });
-});
+    rmSync(join(directory, 'store-3'), { recursive: true });
+    await expect(new LocalCluster(options).start()).rejects.toMatchObject({
+      name: 'ClusterError',
+      message: expect.stringContaining('store 1'),
+    });
+  },
+);
 
 /** Changes a bit in the middle of the largest file of a store. */
 function flipBit(folder: string): void {
   const files = readdirSync(folder).filter((name) => /\.(?:log|ldb)$/.test(name));
-  const [largest] = files.map((name) => join(folder, name)).sort((left, right) => statSync(right).size - statSync(left).size);
+  const [largest] = files
+    .map((name) => join(folder, name))
+    .sort((left, right) => statSync(right).size - statSync(left).size);
   const bytes = readFileSync(largest!);
   bytes[bytes.length >> 1]! ^= 1;
   writeFileSync(largest!, bytes);
@@ -144,5 +165,8 @@ function flipBit(folder: string): void {
 test('data of stores without cluster.json are refused: it is not known how many stores there were', async () => {
   mkdirSync(join(directory, 'store-1'));
   const start = new LocalCluster({ directory, program: storeProgram('reference') }).start();
-  await expect(start).rejects.toMatchObject({ name: 'ClusterError', message: expect.stringContaining('no cluster.json') });
+  await expect(start).rejects.toMatchObject({
+    name: 'ClusterError',
+    message: expect.stringContaining('no cluster.json'),
+  });
 });

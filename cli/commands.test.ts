@@ -21,7 +21,9 @@ test('a command is refused in a project exactly if the project does not have it'
 });
 
 test('the package leaves out the files of exactly the commands that a project does not have', () => {
-  const { files } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as { files: readonly string[] };
+  const { files } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
+    files: readonly string[];
+  };
   const [, names = ''] = /!cli\/commands\/\{(.*?)\}\.ts/.exec(files.join('\n')) ?? [];
   expect(names.split(',').sort()).toEqual([...others].sort());
 });

@@ -6,8 +6,8 @@ import { IS_INSTALLED } from '#grader/root';
 import type { ExitCode } from './exit-codes';
 
 /**
- * All commands, in the order of the help: name and description. The command NAME is in the file `cli/commands/NAME.ts`, so
- * a new command is one new file and one line here.
+ * All commands, in the order of the help: name and description. The command NAME is in the file `cli/commands/NAME.ts`,
+ * so a new command is one new file and one line here.
  */
 const ALL: Readonly<Record<string, string>> = {
   init: 'Make a project of your own, with TypeKV as a package.',
@@ -41,7 +41,9 @@ const OF_CHECKOUTS = [...OF_INSTRUCTORS, ...OF_DEVELOPERS];
 
 /** The commands of a checkout, or of a project in which TypeKV is a package: name and description. */
 export function commandsIn(place: 'checkout' | 'project'): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(ALL).filter(([name]) => place === 'checkout' || !OF_CHECKOUTS.includes(name)));
+  return Object.fromEntries(
+    Object.entries(ALL).filter(([name]) => place === 'checkout' || !OF_CHECKOUTS.includes(name)),
+  );
 }
 
 /** The commands that can run here. */
@@ -50,8 +52,13 @@ export const COMMANDS = commandsIn(IS_INSTALLED ? 'project' : 'checkout');
 /** Why a project does not have a command of a checkout. `undefined` for all other words. */
 export function whyNotInProject(name: string): string | undefined {
   if (OF_INSTRUCTORS.includes(name))
-    return `${name} is for instructors, in a checkout of TypeKV; to hand in your work, read: ${pagePaths('docs/start.md#hand-in')}`;
-  return OF_DEVELOPERS.includes(name) ? `${name} is for people who work on TypeKV itself, in a checkout of it.` : undefined;
+    return (
+      `${name} is for instructors, in a checkout of TypeKV; to hand in your work, read: ` +
+      `${pagePaths('docs/start.md#hand-in')}`
+    );
+  return OF_DEVELOPERS.includes(name)
+    ? `${name} is for people who work on TypeKV itself, in a checkout of it.`
+    : undefined;
 }
 
 /** Runs a command. The parameters are commander's: the arguments, then the options. */

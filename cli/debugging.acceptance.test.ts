@@ -1,6 +1,6 @@
 /**
- * Goal: a breakpoint that an editor sets in a file of a solution is hit, and shows that line. Method: a thread sets it through
- * the inspector, by file and line, with the source map of the loaded script; see `breakpoint-probe.js`.
+ * Goal: a breakpoint that an editor sets in a file of a solution is hit, and shows that line. Method: a thread sets it
+ * through the inspector, by file and line, with the source map of the loaded script; see `breakpoint-probe.js`.
  */
 import { join } from 'node:path';
 
@@ -44,7 +44,8 @@ test('the run in this process gives the trace that a worker gives', async () => 
 
 test('an error has the same lines of the solution in this process and in a worker', async () => {
   const solution = breakReference({
-    'raw-api.ts': (text) => text.replace(/(?=^ {2}return request\.cf)/m, "  if (request.cf === '') throw new Error('x');\n"),
+    'raw-api.ts': (text) =>
+      text.replace(/(?=^ {2}return request\.cf)/m, "  if (request.cf === '') throw new Error('x');\n"),
   });
   const [here, worker] = await Promise.all(
     [ONE_SEED, ONE_SEED.slice(0, -1)].map((words) =>
@@ -52,7 +53,8 @@ test('an error has the same lines of the solution in this process and in a worke
     ),
   );
   solution.discard();
-  const frames = ({ stdout }: { stdout: string }): string[] => stdout.split('\n').filter((line) => /raw-api\.ts:\d+/.test(line));
+  const frames = ({ stdout }: { stdout: string }): string[] =>
+    stdout.split('\n').filter((line) => /raw-api\.ts:\d+/.test(line));
   expect(frames(here!)).toHaveLength(2);
   expect(frames(here!)).toEqual(frames(worker!));
   expect(here!.stdout).toContain('--replay');
@@ -60,5 +62,8 @@ test('an error has the same lines of the solution in this process and in a worke
 
 test('without a seed, --in-process says what to add', async () => {
   const { status, stderr } = await runTypekv('grade', 'lab1', '--in-process');
-  expect([status, stderr]).toEqual([EXIT.usage, '--in-process runs one seed: add --seed N or --replay FILE, for example --seed 1.\n']);
+  expect([status, stderr]).toEqual([
+    EXIT.usage,
+    '--in-process runs one seed: add --seed N or --replay FILE, for example --seed 1.\n',
+  ]);
 });

@@ -14,7 +14,9 @@ import { DOCUMENTS, PACKAGE_NAVIGATION } from '#docs/site/navigation';
 import { commandsIn } from './commands';
 import { makeProgram } from './program';
 
-const { scripts } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as { scripts: Record<string, string> };
+const { scripts } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
+  scripts: Record<string, string>;
+};
 
 const program = makeProgram(() => undefined);
 
@@ -43,7 +45,8 @@ function words({ text }: Mention): string[] {
 /** The mistake in a command of typekv; `undefined` if it is correct. */
 function mistake(name: string, rest: readonly string[]): string | undefined {
   const command = program.commands.find((candidate) => candidate.name() === name);
-  if (command === undefined) return scripts[name]?.startsWith('node typekv ') === true ? undefined : `there is no command ${name}`;
+  if (command === undefined)
+    return scripts[name]?.startsWith('node typekv ') === true ? undefined : `there is no command ${name}`;
   const unknown = rest.find(
     (word) => word.startsWith('--') && word !== '--help' && !command.options.some((option) => option.long === word),
   );
@@ -71,7 +74,9 @@ test('every npm script that is mentioned exists', () => {
 });
 
 test('npm scripts are mentioned without options, except to explain that npm takes options for its own', () => {
-  const ours = mentions(/npm run [a-z]/).filter((mention) => scripts[words(mention)[2]!]?.startsWith('node typekv ') === true);
+  const ours = mentions(/npm run [a-z]/).filter(
+    (mention) => scripts[words(mention)[2]!]?.startsWith('node typekv ') === true,
+  );
   expect(ours.map(({ text }) => text).filter((text) => text.includes(' --'))).toEqual(['npm run grade lab1 --seed 7']);
 });
 
@@ -90,7 +95,8 @@ describe.each([
 
   test('name no command, script or option that only a checkout has', () => {
     const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('project')));
-    const scriptsAndOptions = 'npm ci|npm run (?!grade|docs)|--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
+    const scriptsAndOptions =
+      'npm ci|npm run (?!grade|docs)|--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
     const ofCheckouts = new RegExp(`${scriptsAndOptions}|npx typekv (?:${missing.join('|')})\\b|[Pp]layground`);
     expect(lines.length).toBeGreaterThan(5_000);
     expect(lines.filter((line) => ofCheckouts.test(line))).toEqual([]);
@@ -112,7 +118,10 @@ describe.each([
 });
 
 test('every call of typekv that is mentioned is correct', () => {
-  const calls = mentions(/(?:npx |\.\/)typekv [a-z]/).map(({ where, text }) => ({ where, text: text.replace(/^npx /, './') }));
+  const calls = mentions(/(?:npx |\.\/)typekv [a-z]/).map(({ where, text }) => ({
+    where,
+    text: text.replace(/^npx /, './'),
+  }));
   expect(calls.length).toBeGreaterThan(10);
   const wrong = calls.map((mention) => ({ ...mention, mistake: mistake(words(mention)[1]!, words(mention).slice(2)) }));
   expect(wrong.filter(({ mistake: what }) => what !== undefined)).toEqual([]);

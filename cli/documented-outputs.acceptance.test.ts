@@ -1,6 +1,6 @@
 /**
- * Goal: the examples of output on the first pages are what the commands print. Method: run the commands, and look for each line of the
- * examples, in order. A line `…` stands for any lines. The widths of columns may differ.
+ * Goal: the examples of output on the first pages are what the commands print. Method: run the commands, and look for
+ * each line of the examples, in order. A line `…` stands for any lines. The widths of columns may differ.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,13 +11,17 @@ import { breakReference } from '#grader/run/testing/broken-solution';
 
 import { runTypekv } from './testing/run-typekv';
 const reports = mkdtempSync(join(tmpdir(), 'typekv-reports-'));
-const unsynced = breakReference({ 'standalone-storage.ts': (text) => text.replace('{ sync: true }', '{ sync: false }') });
+const unsynced = breakReference({
+  'standalone-storage.ts': (text) => text.replace('{ sync: true }', '{ sync: false }'),
+});
 afterAll(() => [reports, unsynced.folder].forEach((folder) => rmSync(folder, { recursive: true, force: true })));
 
 /** The example on a page that contains `text`. */
 function example(page: string, text: string): string[] {
   const blocks = readFileSync(join(PROJECT_ROOT, page), 'utf8').split(/^```.*$/m);
-  return squeezed(blocks.find((block, i) => i % 2 === 1 && block.includes(text))!).filter((line) => line !== '…' && !line.startsWith('$ '));
+  return squeezed(blocks.find((block, i) => i % 2 === 1 && block.includes(text))!).filter(
+    (line) => line !== '…' && !line.startsWith('$ '),
+  );
 }
 
 function squeezed(text: string): string[] {

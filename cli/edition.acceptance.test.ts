@@ -1,6 +1,6 @@
 /**
- * Goal: what a student gets works. Method: pack the edition for a class, install it outside of the checkout with npm, copy a
- * complete solution into the project, and type the commands of the pages.
+ * Goal: what a student gets works. Method: pack the edition for a class, install it outside of the checkout with npm,
+ * copy a complete solution into the project, and type the commands of the pages.
  */
 import { appendFileSync, existsSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -44,9 +44,13 @@ function isInstalled(name: string, importer: string): boolean {
 describe('a new project', () => {
   test('no file has a line of the bodies of the reference', () => {
     const given = ['labs', 'kit', 'cluster'].flatMap((folder) => textsIn(join(home, folder), /\.ts$/)).join('\n');
-    const reference = textsIn(REFERENCE, /(?<!\.test)\.ts$/).flatMap((text) => text.split('\n').map((line) => line.trim()));
+    const reference = textsIn(REFERENCE, /(?<!\.test)\.ts$/).flatMap((text) =>
+      text.split('\n').map((line) => line.trim()),
+    );
     // Shorter lines are idioms. Imports and comments are in the stubs, too.
-    const secret = [...new Set(reference)].filter((line) => line.length >= 40 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line));
+    const secret = [...new Set(reference)].filter(
+      (line) => line.length >= 40 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line),
+    );
     expect(secret.length).toBeGreaterThan(300);
     const texts = textsIn(home, /\.(?:[jt]s|json|map|md)$/).join('\n');
     expect(texts).toContain('export async function rawPut');
@@ -58,7 +62,8 @@ describe('a new project', () => {
     const folders = /^(?:browser|cli|cluster|docs.site|grader|harness|kit|releases|server|sql|tools)\/.*\.[jt]s$/;
     const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => folders.test(name));
     // A `require` in a function is not listed: commands use it for what only a checkout has.
-    const imports = /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/gm;
+    const imports =
+      /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/gm;
     const missing = files.flatMap((file) =>
       [...readFileSync(join(home, file), 'utf8').matchAll(imports)]
         .map((match) => match[1] ?? match[2] ?? match[3]!)
@@ -70,20 +75,27 @@ describe('a new project', () => {
   });
 
   test('a student installs no tools of people who work on TypeKV', () => {
-    const { optionalDependencies } = JSON.parse(project.read('node_modules/typekv/package.json')) as { optionalDependencies: object };
+    const { optionalDependencies } = JSON.parse(project.read('node_modules/typekv/package.json')) as {
+      optionalDependencies: object;
+    };
     expect(Object.keys(optionalDependencies).filter((name) => !name.startsWith('@typescript/typescript-'))).toEqual([]);
   });
 
   test('init refuses a folder that has files', async () => {
     const again = await project.run('npx typekv init labs');
-    expect(again).toMatchObject({ status: EXIT.usage, stderr: 'labs already has files. Nothing was changed. Choose a new folder.\n' });
+    expect(again).toMatchObject({
+      status: EXIT.usage,
+      stderr: 'labs already has files. Nothing was changed. Choose a new folder.\n',
+    });
   });
 
   test('every link of the Markdown pages leads to a file, and those to labs/ lead to the files of the student', () => {
     const docs = join(home, 'docs');
     const pages = readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
     const links = pages.flatMap((page) =>
-      [...readFileSync(join(docs, page), 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)].map(([, link]) => join(docs, dirname(page), link!)),
+      [...readFileSync(join(docs, page), 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)].map(([, link]) =>
+        join(docs, dirname(page), link!),
+      ),
     );
     expect(links).toContain(join(project.path, 'labs', 'lab1', 'raw-api.ts'));
     expect(links.filter((file) => !existsSync(file) || file.startsWith(join(home, 'labs')))).toEqual([]);
@@ -92,7 +104,12 @@ describe('a new project', () => {
   test('no help and no message recommends the reference', async () => {
     const typekv = 'node node_modules/typekv/typekv';
     const helps = Object.keys(commandsIn('project')).map((name) => `${typekv} ${name} --help`);
-    const failing = ['grade lab2b --test restart', 'grade --solution nowhere', 'torture', `cluster --base-port ${await freePorts(3)}`];
+    const failing = [
+      'grade lab2b --test restart',
+      'grade --solution nowhere',
+      'torture',
+      `cluster --base-port ${await freePorts(3)}`,
+    ];
     const texts = [await project.output(helps.join(' && '))];
     for (const words of failing) {
       const { status, stdout, stderr } = await project.run(`${typekv} ${words}`);
@@ -105,7 +122,9 @@ describe('a new project', () => {
   test('a failure names a command that opens its section', async () => {
     const { stdout } = await project.run('npx typekv grade lab1 --test put-then-get --no-type-check');
     const [, command, anchor] = /read: (npx typekv docs lab1(#[\w-]+))/.exec(stdout) ?? [];
-    expect(await project.output(command!)).toContain(`${pathToFileURL(join(project.path, 'site', 'lab1.html')).href}${anchor!}\n`);
+    expect(await project.output(command!)).toContain(
+      `${pathToFileURL(join(project.path, 'site', 'lab1.html')).href}${anchor!}\n`,
+    );
   });
 
   describeInBrowser('the pages', () => {
@@ -141,7 +160,9 @@ describe('a project with a complete solution', () => {
   });
 
   test('all parts in one command earn all points, without a type error', async () => {
-    expect(await project.output(`npx typekv grade ${LABS.join(' ')} --seed 1 --json all.json`)).not.toContain('type error');
+    expect(await project.output(`npx typekv grade ${LABS.join(' ')} --seed 1 --json all.json`)).not.toContain(
+      'type error',
+    );
     const { earned, possible, version } = JSON.parse(project.read('all.json')) as GradeResults;
     expect([earned, possible, `${version}\n`]).toEqual([1_100, 1_100, await project.output('npx typekv --version')]);
   });
@@ -163,7 +184,10 @@ describe('a project with a complete solution', () => {
   });
 
   test('npm test runs the tests of the student', async () => {
-    expect(await project.run('npm test')).toMatchObject({ status: 0, stderr: expect.stringMatching(/^Tests: +1 passed/m) as string });
+    expect(await project.run('npm test')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/^Tests: +1 passed/m) as string,
+    });
   });
 
   test('the compiler of the editor knows the types of the kit', async () => {
@@ -173,7 +197,9 @@ describe('a project with a complete solution', () => {
     );
     const { stdout } = await project.run('npx tsc -p .');
     rmSync(join(project.path, 'labs', 'lab1', 'wrong.ts'));
-    expect(stdout).toMatch(/^labs\/lab1\/wrong\.ts\(2,14\): error TS2322: Type 'number' is not assignable to type .*\n$/);
+    expect(stdout).toMatch(
+      /^labs\/lab1\/wrong\.ts\(2,14\): error TS2322: Type 'number' is not assignable to type .*\n$/,
+    );
   });
 
   test('a cluster runs the solution; kv and the scripts of the pages use it', async () => {
@@ -184,7 +210,9 @@ describe('a project with a complete solution', () => {
         project.write(file, code);
         expect(await project.output(`npx ts-node ${file}`)).toBe(output);
       }
-      expect(await project.output('npx typekv kv put greeting hello && npx typekv kv get greeting')).toBe('OK\nhello\n');
+      expect(await project.output('npx typekv kv put greeting hello && npx typekv kv get greeting')).toBe(
+        'OK\nhello\n',
+      );
     } finally {
       await project.output('npx typekv cluster stop');
     }
@@ -194,7 +222,10 @@ describe('a project with a complete solution', () => {
 test('update adds the scripts to a project of an earlier release, and keeps those of the student', async () => {
   const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
   const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
-  project.write('.typekv/given-files.json', JSON.stringify({ ...given, 'package.json': JSON.stringify(withoutScripts) }));
+  project.write(
+    '.typekv/given-files.json',
+    JSON.stringify({ ...given, 'package.json': JSON.stringify(withoutScripts) }),
+  );
   project.write('package.json', JSON.stringify({ ...withoutScripts, scripts: { mine: 'echo' } }, null, 2));
   await project.output('npx typekv update --no-install');
   const { scripts } = JSON.parse(project.read('package.json')) as { scripts: object };

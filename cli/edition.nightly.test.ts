@@ -1,6 +1,6 @@
 /**
- * Goal: the edition works with every supported package manager, and can be updated from a file. Method: as in `edition.acceptance.test.ts`. Each test
- * here needs one more installation, or a grade with all seeds.
+ * Goal: the edition works with every supported package manager, and can be updated from a file. Method: as in
+ * `edition.acceptance.test.ts`. Each test here needs one more installation, or a grade with all seeds.
  */
 import { join } from 'node:path';
 
@@ -41,7 +41,8 @@ describe('an update to an edition with the reference of lab1', () => {
   /** The project becomes one of an earlier release: it was given another signature of a function. */
   beforeAll(async () => {
     const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
-    const withOldSignature = (code: string): string => code.replace('rawGet(storage: Storage,', 'rawGet(store: Storage,');
+    const withOldSignature = (code: string): string =>
+      code.replace('rawGet(storage: Storage,', 'rawGet(store: Storage,');
     given['labs/lab1/raw-api.ts'] = withOldSignature(given['labs/lab1/raw-api.ts']!);
     project.write('.typekv/given-files.json', JSON.stringify(given));
     written = withOldSignature(project.read('labs/lab1/raw-api.ts'));
@@ -57,8 +58,15 @@ describe('an update to an edition with the reference of lab1', () => {
   });
 
   test('lets the student assume only the revealed part', async () => {
-    expect(await project.output('npx typekv grade lab2b --assume lab1 --test restart --seed 1 --no-type-check')).toContain('pass');
-    const message = '--assume lab2a: this edition of the course has no reference solution of lab2a. The part must be in your solution.\n';
-    expect(await project.run('npx typekv grade lab2b --assume lab2a')).toMatchObject({ status: EXIT.usage, stderr: message });
+    expect(
+      await project.output('npx typekv grade lab2b --assume lab1 --test restart --seed 1 --no-type-check'),
+    ).toContain('pass');
+    const message =
+      '--assume lab2a: this edition of the course has no reference solution of lab2a. ' +
+      'The part must be in your solution.\n';
+    expect(await project.run('npx typekv grade lab2b --assume lab2a')).toMatchObject({
+      status: EXIT.usage,
+      stderr: message,
+    });
   });
 });

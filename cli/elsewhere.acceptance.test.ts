@@ -1,7 +1,7 @@
 /**
- * Goal: the command line works from any working directory, and in a checkout that its user cannot write. Method: run it in a
- * temporary folder, also as a user who owns nothing. The second needs root and a checkout that others can read, and is skipped
- * otherwise.
+ * Goal: the command line works from any working directory, and in a checkout that its user cannot write. Method: run it
+ * in a temporary folder, also as a user who owns nothing. The second needs root and a checkout that others can read,
+ * and is skipped otherwise.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -43,21 +43,40 @@ const DELETE = ['grade', 'lab1', '--test', 'delete', '--seeds', '3', '--workers'
 
 test('in another working directory, paths are relative to it: solution, results and reports', async () => {
   breakSolution();
-  const { status, stdout, stderr } = await run({}, ...DELETE, '--solution', 'mine', '--json', 'results.json', '--report', 'failures');
+  const { status, stdout, stderr } = await run(
+    {},
+    ...DELETE,
+    '--solution',
+    'mine',
+    '--json',
+    'results.json',
+    '--report',
+    'failures',
+  );
   expect([status, stderr]).toEqual([EXIT.pointsLost, '']);
   expect(stdout).toContain('mine/lab1/raw-api.ts(');
   expect(existsSync(join(folder, 'results.json'))).toBe(true);
   expect(readdirSync(join(folder, 'failures')).some((name) => name.endsWith('.html'))).toBe(true);
 });
 
-test('in another working directory, the pages and the parts are found: they have no problems, and a check writes nothing', async () => {
-  const checked = { status: EXIT.pass, stdout: expect.stringMatching(/^No problems found in \d+ pages\.\n$/) as string, stderr: '' };
-  expect(await run({}, 'docs', '--check', '--output', 'site')).toEqual(checked);
-  expect(existsSync(join(folder, 'site'))).toBe(false);
-  expect(await run({}, 'parts', '--check')).toMatchObject({ status: EXIT.pass, stderr: '' });
-});
+test(
+  'in another working directory, the pages and the parts are found: ' +
+    'they have no problems, and a check writes nothing',
+  async () => {
+    const checked = {
+      status: EXIT.pass,
+      stdout: expect.stringMatching(/^No problems found in \d+ pages\.\n$/) as string,
+      stderr: '',
+    };
+    expect(await run({}, 'docs', '--check', '--output', 'site')).toEqual(checked);
+    expect(existsSync(join(folder, 'site'))).toBe(false);
+    expect(await run({}, 'parts', '--check')).toMatchObject({ status: EXIT.pass, stderr: '' });
+  },
+);
 
-/** Whether the other user can read the checkout and what is installed in it: not in a folder that is private to root. */
+/**
+ * Whether the other user can read the checkout and what is installed in it: not in a folder that is private to root.
+ */
 function canRead(): boolean {
   return ['typekv', 'node_modules/commander/package.json', 'reference/lab1/raw-api.ts'].every(
     (file) => spawnSync('test', ['-r', join(PROJECT_ROOT, file)], { uid: NOBODY, gid: NOBODY }).status === 0,
@@ -80,7 +99,15 @@ asRoot('a user who cannot write the checkout', () => {
   test('is told in one sentence that reports cannot be written, after the table', async () => {
     breakSolution();
     const report = join(PROJECT_ROOT, 'reports-of-nobody');
-    const { status, stdout, stderr } = await run(nobody, ...DELETE, '--no-type-check', '--solution', 'mine', '--report', report);
+    const { status, stdout, stderr } = await run(
+      nobody,
+      ...DELETE,
+      '--no-type-check',
+      '--solution',
+      'mine',
+      '--report',
+      report,
+    );
     expect(status).toBe(EXIT.internalError);
     expect(stdout).toContain('0 of 3 points');
     expect(stderr).toBe(`--report ${report}: reports were not written (permission denied).\n`);

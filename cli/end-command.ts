@@ -8,7 +8,9 @@ import { printError } from './print';
 export async function endCommand(code: ExitCode): Promise<never> {
   const error = await outputWritten();
   if (error === undefined) return process.exit(code);
-  printError(`The output is incomplete: it could not be written (${isWriteError(error) ? reasonOf(error) : error.message}).`);
+  printError(
+    `The output is incomplete: it could not be written (${isWriteError(error) ? reasonOf(error) : error.message}).`,
+  );
   await outputWritten();
   return process.exit(EXIT.internalError);
 }

@@ -8,7 +8,10 @@ export const EXIT = {
   failed: 1,
   /** Wrong usage of the command line. The message lists the valid values. */
   usage: 2,
-  /** TypeKV itself failed: an internal error. Or the output or a file of the results could not be written: the other results are there. */
+  /**
+   * TypeKV itself failed: an internal error. Or the output or a file of the results could not be written: the other
+   * results are there.
+   */
   internalError: 3,
   /** Ctrl-C. */
   interrupted: 130,

@@ -30,21 +30,36 @@ const lab1 = CATALOGUE.filter((test) => test.part === 'lab1');
 let graded: Ended;
 beforeAll(async () => {
   const files = ['json', 'junit', 'gradescope'].flatMap((format) => [`--${format}`, path(format)]);
-  graded = await runTypekv('grade', 'lab1', '--solution', solution.folder, '--seeds', '3', '--report', path('reports'), ...files);
+  graded = await runTypekv(
+    'grade',
+    'lab1',
+    '--solution',
+    solution.folder,
+    '--seeds',
+    '3',
+    '--report',
+    path('reports'),
+    ...files,
+  );
 });
 
-test('lost points have their exit code, and the terminal shows the reason, the replay command and the references', () => {
-  expect(graded).toMatchObject({ status: EXIT.pointsLost, stderr: '' });
-  const { title } = lab1.find((test) => test.id === 'lab1/delete')!;
-  expect(graded.stdout).toContain(`✗ ${title}`);
-  expect(graded.stdout).toContain('(lab1/delete, 3 points)');
-  expect(graded.stdout).toContain(`npx typekv grade lab1 --test delete --seed 1 --solution ${solution.folder}`);
-  expect(graded.stdout).toContain('docs/lab1.md#requests');
-});
+test(
+  'lost points have their exit code, and the terminal shows the reason, the replay command and ' + 'the references',
+  () => {
+    expect(graded).toMatchObject({ status: EXIT.pointsLost, stderr: '' });
+    const { title } = lab1.find((test) => test.id === 'lab1/delete')!;
+    expect(graded.stdout).toContain(`✗ ${title}`);
+    expect(graded.stdout).toContain('(lab1/delete, 3 points)');
+    expect(graded.stdout).toContain(`npx typekv grade lab1 --test delete --seed 1 --solution ${solution.folder}`);
+    expect(graded.stdout).toContain('docs/lab1.md#requests');
+  },
+);
 
 test('type errors are shown, and cost no points', () => {
   expect(graded.stdout).toContain('1 type error');
-  expect(graded.stdout).toMatch(/raw-api\.ts\(\d+,\d+\): error TS2322: Type\s+'string' is not\s+assignable to type 'number'\./);
+  expect(graded.stdout).toMatch(
+    /raw-api\.ts\(\d+,\d+\): error TS2322: Type\s+'string' is not\s+assignable to type 'number'\./,
+  );
   expect(graded.stdout).toMatch(/^passed: \d+ of 21 tests$/m);
 });
 
@@ -62,7 +77,15 @@ test('the JSON has the shape of schema 1, all tests, and sums that agree', () =>
     cpuSeconds: NUMBER,
     cpuBudgetSeconds: 3_600,
     interrupted: false,
-    parts: [{ part: 'lab1', earned: json.earned, possible: 100, assumed: false, tests: lab1.map((test) => resultShape(test.id)) }],
+    parts: [
+      {
+        part: 'lab1',
+        earned: json.earned,
+        possible: 100,
+        assumed: false,
+        tests: lab1.map((test) => resultShape(test.id)),
+      },
+    ],
   });
   const { tests } = json.parts[0]!;
   expect(tests.reduce((sum, test) => sum + test.earned, 0)).toBe(json.earned);
@@ -98,7 +121,9 @@ function resultShape(id: string): unknown {
 }
 
 test('the test of deletes failed, with a report of what happened', () => {
-  const json = readJson('json') as { parts: { tests: { id: string; verdict: string; failure?: { report: string } }[] }[] };
+  const json = readJson('json') as {
+    parts: { tests: { id: string; verdict: string; failure?: { report: string } }[] }[];
+  };
   const failed = json.parts[0]!.tests.find((test) => test.id === 'lab1/delete')!;
   expect(failed.verdict).toBe('violation');
   expect(readFileSync(failed.failure!.report, 'utf8').length).toBeGreaterThan(0);
@@ -110,7 +135,12 @@ test('the JUnit file is well-formed, with one case per test, and a failure for e
     (test) => test.failure !== undefined,
   );
   const suite = elements.find(({ name }) => name === 'testsuite')!;
-  expect(suite.attributes).toEqual({ name: 'lab1', tests: String(lab1.length), failures: String(failed.length), errors: '0' });
+  expect(suite.attributes).toEqual({
+    name: 'lab1',
+    tests: String(lab1.length),
+    failures: String(failed.length),
+    errors: '0',
+  });
   expect(elements.filter(({ name }) => name === 'testcase').map(({ attributes }) => attributes['classname'])).toEqual(
     lab1.map(() => 'lab1'),
   );
@@ -158,7 +188,16 @@ test('all points have the exit code 0; one seed shows its events and its trace h
 });
 
 test('assumed parts earn nothing and are shown as assumed', async () => {
-  const { status, stdout } = await runTypekv('grade', 'lab1', '--assume', 'lab1', '--workers', '1', '--json', path('assumed'));
+  const { status, stdout } = await runTypekv(
+    'grade',
+    'lab1',
+    '--assume',
+    'lab1',
+    '--workers',
+    '1',
+    '--json',
+    path('assumed'),
+  );
   expect([status, readJson('assumed')]).toEqual([EXIT.pass, expect.objectContaining({ earned: 0, possible: 0 })]);
   expect(stdout).toContain('assumed');
 });
@@ -182,13 +221,18 @@ test('an interrupt stops the grade immediately, and keeps the finished tests', a
   // A test that fails at its first seed has finished; the others would take hours. npm also passes on an interrupt that
   // the terminal has sent already, so there may be several. A time limit, such as that of `timeout`, asks to end.
   child.stdout!.on('data', (chunk: Buffer) => {
-    if (chunk.toString().includes('failed (')) for (const signal of ['SIGTERM', 'SIGINT', 'SIGINT'] as const) child.kill(signal);
+    if (chunk.toString().includes('failed ('))
+      for (const signal of ['SIGTERM', 'SIGINT', 'SIGINT'] as const) child.kill(signal);
   });
   const { status, stdout } = await end;
   failing.discard();
   expect(status).toBe(EXIT.interrupted);
   expect(stdout).toContain('interrupted: ');
-  const json = readJson('partial') as { interrupted: boolean; possible: number; parts: { tests: { id: string; earned: number }[] }[] };
+  const json = readJson('partial') as {
+    interrupted: boolean;
+    possible: number;
+    parts: { tests: { id: string; earned: number }[] }[];
+  };
   expect(json).toMatchObject({ interrupted: true, possible: 100 });
   expect(json.parts[0]!.tests).toContainEqual(expect.objectContaining({ earned: 0 }));
   expect(json.parts[0]!.tests.length).toBeLessThan(lab1.length);

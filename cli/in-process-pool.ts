@@ -6,8 +6,8 @@ import { lengthenStacks } from '#harness/workers/lockdown';
 import type { TaskEnd } from '#harness/workers/pool/pool-worker';
 
 /**
- * Runs tasks in this process, one after the other, so that a debugger sees the code of the solution. There is no watchdog:
- * a run that is paused at a breakpoint does not spin.
+ * Runs tasks in this process, one after the other, so that a debugger sees the code of the solution. There is no
+ * watchdog: a run that is paused at a breakpoint does not spin.
  */
 export function inProcessPool(): GradePool {
   // As in a worker: a failure names the same lines.
@@ -20,7 +20,12 @@ export function inProcessPool(): GradePool {
     previous = end;
     return end;
   };
-  return { submit: (task) => ({ end: run(task), cancel: () => undefined }), runApart: run, runFresh: run, close: () => undefined };
+  return {
+    submit: (task) => ({ end: run(task), cancel: () => undefined }),
+    runApart: run,
+    runFresh: run,
+    close: () => undefined,
+  };
 }
 
 async function runHere(task: GradeTask): Promise<TaskEnd<TaskResult>> {

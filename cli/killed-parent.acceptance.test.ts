@@ -17,7 +17,9 @@ function processes(): { id: number; parent: number; command: string }[] {
     .split('\n')
     .flatMap((line) => {
       const [, id, parent, state, command] = /^\s*(\d+)\s+(\d+)\s+(\S+)\s+(.*)$/.exec(line) ?? [];
-      return id === undefined || state!.startsWith('Z') ? [] : [{ id: Number(id), parent: Number(parent), command: command! }];
+      return id === undefined || state!.startsWith('Z')
+        ? []
+        : [{ id: Number(id), parent: Number(parent), command: command! }];
     });
 }
 

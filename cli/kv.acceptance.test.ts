@@ -1,4 +1,7 @@
-/** Goal: the commands `cluster` and `kv` work for a user: a cluster is started, receives requests, is started twice, and stops. */
+/**
+ * Goal: the commands `cluster` and `kv` work for a user: a cluster is started, receives requests, is started twice, and
+ * stops.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +26,15 @@ let clusterEnds: Promise<Ended>;
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'typekv-kv-'));
   const basePort = await freePorts(3);
-  cluster = startTypekv('cluster', '--directory', directory, '--base-port', String(basePort), '--solution', 'reference');
+  cluster = startTypekv(
+    'cluster',
+    '--directory',
+    directory,
+    '--base-port',
+    String(basePort),
+    '--solution',
+    'reference',
+  );
   clusterEnds = ended(cluster);
   await printed(cluster, 'Up: store');
 });
@@ -39,7 +50,8 @@ async function printed(child: ChildProcess, text: string): Promise<void> {
   let all = '';
   while (!all.includes(text)) {
     const [chunk] = (await Promise.race([once(child.stdout!, 'data'), once(child, 'close')])) as [Buffer | number];
-    if (typeof chunk === 'number') throw new Error(`the process has ended with ${chunk} before it printed '${text}'; before: ${all}`);
+    if (typeof chunk === 'number')
+      throw new Error(`the process has ended with ${chunk} before it printed '${text}'; before: ${all}`);
     all += chunk.toString();
   }
 }
@@ -88,7 +100,11 @@ test('operations in one transaction take effect together or not at all, and do n
   expect(await shown('put', 'account', 'outside')).toBe('OK\n');
   expect(await shown('txn', 'put account 1', 'put "second account" 2', 'get account')).toBe('account\t1\nOK\n');
   const lines = '# comment\ndelete account\nscan\nrollback\n';
-  expect(await kvWithInput(lines, 'txn')).toEqual({ status: EXIT.pass, stdout: 'second account\t2\nRolled back\n', stderr: '' });
+  expect(await kvWithInput(lines, 'txn')).toEqual({
+    status: EXIT.pass,
+    stdout: 'second account\t2\nRolled back\n',
+    stderr: '',
+  });
   const typed = 'begin\nput account 3\ncommit\nget account\nraw get account\nbegin\nput account 4\n';
   expect(await kvWithInput(typed, 'shell')).toEqual({
     status: EXIT.pass,
@@ -112,7 +128,10 @@ test('an export that was interrupted continues, and its import restores all data
   expect(await shown('import', file)).toMatch(/^Imported \d+ entries\.\n$/);
   expect([await shown('txn', 'get account'), await shown('get', 'account')]).toEqual(['account\t3\n', 'outside\n']);
   const wrong = await kvWithInput(`${whole.split('\n').slice(0, 2).join('\n')}\nwrong\n`, 'import');
-  expect(wrong).toMatchObject({ status: EXIT.failed, stderr: expect.stringMatching(/line 3 cannot be read.* add --skip 2\.\n$/) });
+  expect(wrong).toMatchObject({
+    status: EXIT.failed,
+    stderr: expect.stringMatching(/line 3 cannot be read.* add --skip 2\.\n$/),
+  });
 });
 
 test('a scan prints all entries, also if they do not fit into one message', async () => {
@@ -122,7 +141,9 @@ test('a scan prints all entries, also if they do not fit into one message', asyn
   const keys = Array.from({ length: 9 }, (_, i) => `large ${i}`);
   for (const key of keys) await client.put({ key: bytesOf(key), value: bytesOf(value) });
   cluster.close();
-  expect((await shown('scan', 'large', '--limit', '9')) === keys.map((key) => `${key}\t${value}\n`).join('')).toBe(true);
+  expect((await shown('scan', 'large', '--limit', '9')) === keys.map((key) => `${key}\t${value}\n`).join('')).toBe(
+    true,
+  );
 });
 
 test('a value that is too large is refused with the limit, before all of it is read', async () => {
@@ -130,14 +151,19 @@ test('a value that is too large is refused with the limit, before all of it is r
   createReadStream('/dev/zero')
     .pipe(put.stdin!)
     .on('error', () => undefined);
-  const stderr = `put failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. It was not applied.\n`;
+  const stderr =
+    `put failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. ` + 'It was not applied.\n';
   expect(await ended(put)).toEqual({ status: EXIT.failed, stdout: '', stderr });
 });
 
 test.each([['get', 'k'], ['scan'], ['put', 'k', 'v'], ['delete', 'k']])(
   'the records of a store itself are no data of clients: %s',
   async (...words) => {
-    const refused = { status: EXIT.failed, stdout: '', stderr: expect.stringContaining('there is no column family "raft"') };
+    const refused = {
+      status: EXIT.failed,
+      stdout: '',
+      stderr: expect.stringContaining('there is no column family "raft"'),
+    };
     expect(await kv(...words, '--cf', 'raft')).toEqual(refused);
   },
 );

@@ -1,4 +1,7 @@
-/** Goal: the stores of a real cluster replace each other as `--raft` says. Method: real processes; a store leaves, and the roles of its region are watched. */
+/**
+ * Goal: the stores of a real cluster replace each other as `--raft` says. Method: real processes; a store leaves, and
+ * the roles of its region are watched.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +22,13 @@ test.each([
   ['basic', false],
 ] as const)('with --raft %s, store 4 has a learner before it replaces store 3: %s', async (raft, expected) => {
   const program = storeProgram('reference');
-  const cluster = new LocalCluster({ directory: join(directory, raft), stores: 3, basePort: await freePorts(4), program, raft });
+  const cluster = new LocalCluster({
+    directory: join(directory, raft),
+    stores: 3,
+    basePort: await freePorts(4),
+    program,
+    raft,
+  });
   const changes = new StoreChanges(cluster, { joined: () => undefined, left: () => undefined });
   const learners = new Set<number>();
   try {

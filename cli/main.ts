@@ -56,7 +56,10 @@ function report(error: unknown): ExitCode {
   if (error instanceof UsageError) return complain(error.message, EXIT.usage);
   if (isFileError(error)) return complain(`Cannot use ${error.path ?? 'a file'}: ${reasonOf(error)}.`, EXIT.usage);
   if (error instanceof Error && OF_THE_SOLUTION.has(error.name)) return complain(error.message, EXIT.failed);
-  return complain(`Internal error: TypeKV itself failed. ${error instanceof Error ? error.stack : String(error)}`, EXIT.internalError);
+  return complain(
+    `Internal error: TypeKV itself failed. ${error instanceof Error ? error.stack : String(error)}`,
+    EXIT.internalError,
+  );
 }
 
 function complain(message: string, code: ExitCode): ExitCode {

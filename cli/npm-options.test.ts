@@ -1,10 +1,15 @@
-/** Goal: options that npm keeps for itself are reported, and nothing else is. Method: the environment that npm 11 gives a script. */
+/**
+ * Goal: options that npm keeps for itself are reported, and nothing else is. Method: the environment that npm 11 gives
+ * a script.
+ */
 import { refuseSwallowedOptions } from './npm-options';
 import { makeProgram } from './program';
 
 function refuse(line: string, environment: Readonly<Record<string, string>>): void {
   const words = line.split(' ');
-  const command = makeProgram(() => undefined, [words[0]!]).commands.find((candidate) => candidate.name() === words[0])!;
+  const command = makeProgram(() => undefined, [words[0]!]).commands.find(
+    (candidate) => candidate.name() === words[0],
+  )!;
   refuseSwallowedOptions(command, words, { npm_lifecycle_event: words[0]!, ...environment });
 }
 
@@ -14,7 +19,11 @@ test.each([
   ['grade lab1 5', { npm_config_seed_base: 'true' }, 'npm took --seed-base as its own option'],
   ['grade lab1', { npm_config_watch: 'true' }, 'npm took --watch as its own option'],
   ['grade lab1 7 --watch', { npm_config_seed: 'true' }, 'use npx typekv grade … instead'],
-  ['soak lab1 2', { npm_config_part: 'true', npm_config_minutes: 'true' }, 'npm took --part and --minutes as its own option'],
+  [
+    'soak lab1 2',
+    { npm_config_part: 'true', npm_config_minutes: 'true' },
+    'npm took --part and --minutes as its own option',
+  ],
   ['zoo lab1', { npm_config_quick: 'true' }, 'use npx typekv zoo … instead'],
 ])('%s with %j: %s', (line, environment, message) => {
   expect(() => refuse(line, environment)).toThrow(message);

@@ -10,7 +10,10 @@ export function solutionOption(defaultValue: 'labs' | 'reference'): Option {
   return new Option(`--solution <${values}>`, 'whose code').default(defaultValue);
 }
 
-/** For commands that need code that works. @param part what they need of it: the reference of this edition of the course may lack it */
+/**
+ * For commands that need code that works.
+ * @param part what they need of it: the reference of this edition of the course may lack it
+ */
 export function workingSolutionOption(part: string): Option {
   return solutionOption(hasReferenceOf([part]) ? 'reference' : 'labs');
 }
@@ -23,7 +26,11 @@ export function workersOption(): Option {
 const REPEATABLE = new WeakSet<Option>();
 
 /** An option that may be repeated. */
-export function repeatable<Value>(flags: string, description: string, add: (text: string, before?: Value) => Value): Option {
+export function repeatable<Value>(
+  flags: string,
+  description: string,
+  add: (text: string, before?: Value) => Value,
+): Option {
   const option = new Option(flags, `${description}; repeatable`).argParser<Value | undefined>(add);
   REPEATABLE.add(option);
   return option;
@@ -58,7 +65,8 @@ export function reportReplacedValues(command: Command, warn: (line: string) => v
     if (REPEATABLE.has(option) || option.isBoolean()) continue;
     let before: string | undefined;
     command.on(`option:${option.name()}`, (value: string) => {
-      if (before !== undefined && before !== value) warn(`${option.long} is repeated: only ${value} counts, not ${before}.`);
+      if (before !== undefined && before !== value)
+        warn(`${option.long} is repeated: only ${value} counts, not ${before}.`);
       before = value;
     });
   }
@@ -73,7 +81,8 @@ export function positiveInteger(text: string): number {
 
 /** Reads a whole number, at least 0. */
 export function integer(text: string): number {
-  if (!/^\d+$/.test(text) || !Number.isSafeInteger(Number(text))) throw new InvalidArgumentError('Expected a whole number.');
+  if (!/^\d+$/.test(text) || !Number.isSafeInteger(Number(text)))
+    throw new InvalidArgumentError('Expected a whole number.');
   return Number(text);
 }
 
@@ -90,6 +99,7 @@ const UNITS: Readonly<Record<string, number>> = { '': 1, KiB: 1024, MiB: 1024 **
 export function byteSize(text: string): number {
   const [, digits, unit = ''] = /^(\d+) ?(KiB|MiB|GiB)?$/.exec(text) ?? [];
   const value = Number(digits) * UNITS[unit]!;
-  if (!Number.isSafeInteger(value) || value === 0) throw new InvalidArgumentError('Expected a number of bytes, such as 500KiB or 64MiB.');
+  if (!Number.isSafeInteger(value) || value === 0)
+    throw new InvalidArgumentError('Expected a number of bytes, such as 500KiB or 64MiB.');
   return value;
 }

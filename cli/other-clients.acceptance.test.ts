@@ -1,6 +1,7 @@
 /**
- * Goal: a client of another make, which knows nothing but the address of one store, works with the cluster. Method: Python's gRPC, with the messages
- * that the stores describe by reflection. Needs Debian's packages `python3-grpcio` and `python3-protobuf`.
+ * Goal: a client of another make, which knows nothing but the address of one store, works with the cluster. Method:
+ * Python's gRPC, with the messages that the stores describe by reflection. Needs Debian's packages `python3-grpcio` and
+ * `python3-protobuf`.
  */
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -20,7 +21,8 @@ import { storeProgram } from './store-program';
 const PYTHON = '/usr/bin/python3';
 const isInstalled = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
 // jest does not show why a test was skipped.
-if (!isInstalled) process.stderr.write('Skipped the test of a Python client: install python3-grpcio and python3-protobuf (Debian).\n');
+if (!isInstalled)
+  process.stderr.write('Skipped the test of a Python client: install python3-grpcio and python3-protobuf (Debian).\n');
 
 (isInstalled ? test : test.skip)('Python reads, writes, commits a transaction, and understands a split', run);
 
@@ -33,7 +35,13 @@ async function run(): Promise<void> {
     await cluster.start();
     const script = join(PROJECT_ROOT, 'cli', 'testing', 'other-client.py');
     const { stdout } = await promisify(execFile)(PYTHON, [script, cluster.addresses.get(1)!], { timeout: 100_000 });
-    expect(stdout.trim().split('\n')).toEqual(['reflection and health', '3 members', 'raw requests', 'transaction', 'region errors']);
+    expect(stdout.trim().split('\n')).toEqual([
+      'reflection and health',
+      '3 members',
+      'raw requests',
+      'transaction',
+      'region errors',
+    ]);
     client = new ClusterClient(cluster.record);
     const transaction = await client.transactions().begin();
     expect(await transaction.get(bytesOf('python'))).toEqual(bytesOf('from Python'));

@@ -49,7 +49,13 @@ function run(manager: PackageManager, folder: string, words: readonly string[]):
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !OF_NPX.test(name)));
   const command = [manager, ...words].join(' ');
   // On Windows, both programs are scripts, which only a shell can start.
-  const { status, stdout, stderr, error } = spawnSync(command, { cwd: folder, env, encoding: 'utf8', maxBuffer: 2 ** 26, shell: true });
+  const { status, stdout, stderr, error } = spawnSync(command, {
+    cwd: folder,
+    env,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 26,
+    shell: true,
+  });
   if (status === 0) return stdout;
   // pnpm prints its errors on the standard output.
   const reason = error?.message ?? `${stdout}${stderr}`.trim().split('\n').slice(-LINES_MAX).join('\n');

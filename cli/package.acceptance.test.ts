@@ -1,9 +1,19 @@
 /**
- * Goal: TypeKV works as a dependency that npm installs from a git URL, for programs and on the command line. Method: commit the files of the
- * checkout into a new repository, and install it in an empty folder.
+ * Goal: TypeKV works as a dependency that npm installs from a git URL, for programs and on the command line. Method:
+ * commit the files of the checkout into a new repository, and install it in an empty folder.
  */
 import { spawn } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 
@@ -25,9 +35,13 @@ const INSTALLATION_MS = 900_000;
 
 beforeAll(async () => {
   const git = `git --git-dir=typekv.git --work-tree="${PROJECT_ROOT}" -c user.name=Test -c user.email=test@example.com`;
-  await temporary.output(`git init --quiet --bare typekv.git && ${git} add --all && ${git} commit --quiet --message TypeKV`);
+  await temporary.output(
+    `git init --quiet --bare typekv.git && ${git} add --all && ${git} commit --quiet --message TypeKV`,
+  );
   program.write('package.json', '{ "private": true }');
-  await program.output(`npm install --prefer-offline --no-audit --allow-git=root "git+file://${temporary.path}/typekv.git"`);
+  await program.output(
+    `npm install --prefer-offline --no-audit --allow-git=root "git+file://${temporary.path}/typekv.git"`,
+  );
   await program.output(`npx typekv cluster --detach --solution reference --base-port ${await freePorts(3)}`);
 }, INSTALLATION_MS);
 
@@ -78,7 +92,10 @@ test('the command line runs in the folder of the project', async () => {
 test('grade runs the reference, and the folder labs/ of the project', async () => {
   const grade = 'npx typekv grade lab1 --test put-then-get';
   expect(await program.output(`${grade} --solution reference`)).toContain('3 of 3 points');
-  expect(await program.run(grade)).toMatchObject({ status: EXIT.usage, stderr: expect.stringContaining('npx typekv init') as string });
+  expect(await program.run(grade)).toMatchObject({
+    status: EXIT.usage,
+    stderr: expect.stringContaining('npx typekv init') as string,
+  });
 
   cpSync(join(home, 'labs'), join(program.path, 'labs'), { recursive: true });
   expect(await program.run(`${grade} --no-type-check`)).toMatchObject({ status: EXIT.pointsLost, stderr: '' });
@@ -88,7 +105,10 @@ test('grade runs the reference, and the folder labs/ of the project', async () =
 describe('the archive for Gradescope', () => {
   let autograder: string;
 
-  /** An imitation of the folder in which Gradescope runs the scripts. npm only unpacks TypeKV: its packages are those of the project. */
+  /**
+   * An imitation of the folder in which Gradescope runs the scripts. npm only unpacks TypeKV: its packages are those of
+   * the project.
+   */
   beforeAll(async () => {
     autograder = join(program.path, 'autograder');
     const [source, bin] = ['source', 'bin'].map((name) => join(autograder, name)) as [string, string];
@@ -118,7 +138,8 @@ describe('the archive for Gradescope', () => {
 
   test('its packed file has the same files as the installation from git, except for the reference', () => {
     // Without the reference, figures play recorded runs.
-    const isCommon = (name: string): boolean => !/^reference\/|^dist\/site\/assets\/(?:recordings\/|figure-worker)/.test(name);
+    const isCommon = (name: string): boolean =>
+      !/^reference\/|^dist\/site\/assets\/(?:recordings\/|figure-worker)/.test(name);
     const packed = filesOf(join(autograder, 'source', 'node_modules', 'typekv'));
     expect(filesOf(home).filter(isCommon)).toEqual(packed.filter(isCommon));
     expect(packed).toContain('dist/site/lab1.html');
@@ -134,24 +155,36 @@ describe('the archive for Gradescope', () => {
     expect(failed).toContain('npx typekv grade lab1 --test put-then-get --seed 1\\n');
   });
 
-  test('a student whose files are in another place reads where they belong; a failure of the machine is no result', async () => {
-    const [status, results] = await gradeSubmission((folder) => mkdirSync(join(folder, 'lab 1')));
-    expect([status, JSON.parse(results)]).toMatchObject([0, { score: 0, output: expect.stringContaining('no lab1/') as string }]);
-    expect(await gradeSubmission(() => undefined)).toEqual([2, '']);
-    renameSync(join(autograder, 'source', 'node_modules'), join(autograder, 'source', 'lost'));
-    const [code, nothing] = await gradeSubmission((folder) => cpSync(join(home, 'labs'), folder, { recursive: true }));
-    expect([code === 0, nothing]).toEqual([false, '']);
-  });
+  test(
+    'a student whose files are in another place reads where they belong; ' + 'a failure of the machine is no result',
+    async () => {
+      const [status, results] = await gradeSubmission((folder) => mkdirSync(join(folder, 'lab 1')));
+      expect([status, JSON.parse(results)]).toMatchObject([
+        0,
+        { score: 0, output: expect.stringContaining('no lab1/') as string },
+      ]);
+      expect(await gradeSubmission(() => undefined)).toEqual([2, '']);
+      renameSync(join(autograder, 'source', 'node_modules'), join(autograder, 'source', 'lost'));
+      const [code, nothing] = await gradeSubmission((folder) =>
+        cpSync(join(home, 'labs'), folder, { recursive: true }),
+      );
+      expect([code === 0, nothing]).toEqual([false, '']);
+    },
+  );
 });
 
 test('debug writes a page with the code of the project', async () => {
-  await program.output('npx typekv debug lab1 --test acknowledged-survives-crash --solution reference --output debugger.html');
+  await program.output(
+    'npx typekv debug lab1 --test acknowledged-survives-crash --solution reference --output debugger.html',
+  );
   expect(program.read('debugger.html')).toContain('/typekv/labs/lab1/raw-api.ts');
 });
 
 test('every name of the kit in the stubs has its source and its types in the package', () => {
   const stubs = filesOf(home).filter((name) => name.startsWith('labs/'));
-  const names = stubs.flatMap((name) => [...readFileSync(join(home, name), 'utf8').matchAll(/#(kit\/[\w/-]+)/g)].map(([, file]) => file!));
+  const names = stubs.flatMap((name) =>
+    [...readFileSync(join(home, name), 'utf8').matchAll(/#(kit\/[\w/-]+)/g)].map(([, file]) => file!),
+  );
   const opened = [...new Set(names)].flatMap((name) => [`${name}.ts`, join('dist', `${name}.d.ts`)]);
   expect(opened.length).toBeGreaterThan(30);
   expect(opened.filter((file) => !existsSync(join(home, file)))).toEqual([]);
@@ -159,12 +192,19 @@ test('every name of the kit in the stubs has its source and its types in the pac
 
 test('the package has no tests, no mutants, and no commands for instructors or for work on TypeKV itself', async () => {
   const examples = join('docs', 'examples');
-  const isOfCheckout = (name: string): boolean => /\.test\.ts$|\.patch$|^dist.labs/.test(name) && dirname(name) !== examples;
+  const isOfCheckout = (name: string): boolean =>
+    /\.test\.ts$|\.patch$|^dist.labs/.test(name) && dirname(name) !== examples;
   expect(filesOf(home).filter(isOfCheckout)).toEqual([]);
   expect(await program.output('npx typekv --help')).not.toMatch(/zoo|stubs|pack |gradescope/);
   const pack = await program.run('npx typekv pack --out handin.tgz');
-  expect(pack).toMatchObject({ status: EXIT.usage, stderr: expect.stringContaining('npx typekv docs start#hand-in') as string });
+  expect(pack).toMatchObject({
+    status: EXIT.usage,
+    stderr: expect.stringContaining('npx typekv docs start#hand-in') as string,
+  });
   expect(await program.output('npx typekv parts')).toContain('lab4c');
   const refused = await program.run('npx typekv parts --check');
-  expect(refused).toMatchObject({ status: EXIT.usage, stderr: expect.stringContaining('only in a checkout') as string });
+  expect(refused).toMatchObject({
+    status: EXIT.usage,
+    stderr: expect.stringContaining('only in a checkout') as string,
+  });
 });

@@ -12,9 +12,16 @@ import type { ExitCode } from './exit-codes';
  * @param loaded the commands whose options are declared; the help lists the others, too
  * @param load gives the file of a command
  */
-export function makeProgram(end: (code: ExitCode) => void, loaded: readonly string[] = Object.keys(COMMANDS), load = loadCommand): Command {
+export function makeProgram(
+  end: (code: ExitCode) => void,
+  loaded: readonly string[] = Object.keys(COMMANDS),
+  load = loadCommand,
+): Command {
   const program = new Command('npx typekv')
-    .description('TypeKV: build a distributed key-value database, and test that it works.\nOptions of a command: npx typekv COMMAND --help')
+    .description(
+      'TypeKV: build a distributed key-value database, and test that it works.\nOptions of a command: ' +
+        'npx typekv COMMAND --help',
+    )
     .version(VERSION, '--version', 'print the version of TypeKV')
     .enablePositionalOptions()
     .helpCommand(false);

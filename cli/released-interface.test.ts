@@ -1,6 +1,7 @@
 /**
- * Goal: what release 154c0e9 offered still exists: commands with their options, npm scripts, graded tests, and the exports of the kit. Method:
- * compare names with a list that was made at that release. A name that must change goes to `releases/`, with its new name.
+ * Goal: what release 154c0e9 offered still exists: commands with their options, npm scripts, graded tests, and the
+ * exports of the kit. Method: compare names with a list that was made at that release. A name that must change goes to
+ * `releases/`, with its new name.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +33,9 @@ test('all commands have their options', () => {
   const today = makeProgram(() => undefined).commands.flatMap((command) =>
     ['', ...command.options.map(({ long }) => long)].map((option) => `${command.name()} ${option}`),
   );
-  const released = Object.entries(offered.commands).flatMap(([name, options]) => ['', ...options].map((option) => `${name} ${option}`));
+  const released = Object.entries(offered.commands).flatMap(([name, options]) =>
+    ['', ...options].map((option) => `${name} ${option}`),
+  );
   expect(missing(released, today)).toEqual([]);
 });
 
@@ -48,7 +51,9 @@ test('all graded tests have their ids', () => {
 
 /** Types included. */
 function exportsOf(source: string): string[] {
-  const declared = source.matchAll(/^export (?:declare |abstract |async )*(?:function\*?|class|const|let|interface|type|enum) (\w+)/gm);
+  const declared = source.matchAll(
+    /^export (?:declare |abstract |async )*(?:function\*?|class|const|let|interface|type|enum) (\w+)/gm,
+  );
   const listed = source.matchAll(/^export (?:type )?\{([^}]*)\}/gm);
   const inLists = [...listed].flatMap(([, list]) => list!.split(',').map((item) => item.trim().split(/\s+/).at(-1)!));
   return [...Array.from(declared, ([, name]) => name!), ...inLists.filter((name) => name !== '')];

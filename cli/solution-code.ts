@@ -26,11 +26,15 @@ export interface FoundParts {
 export function findParts(solution: string, names: readonly string[], what: string): FoundParts {
   const parts = PARTS.filter(({ name }) => names.includes(name));
   const found = findSolution(solution);
-  const fromReference = solution === 'reference' ? [] : parts.filter((part) => lacks(found.folder, part)).map(({ name }) => name);
-  const missing = parts.find((part) => fromReference.includes(part.name) && lacks(join(PROJECT_ROOT, 'reference'), part));
+  const fromReference =
+    solution === 'reference' ? [] : parts.filter((part) => lacks(found.folder, part)).map(({ name }) => name);
+  const missing = parts.find(
+    (part) => fromReference.includes(part.name) && lacks(join(PROJECT_ROOT, 'reference'), part),
+  );
   if (missing !== undefined)
     throw new UsageError(
-      `${what} needs ${missing.name}, and this edition of the course has no reference solution of it. Write the part first.`,
+      `${what} needs ${missing.name}, and this edition of the course has no reference solution of it. ` +
+        'Write the part first.',
     );
   return { folders: foldersFor(found, parts, new Set(fromReference)), fromReference };
 }
@@ -44,7 +48,16 @@ function lacks(home: string, { folder }: Part): boolean {
  * Modules with these parts, loaded in the same way as for a grade.
  * @param ownFolders the folders with given code that gets its own modules. All others are shared with the process
  */
-export function loadModules(folders: PartFolders, ownFolders: readonly string[], log: (line: string) => void): ModuleScope {
-  const loader = new ModuleLoader({ root: PROJECT_ROOT, parts: new Map(Object.entries(folders)), ownFolders, requireShared: require });
+export function loadModules(
+  folders: PartFolders,
+  ownFolders: readonly string[],
+  log: (line: string) => void,
+): ModuleScope {
+  const loader = new ModuleLoader({
+    root: PROJECT_ROOT,
+    parts: new Map(Object.entries(folders)),
+    ownFolders,
+    requireShared: require,
+  });
   return loader.instance({ forbidden: () => undefined, output: log });
 }

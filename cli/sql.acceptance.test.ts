@@ -44,7 +44,8 @@ async function untilPrinted(child: ChildProcess, text: string): Promise<string> 
   let all = '';
   while (!all.includes(text)) {
     const [chunk] = (await Promise.race([once(child.stdout!, 'data'), once(child, 'close')])) as [Buffer | number];
-    if (typeof chunk === 'number') throw new Error(`the process has ended with ${chunk} before it printed '${text}': ${all}`);
+    if (typeof chunk === 'number')
+      throw new Error(`the process has ended with ${chunk} before it printed '${text}': ${all}`);
     all += chunk.toString();
   }
   child.stdout!.resume();
@@ -52,7 +53,10 @@ async function untilPrinted(child: ChildProcess, text: string): Promise<string> 
 }
 
 const PAGE = readFileSync(join(PROJECT_ROOT, 'docs', 'sql.md'), 'utf8');
-const BLOCKS = [...PAGE.matchAll(/```sql\n([^]*?)```(?:\n\n```text\n([^]*?)```)?/g)].map(([, sql, expected]) => ({ sql: sql!, expected }));
+const BLOCKS = [...PAGE.matchAll(/```sql\n([^]*?)```(?:\n\n```text\n([^]*?)```)?/g)].map(([, sql, expected]) => ({
+  sql: sql!,
+  expected,
+}));
 const INSERT_OF_LOOP = /-e "(INSERT [^"]+)"/.exec(PAGE)![1]!;
 
 test('the statements of the page "Your first table" print what it says', async () => {
@@ -60,7 +64,8 @@ test('the statements of the page "Your first table" print what it says', async (
   expect(BLOCKS.length).toBeGreaterThan(3);
   for (const { sql, expected } of BLOCKS) {
     let printed = '';
-    for (const statement of sql.split(/;\n/).filter((text) => text.trim() !== '')) printed += printTable(await client.query(statement));
+    for (const statement of sql.split(/;\n/).filter((text) => text.trim() !== ''))
+      printed += printTable(await client.query(statement));
     if (expected !== undefined) expect(printed).toBe(expected);
   }
   expect((await client.query(INSERT_OF_LOOP)).affectedRows).toBe(1);
@@ -101,7 +106,11 @@ async function mariadb(program: string, words: readonly string[], input = ''): P
       await loop;
     }
     expect(inserted).toBeGreaterThan(0);
-    await mariadb('mariadb', ['restored'], await mariadb('mariadb-dump', ['--single-transaction', '--skip-add-locks', 'page', 'visits']));
+    await mariadb(
+      'mariadb',
+      ['restored'],
+      await mariadb('mariadb-dump', ['--single-transaction', '--skip-add-locks', 'page', 'visits']),
+    );
     const rows = 3 + inserted;
     for (const database of ['page', 'restored'])
       expect(await mariadb('mariadb', [database], BLOCKS.at(-1)!.sql)).toBe(`by_index\tby_table\n${rows}\t${rows}\n`);
@@ -120,34 +129,56 @@ test('a student runs the server with some parts of lab6, and the reference provi
   client.close();
 });
 
-test('a cluster runs with the untouched stubs if the reference provides labs 1 to 4, and SQL in memory needs no lab4 of the solution', async () => {
-  const own = ['--directory', join(directory, 'assumed')];
-  const basePort = String(await freePorts(3));
-  try {
-    expect(await runTypekv('cluster', '--detach', '--assume', 'lab1,lab2,lab3,lab4', '--base-port', basePort, ...own)).toMatchObject({
-      status: 0,
-    });
-    expect(await runTypekv('kv', 'txn', 'put a 1', ...own)).toMatchObject({ status: 0 });
-  } finally {
-    await runTypekv('cluster', 'stop', ...own);
-  }
-  const other = await freePorts(1);
-  const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
-  expect(await untilPrinted(server, 'Press Ctrl-C')).toContain('Your solution has no lab4a, lab4b, lab4c, lab6a, lab6b yet');
-  const client = await SqlClient.connect(other);
-  await client.query('CREATE TABLE t (id INT PRIMARY KEY)');
-  expect((await client.query('INSERT INTO t VALUES (1)')).affectedRows).toBe(1);
-  client.close();
-});
+test(
+  'a cluster runs with the untouched stubs if the reference provides labs 1 to 4, and SQL in memory needs no lab4 ' +
+    'of the solution',
+  async () => {
+    const own = ['--directory', join(directory, 'assumed')];
+    const basePort = String(await freePorts(3));
+    try {
+      expect(
+        await runTypekv('cluster', '--detach', '--assume', 'lab1,lab2,lab3,lab4', '--base-port', basePort, ...own),
+      ).toMatchObject({
+        status: 0,
+      });
+      expect(await runTypekv('kv', 'txn', 'put a 1', ...own)).toMatchObject({ status: 0 });
+    } finally {
+      await runTypekv('cluster', 'stop', ...own);
+    }
+    const other = await freePorts(1);
+    const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
+    expect(await untilPrinted(server, 'Press Ctrl-C')).toContain(
+      'Your solution has no lab4a, lab4b, lab4c, lab6a, lab6b yet',
+    );
+    const client = await SqlClient.connect(other);
+    await client.query('CREATE TABLE t (id INT PRIMARY KEY)');
+    expect((await client.query('INSERT INTO t VALUES (1)')).affectedRows).toBe(1);
+    client.close();
+  },
+);
 
-test('a server whose solution writes rows in another format refuses the tables of the cluster, and names the reason', async () => {
-  const folder = join(directory, 'other');
-  const file = join(PROJECT_ROOT, 'grader', 'checks', 'variations', 'lab6a', 'other-formats.patch');
-  expect(injectMutant({ file }, folder)).toBeUndefined();
-  const other = String(await freePorts(1));
-  const ended = await runTypekv('sql', '--port', other, '--directory', directory, '--solution', join(folder, 'reference'));
-  expect(ended).toMatchObject({ status: 2, stderr: expect.stringContaining('created with another solution of lab6a') as string });
-});
+test(
+  'a server whose solution writes rows in another format refuses the tables of the cluster, and ' + 'names the reason',
+  async () => {
+    const folder = join(directory, 'other');
+    const file = join(PROJECT_ROOT, 'grader', 'checks', 'variations', 'lab6a', 'other-formats.patch');
+    expect(injectMutant({ file }, folder)).toBeUndefined();
+    const other = String(await freePorts(1));
+    const ended = await runTypekv(
+      'sql',
+      '--port',
+      other,
+      '--directory',
+      directory,
+      '--solution',
+      join(folder, 'reference'),
+    );
+    expect(ended).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('created with another solution of lab6a') as string,
+    });
+  },
+);
 
 const ACCOUNTS = 10;
 const CLIENTS = 6;
@@ -180,7 +211,9 @@ async function transfer(until: number, count: () => void): Promise<void> {
 test('money is neither lost nor made if the leader dies during transfers', async () => {
   const client = await SqlClient.connect(port);
   await client.query('CREATE TABLE accounts (id INT PRIMARY KEY, balance INT NOT NULL)');
-  await client.query(`INSERT INTO accounts VALUES ${Array.from({ length: ACCOUNTS }, (_, id) => `(${id}, 100)`).join()}`);
+  await client.query(
+    `INSERT INTO accounts VALUES ${Array.from({ length: ACCOUNTS }, (_, id) => `(${id}, 100)`).join()}`,
+  );
   const leader = /store (\d+) is leader/.exec(output)![1]!;
   const leaderProcess = Number(new RegExp(`store ${leader} .* process (\\d+)`).exec(output)![1]);
   let [commits, before] = [0, 0];

@@ -1,6 +1,7 @@
 /**
- * Goal: a leader that works keeps its term: large writes do not delay its heartbeats too much, and a store that was away does not disturb it. Method: real
- * processes; the term and the leader of each region, and the store that is the scheduler, are the same before and after.
+ * Goal: a leader that works keeps its term: large writes do not delay its heartbeats too much, and a store that was
+ * away does not disturb it. Method: real processes; the term and the leader of each region, and the store that is the
+ * scheduler, are the same before and after.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +29,13 @@ let cluster: LocalCluster;
 
 async function start(raft: RaftKind = 'production'): Promise<void> {
   directory = mkdtempSync(join(tmpdir(), 'typekv-steady-'));
-  cluster = new LocalCluster({ directory, stores: 3, basePort: await freePorts(3), program: storeProgram('reference'), raft });
+  cluster = new LocalCluster({
+    directory,
+    stores: 3,
+    basePort: await freePorts(3),
+    program: storeProgram('reference'),
+    raft,
+  });
   await cluster.start();
 }
 
@@ -42,7 +49,10 @@ interface Leaders {
   readonly regions: readonly Pick<RegionStatus, 'id' | 'leader' | 'term'>[];
 }
 
-/** Waits until every region has a leader, and one store is the scheduler. @param away a store that does not count as either */
+/**
+ * Waits until every region has a leader, and one store is the scheduler.
+ * @param away a store that does not count as either
+ */
 async function leaders(away = 0): Promise<Leaders> {
   for (;;) {
     const { scheduler, regions }: ClusterStatus = await cluster.status();
@@ -75,7 +85,9 @@ test('eight clients that put 8 MB again and again for a minute cause no election
 test('a follower that is paused for 30 s and returns causes no election', async () => {
   await start();
   const before = await leaders();
-  const follower = [1, 2, 3].find((id) => id !== before.scheduler && before.regions.every(({ leader }) => leader !== id))!;
+  const follower = [1, 2, 3].find(
+    (id) => id !== before.scheduler && before.regions.every(({ leader }) => leader !== id),
+  )!;
   cluster.pause(follower);
   await sleep(PAUSE_MS);
   expect(await leaders()).toEqual(before);

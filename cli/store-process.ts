@@ -18,8 +18,15 @@ const [options, folders, sqlFolders] = process.argv.slice(2).map((word) => JSON.
 ];
 
 function load(): ProcessCode {
-  const loader = new ModuleLoader({ root: PROJECT_ROOT, parts: new Map(Object.entries(folders)), requireShared: require });
-  const { load: module } = loader.instance({ forbidden: () => undefined, output: (line) => process.stdout.write(`${line}\n`) });
+  const loader = new ModuleLoader({
+    root: PROJECT_ROOT,
+    parts: new Map(Object.entries(folders)),
+    requireShared: require,
+  });
+  const { load: module } = loader.instance({
+    forbidden: () => undefined,
+    output: (line) => process.stdout.write(`${line}\n`),
+  });
   return { load: module, ...loadCoprocessor() };
 }
 

@@ -10,6 +10,8 @@ test('a solution that ends with lab2 can run as a cluster: no later part is aske
 });
 
 test('reads go through the log as long as a solution has no lab5b, or stubs in it', () => {
-  const found = ['reference', 'labs', join(PROJECT_ROOT, 'releases', '09afe4b')].map((solution) => storeProgram(solution).readsWithoutLog);
+  const found = ['reference', 'labs', join(PROJECT_ROOT, 'releases', '09afe4b')].map(
+    (solution) => storeProgram(solution).readsWithoutLog,
+  );
   expect(found).toEqual([true, false, false]);
 });

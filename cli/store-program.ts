@@ -22,15 +22,18 @@ export interface StoreProgramOptions {
 }
 
 /**
- * How to run a store with the code of a solution. What is implemented decides: without lab3, the cluster has one region and no scheduler; without
- * lab4, it has no transactions; without lab5b, reads go through the log; without lab5c, regions change one peer at a time.
+ * How to run a store with the code of a solution. What is implemented decides: without lab3, the cluster has one region
+ * and no scheduler; without lab4, it has no transactions; without lab5b, reads go through the log; without lab5c,
+ * regions change one peer at a time.
  *
  * @param solution the value of `--solution`
  */
 export function storeProgram(solution: string, { assume, execArgv = [] }: StoreProgramOptions = {}): StoreProgram {
   const found = findSolution(solution);
   const assumed = assumedParts(assume);
-  const parts = PARTS.filter(({ name, folder }) => assumed.has(name) || findFile(found.folder, join(found.folder, folder)) !== undefined);
+  const parts = PARTS.filter(
+    ({ name, folder }) => assumed.has(name) || findFile(found.folder, join(found.folder, folder)) !== undefined,
+  );
   const folders = foldersFor(found, parts, assumed);
   const has = (part: string): boolean => folders[part] !== undefined && !hasStubs(folders[part]);
   return {
@@ -44,7 +47,10 @@ export function storeProgram(solution: string, { assume, execArgv = [] }: StoreP
   };
 }
 
-/** The SQL server computes at the stores with the same code as in its own process; `null` if it is missing: then it computes everything itself. */
+/**
+ * The SQL server computes at the stores with the same code as in its own process; `null` if it is missing: then it
+ * computes everything itself.
+ */
 function sqlFolders(solution: string): PartFolders | null {
   try {
     return sqlParts(solution).folders;

@@ -1,4 +1,7 @@
-/** Goal: `torture` works, and what was acknowledged survives the death of all processes. The faults last for a second; make longer runs by hand. */
+/**
+ * Goal: `torture` works, and what was acknowledged survives the death of all processes. The faults last for a second;
+ * make longer runs by hand.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

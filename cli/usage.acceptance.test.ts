@@ -1,4 +1,6 @@
-/** Goal: a wrong command line ends with the exit code for usage, and the message says what is wrong and what is valid. */
+/**
+ * Goal: a wrong command line ends with the exit code for usage, and the message says what is wrong and what is valid.
+ */
 import { tmpdir } from 'node:os';
 
 import { EXIT } from './exit-codes';
@@ -8,9 +10,17 @@ import { runNpm, runNpx, runTypekv } from './testing/run-typekv';
 test.concurrent.each([
   ['an unknown part', ['grade', 'lab9'], ["'lab9'", 'lab1']],
   ['an unknown part to assume', ['grade', '--assume', 'lab9'], ["'lab9'", 'lab1']],
-  ['an unknown option', ['grade', 'lab1', '--sed', '7'], ["unknown option '--sed'", 'Did you mean --seed?', 'npx typekv grade --help']],
+  [
+    'an unknown option',
+    ['grade', 'lab1', '--sed', '7'],
+    ["unknown option '--sed'", 'Did you mean --seed?', 'npx typekv grade --help'],
+  ],
   ['an unknown test', ['grade', 'lab1', '--test', 'nonesuch'], ["No test matches 'nonesuch'", 'lab1/put-then-get: ']],
-  ['a seed that is not a number', ['grade', 'lab1', '--seed', 'seven'], ["argument 'seven' is invalid. Expected a whole number."]],
+  [
+    'a seed that is not a number',
+    ['grade', 'lab1', '--seed', 'seven'],
+    ["argument 'seven' is invalid. Expected a whole number."],
+  ],
   ['an option without its value', ['grade', 'lab1', '--seed'], ["option '--seed <n>' argument missing"]],
   ['no workers', ['grade', 'lab1', '--workers', '0'], ['Expected a whole number above 0.']],
   ['an unknown command', ['grad'], ["unknown command 'grad'", 'Did you mean grade?', 'npx typekv --help']],
@@ -20,11 +30,19 @@ test.concurrent.each([
   ['no command', [], ['Commands:', 'Options of a command: npx typekv COMMAND --help']],
   ['a solution that does not exist', ['grade', '--solution', '/no/such/folder'], ['/no/such/folder']],
   ['a solution without parts', ['grade', '--solution', '/bin'], ['labs/lab1/']],
-  ['results that cannot be written', ['grade', '--json', '/no/such/folder/r.json'], ['--json /no/such/folder/r.json: ']],
+  [
+    'results that cannot be written',
+    ['grade', '--json', '/no/such/folder/r.json'],
+    ['--json /no/such/folder/r.json: '],
+  ],
   ['a folder for results', ['grade', '--junit', tmpdir()], ['--junit ']],
   ['an unknown mutant', ['zoo', '--bug', 'nonesuch'], ["No mutant matches 'nonesuch'", 'lab1/delete-does-nothing']],
   ['--base without --rebase', ['zoo', '--base', 'HEAD'], ['--base, --rename and --resolved need --rebase.']],
-  ['histories that are missing', ['bench', '--only', 'linearizability', '--histories', '/no/such/folder'], ['there is no folder etcd/']],
+  [
+    'histories that are missing',
+    ['bench', '--only', 'linearizability', '--histories', '/no/such/folder'],
+    ['there is no folder etcd/'],
+  ],
   ['unknown figures', ['bench', '--only', 'nonesuch'], ['Allowed choices are grade, simulation']],
 ] as const)('%s', async (_, words, expected) => {
   const { status, stdout, stderr } = await runTypekv(...words);
@@ -53,7 +71,18 @@ test('the suggestion for a mistyped command does not scroll away', async () => {
 });
 
 test('npx passes options on', async () => {
-  const words = ['lab1', '--solution', 'reference', '--test', 'put-then-get', '--seed', '7', '--workers', '1', '--no-type-check'];
+  const words = [
+    'lab1',
+    '--solution',
+    'reference',
+    '--test',
+    'put-then-get',
+    '--seed',
+    '7',
+    '--workers',
+    '1',
+    '--no-type-check',
+  ];
   const { status, stdout } = await runNpx('grade', ...words);
   expect([status, stdout]).toEqual([EXIT.pass, expect.stringContaining('3 of 3 points')]);
 });

@@ -9,7 +9,10 @@ import { print } from './print';
 /** Editors save in several steps. Changes within this time count as one save. Milliseconds. */
 const SETTLE_MS = 200;
 
-/** Runs `grade`, and again after each change in `folder`, until the process is interrupted, or nobody can read its output any more. */
+/**
+ * Runs `grade`, and again after each change in `folder`, until the process is interrupted, or nobody can read its
+ * output any more.
+ */
 export async function watchSolution(folder: string, grade: () => Promise<ExitCode>): Promise<ExitCode> {
   let isRead = true;
   const unread = once(process.stdout, 'error').then(() => (isRead = false));

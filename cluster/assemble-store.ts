@@ -1,6 +1,6 @@
 /**
- * Builds a store from its pieces. This is the only place that does so: the process of `typekv cluster` and the simulation both call it, and differ
- * only in the environment that they pass (disk, network, clock).
+ * Builds a store from its pieces. This is the only place that does so: the process of `typekv cluster` and the
+ * simulation both call it, and differ only in the environment that they pass (disk, network, clock).
  */
 import type { Engine } from '#kit/engine';
 import type { SchedulerClient } from '#kit/scheduler-client';
@@ -27,7 +27,10 @@ import type * as KnownVersionsFile from './production/known-versions';
 import type * as TransactionService from './transactions/transaction-service';
 import type * as VersionCacheFile from './production/version-cache';
 
-/** The modules of one store, linked with the parts of one solution. They are loaded by name, so that a store of lab2 loads nothing of lab4. */
+/**
+ * The modules of one store, linked with the parts of one solution. They are loaded by name, so that a store of lab2
+ * loads nothing of lab4.
+ */
 export interface StoreCode {
   load<Exports>(name: string): Exports;
 }
@@ -119,7 +122,9 @@ export class AssembledStore {
     return new VersionCache(engine, RAW_KEYS_END, new KnownVersions(this.options.cachedKeys));
   }
 
-  /** In production, raw keys and the keys of transactions have separate ranges. A graded test uses only one of the two. */
+  /**
+   * In production, raw keys and the keys of transactions have separate ranges. A graded test uses only one of the two.
+   */
   private rawCalls(): Partial<StoreCalls> {
     const { KvService } = this.code.load<typeof KvServiceFile>('#cluster/store/service/kv-service');
     if (this.isProduction) return withRegionOfKey(new KvService(this.store, RAW_KEYS_END), this.store);
@@ -140,10 +145,18 @@ export class AssembledStore {
         ? this.code.load<typeof ChangeCalls>('#cluster/changes/change-calls').callsWithChanges
         : this.code.load<typeof TransactionService>('#cluster/transactions/transaction-service').transactionCalls;
     const rawEnd = this.isProduction ? RAW_KEYS_END : undefined;
-    return makeCalls(this.store, this.environment.scheduler, { profile: config.profile, rawEnd, coprocessor, readsLocally });
+    return makeCalls(this.store, this.environment.scheduler, {
+      profile: config.profile,
+      rawEnd,
+      coprocessor,
+      readsLocally,
+    });
   }
 
-  /** The member that leads the group is the scheduler. It also runs the garbage collector, so that only one store collects at a time. */
+  /**
+   * The member that leads the group is the scheduler. It also runs the garbage collector, so that only one store
+   * collects at a time.
+   */
   private schedulerGroup(member: SchedulerMember, Store: typeof StoreFile.Store): GroupFile.SchedulerGroup {
     const { SchedulerGroup } = this.code.load<typeof GroupFile>('#cluster/scheduler-group/scheduler-group');
     const { Scheduler } = this.code.load<typeof SchedulerFile>('#cluster/scheduler/scheduler');
@@ -154,7 +167,13 @@ export class AssembledStore {
       return () => ends.forEach((end) => end?.());
     };
     return new SchedulerGroup(
-      { storeId: this.options.config.storeId, founders: founders.slice(0, groupSize(founders.length)), wasInitialized, scheduler, raft },
+      {
+        storeId: this.options.config.storeId,
+        founders: founders.slice(0, groupSize(founders.length)),
+        wasInitialized,
+        scheduler,
+        raft,
+      },
       { Store, Scheduler },
       { engine, runtime, transport, failed, wallClock, observer, elected },
     );
@@ -163,13 +182,21 @@ export class AssembledStore {
   /** @returns stops the collector */
   private collectGarbage(member: SchedulerMember, scheduler: SchedulerClient): () => void {
     const { RegionRequests } = this.code.load<typeof RegionRequestsFile>('#cluster/client/region-requests');
-    const { GarbageCollector } = this.code.load<typeof GarbageCollectorFile>('#cluster/client/transactions/garbage-collector');
+    const { GarbageCollector } = this.code.load<typeof GarbageCollectorFile>(
+      '#cluster/client/transactions/garbage-collector',
+    );
     const { runtime } = this.environment;
     const { lifetimeMs } = member;
     const connection = member.connect();
     const requests = new RegionRequests({ connection, regions: regionsOf(scheduler), runtime });
     const timestamp = (): Promise<bigint> => scheduler.timestamp();
-    const options = { requests, runtime, timestamp, keyPrefix: TRANSACTION_PREFIX, ...(lifetimeMs !== undefined && { lifetimeMs }) };
+    const options = {
+      requests,
+      runtime,
+      timestamp,
+      keyPrefix: TRANSACTION_PREFIX,
+      ...(lifetimeMs !== undefined && { lifetimeMs }),
+    };
     const stop = new GarbageCollector(options, scheduler).start((message) => runtime.log(message));
     return () => {
       stop();

@@ -1,6 +1,7 @@
 /**
- * Coverage points of the production profile. An optimization that never runs in the simulation is not tested by it, however many seeds pass. So each
- * one reports here when it takes effect, and the production suite fails unless its seeds reach every point.
+ * Coverage points of the production profile. An optimization that never runs in the simulation is not tested by it,
+ * however many seeds pass. So each one reports here when it takes effect, and the production suite fails unless its
+ * seeds reach every point.
  */
 export const COVERAGE_POINTS = [
   'writes were batched into one entry',

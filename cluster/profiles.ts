@@ -1,8 +1,10 @@
 /**
  * The two profiles of a store.
  *
- * - `course`: the plain store with which the labs are graded. Its traces are frozen, because replay files and recorded seeds depend on them.
- * - `production`: the store of `typekv cluster`. It adds the optimizations in `production/`, and is tested by `typekv soak --part production`.
+ * - `course`: the plain store with which the labs are graded. Its traces are frozen, because replay files and recorded
+ *   seeds depend on them.
+ * - `production`: the store of `typekv cluster`. It adds the optimizations in `production/`, and is tested by
+ *   `typekv soak --part production`.
  *
  * The features of Raft are a separate choice: they depend on the parts that a solution has.
  */
@@ -36,7 +38,10 @@ export interface RaftParts {
   readonly jointConsensus: boolean;
 }
 
-/** A basic cluster understands learners and joint configurations, if its code does: it may continue with the data of another one. It does not make new ones. */
+/**
+ * A basic cluster understands learners and joint configurations, if its code does: it may continue with the data of
+ * another one. It does not make new ones.
+ */
 export function raftFeatures(kind: RaftKind, parts: RaftParts): RaftFeatures {
   const isProduction = kind === 'production';
   const jointConsensus = parts.changesRegions && parts.jointConsensus;
@@ -48,11 +53,15 @@ export function raftFeatures(kind: RaftKind, parts: RaftParts): RaftFeatures {
   };
 }
 
-const OF_ONE_REGION = raftFeatures('production', { changesRegions: false, readsWithoutLog: true, jointConsensus: false });
+const OF_ONE_REGION = raftFeatures('production', {
+  changesRegions: false,
+  readsWithoutLog: true,
+  jointConsensus: false,
+});
 
 /**
- * The election timeout of stores with pre-votes. On a busy machine, a process can wait for a second until it runs again. The end of a process is noticed sooner:
- * its connections end (`Store.disconnected`).
+ * The election timeout of stores with pre-votes. On a busy machine, a process can wait for a second until it runs
+ * again. The end of a process is noticed sooner: its connections end (`Store.disconnected`).
  */
 const PATIENT_ELECTION_TICKS = 20;
 

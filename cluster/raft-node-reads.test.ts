@@ -14,7 +14,15 @@ class Group {
 
   constructor(members: readonly number[] = [1, 2, 3], config: Partial<RaftConfig> = {}) {
     for (const id of members) {
-      const options = { id, members, electionTicks: 10, heartbeatTicks: 1, random: () => 0, readsWithoutLog: true, ...config };
+      const options = {
+        id,
+        members,
+        electionTicks: 10,
+        heartbeatTicks: 1,
+        random: () => 0,
+        readsWithoutLog: true,
+        ...config,
+      };
       this.nodes.set(id, new RaftNode(options, new MemoryRaftStorage()));
     }
     this.node(1).campaign();
@@ -153,7 +161,9 @@ test('the only member reads at once, also if the others were removed while it wa
 test('without the configuration, heartbeats have no context, and a leader ignores the question of a follower', () => {
   const group = new Group([1, 2, 3], { readsWithoutLog: false });
   group.node(1).tick();
-  group.node(1).step({ ...group.sent[0]!, msgType: MessageType.MsgReadIndex, from: 2, to: 1, term: 1, context: bytesOf('x') });
+  group
+    .node(1)
+    .step({ ...group.sent[0]!, msgType: MessageType.MsgReadIndex, from: 2, to: 1, term: 1, context: bytesOf('x') });
   group.settle();
   expect(group.sent.filter(({ context }) => context !== undefined)).toEqual([]);
 });

@@ -14,7 +14,15 @@ import type { RaftStorage } from '#kit/raft/storage';
 import type { ConfChange, ConfChangeV2, HardState, Message } from '#kit/wire/raft';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
-import { hasCurrentTerm, isIgnored, PRE_VOTE_MESSAGES, startElection, tick, tickFollower, tickLeader } from './raft/elections';
+import {
+  hasCurrentTerm,
+  isIgnored,
+  PRE_VOTE_MESSAGES,
+  startElection,
+  tick,
+  tickFollower,
+  tickLeader,
+} from './raft/elections';
 import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/handle-message';
 import { learnCommitted } from './raft/learn-committed';
 import { type Quorum, quorumOf } from './raft/quorum';
@@ -22,8 +30,9 @@ import { fixFields } from './raft/fix-fields';
 import { earlyAppends } from './production/parallel-writes';
 
 /**
- * Hosts the parts of Raft: passes ticks, messages and proposals to the functions of the parts, and collects their effects. Only this file and the folder `raft/`
- * call across parts of Raft. Synchronous, without a clock and without I/O.
+ * Hosts the parts of Raft: passes ticks, messages and proposals to the functions of the parts, and collects their
+ * effects. Only this file and the folder `raft/` call across parts of Raft. Synchronous, without a clock and without
+ * I/O.
  */
 export class RaftNode {
   readonly #state: RaftState;
@@ -48,7 +57,8 @@ export class RaftNode {
   }
 
   /**
-   * Advances time by one tick, and starts no election: the host decides when to call `campaign`. Only for groups whose members can change.
+   * Advances time by one tick, and starts no election: the host decides when to call `campaign`. Only for groups whose
+   * members can change.
    * @returns whether the election timeout has elapsed, and this node may campaign
    */
   tickWithoutCampaign(): boolean {
@@ -79,13 +89,14 @@ export class RaftNode {
   /** Handles an early response to a heartbeat: the sender is alive, and may still be working on the appends. */
   hear(message: Message): void {
     this.process(() => {
-      if (hasCurrentTerm(this.#state, message) && this.#state.role === 'leader') countHeartbeatResponse(this.#state, message);
+      if (hasCurrentTerm(this.#state, message) && this.#state.role === 'leader')
+        countHeartbeatResponse(this.#state, message);
     });
   }
 
   /**
-   * Runs `act`, which handles one event. If it made this node a leader, the new term starts (`startTerm`). The reads that wait for it continue. Fills in
-   * the sender and the term of all messages that were sent.
+   * Runs `act`, which handles one event. If it made this node a leader, the new term starts (`startTerm`). The reads
+   * that wait for it continue. Fills in the sender and the term of all messages that were sent.
    */
   private process(act: () => void): void {
     const { role, term } = this.#state;
@@ -136,7 +147,8 @@ export class RaftNode {
 
   /**
    * Appends an entry with `data` to the log, if this node is the leader.
-   * @returns the index and term of the entry. It is committed if the entry that is committed at this index has this term
+   * @returns the index and term of the entry. It is committed if the entry that is committed at this index has this
+   *   term
    * @throws TypeKVError `NotLeader`
    */
   propose(data: Uint8Array): { index: number; term: number } {
@@ -144,7 +156,8 @@ export class RaftNode {
   }
 
   /**
-   * Proposes a membership change, if this node is the leader. The change takes effect on a node when its host applies the entry.
+   * Proposes a membership change, if this node is the leader. The change takes effect on a node when its host applies
+   * the entry.
    * @param data the command of the host that becomes the data of the entry
    * @returns the index and term of the entry
    * @throws TypeKVError `NotLeader` or `ConfChangeRefused`
@@ -154,10 +167,11 @@ export class RaftNode {
   }
 
   /**
-   * The host applies the entry of `change`: the members change. The host calls it directly before the `advance` for that entry, so
-   * that the members and the applied index belong together.
+   * The host applies the entry of `change`: the members change. The host calls it directly before the `advance` for
+   * that entry, so that the members and the applied index belong together.
    *
-   * Has no effect if a snapshot has arrived since `ready`: the entry comes before it, and the members are already those of the snapshot.
+   * Has no effect if a snapshot has arrived since `ready`: the entry comes before it, and the members are already those
+   * of the snapshot.
    */
   applyConfChange(change: ConfChange): void {
     if (this.#state.pendingSnapshot !== undefined) return;
@@ -165,7 +179,8 @@ export class RaftNode {
   }
 
   /**
-   * Proposes a change of several members, or of learners (`config.jointConsensus`). The data of its entry is the encoded change.
+   * Proposes a change of several members, or of learners (`config.jointConsensus`). The data of its entry is the
+   * encoded change.
    * @returns the index and term of the entry
    * @throws TypeKVError `NotLeader` or `ConfChangeRefused`
    */
@@ -187,8 +202,8 @@ export class RaftNode {
   }
 
   /**
-   * The host wants to read without the log. `takeReadable` returns `context` when it may. If this node does not lead, or stops leading, or if
-   * messages are lost, that can be never: the host must ask again after some time.
+   * The host wants to read without the log. `takeReadable` returns `context` when it may. If this node does not lead,
+   * or stops leading, or if messages are lost, that can be never: the host must ask again after some time.
    */
   readIndex(context: Uint8Array): void {
     this.process(() => readIndex(this.#state, context));
@@ -200,8 +215,9 @@ export class RaftNode {
   }
 
   /**
-   * Handles an event of reads without the log, and takes the messages that it adds: they depend on no entry and no vote, so they need not wait for the
-   * next ready. Only the commit index of a heartbeat must be limited to what is durable.
+   * Handles an event of reads without the log, and takes the messages that it adds: they depend on no entry and no
+   * vote, so they need not wait for the next ready. Only the commit index of a heartbeat must be limited to what is
+   * durable.
    */
   takeMessagesOf(event: () => void): Message[] {
     const { length } = this.#state.messages;
@@ -218,7 +234,10 @@ export class RaftNode {
     return messages;
   }
 
-  /** Takes the appends that may leave before the next ready is processed (`earlyAppends`). For hosts that write in parallel. */
+  /**
+   * Takes the appends that may leave before the next ready is processed (`earlyAppends`). For hosts that write in
+   * parallel.
+   */
   takeEarlyAppends(): Message[] {
     const { appends, others } = earlyAppends(this.#state);
     this.#state.messages = others;
@@ -230,11 +249,14 @@ export class RaftNode {
   }
 
   /**
-   * Returns all pending work. The host must call `advance` before the next `ready`: otherwise it would get the same entries
-   * again, and persist and apply them forever.
+   * Returns all pending work. The host must call `advance` before the next `ready`: otherwise it would get the same
+   * entries again, and persist and apply them forever.
    */
   ready(): Ready {
-    assert(this.readyInFlight === undefined, 'ready() was called again before advance() for the last ready: call advance() first');
+    assert(
+      this.readyInFlight === undefined,
+      'ready() was called again before advance() for the last ready: call advance() first',
+    );
     this.readyInFlight = ready(this.#state);
     return this.readyInFlight;
   }
@@ -247,7 +269,9 @@ export class RaftNode {
     this.compactApplied();
   }
 
-  /** Discards the entries up to and including `index` from memory, as soon as `advance` has reported them as applied. */
+  /**
+   * Discards the entries up to and including `index` from memory, as soon as `advance` has reported them as applied.
+   */
   compact(index: number): void {
     this.pendingCompactIndex = Math.max(this.pendingCompactIndex, index);
     this.compactApplied();
@@ -255,7 +279,8 @@ export class RaftNode {
 
   private compactApplied(): void {
     const { log } = this.#state;
-    if (this.pendingCompactIndex > log.snapshotIndex && this.pendingCompactIndex <= log.applied) compact(log, this.pendingCompactIndex);
+    if (this.pendingCompactIndex > log.snapshotIndex && this.pendingCompactIndex <= log.applied)
+      compact(log, this.pendingCompactIndex);
   }
 
   /** Commits the log up to an entry that another node knows to be committed, if this log has the entry. */

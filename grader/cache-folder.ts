@@ -11,9 +11,9 @@ let temporary: string | undefined;
 const tidied = new Set<string>();
 
 /**
- * A folder for files that can be made again: `.cache/NAME` in the project. If the project cannot be written, it is in the
- * system's temporary folder, and is removed when this process ends: in a folder that others share, files of an earlier
- * process could belong to any user.
+ * A folder for files that can be made again: `.cache/NAME` in the project. If the project cannot be written, it is in
+ * the system's temporary folder, and is removed when this process ends: in a folder that others share, files of an
+ * earlier process could belong to any user.
  *
  * A process that was killed leaves its unfinished files behind (see `unfinishedName`). The next process removes them.
  */

@@ -6,7 +6,9 @@ import { PART_FOLDERS, partsNamed } from '#kit/parts';
 
 /** What a TypeKV contains. Its pages and messages recommend only what works with that. */
 export interface Edition {
-  /** A checkout also has the commands and pages for instructors, and for people who work on TypeKV. A package does not. */
+  /**
+   * A checkout also has the commands and pages for instructors, and for people who work on TypeKV. A package does not.
+   */
   readonly isCheckout: boolean;
   /** The folders of the parts whose reference it has: `lab1`, `lab2a`. */
   readonly reference: ReadonlySet<string>;

@@ -22,15 +22,32 @@ const REASONS: Readonly<Record<string, string>> = {
   EBUSY: 'another program uses it',
 };
 
-const SYSCALLS = ['open', 'mkdir', 'mkdtemp', 'write', 'copyfile', 'rename', 'unlink', 'rmdir', 'rm', 'scandir', 'access'];
+const SYSCALLS = [
+  'open',
+  'mkdir',
+  'mkdtemp',
+  'write',
+  'copyfile',
+  'rename',
+  'unlink',
+  'rmdir',
+  'rm',
+  'scandir',
+  'access',
+];
 
 /**
- * A file that cannot be used is about the caller's machine. It is not an error of TypeKV. A file of ours that is missing is one,
- * so `ENOENT` counts only if a folder was to be created.
+ * A file that cannot be used is about the caller's machine. It is not an error of TypeKV. A file of ours that is
+ * missing is one, so `ENOENT` counts only if a folder was to be created.
  */
 export function isFileError(error: unknown): error is FileError {
   const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException;
-  return isWriteError(error) && syscall !== undefined && SYSCALLS.includes(syscall) && (code !== MISSING || syscall === 'mkdir');
+  return (
+    isWriteError(error) &&
+    syscall !== undefined &&
+    SYSCALLS.includes(syscall) &&
+    (code !== MISSING || syscall === 'mkdir')
+  );
 }
 
 /** Whether `error`, thrown when a file was written, is about the caller's machine. */

@@ -3,7 +3,10 @@ import { join, sep } from 'node:path';
 /** The folder of TypeKV, which contains package.json. */
 export const PROJECT_ROOT = join(__dirname, '..');
 
-/** Whether this is the npm package in a project of the user, and not a checkout. It has the folder `dist/`, and no tests and mutants. */
+/**
+ * Whether this is the npm package in a project of the user, and not a checkout. It has the folder `dist/`, and no tests
+ * and mutants.
+ */
 export const IS_INSTALLED = PROJECT_ROOT.split(sep).includes('node_modules');
 
 /** Loaded before a program (`node -r`), so that Node can load TypeScript. */

@@ -20,10 +20,14 @@ test('a copy shares no memory, also of a Buffer or of a part of a larger one', (
 });
 
 test('bytes are unsigned in the order, and a prefix comes first', () => {
-  const inOrder = [[], [0], [0, 0], [0, 255], [1], [127], [127, 255], [128], [255], [255, 0], [255, 255]].map((values) => bytes(...values));
+  const inOrder = [[], [0], [0, 0], [0, 255], [1], [127], [127, 255], [128], [255], [255, 0], [255, 255]].map(
+    (values) => bytes(...values),
+  );
   expect(inOrder.toReversed().toSorted(compareBytes)).toEqual(inOrder);
   for (const [i, left] of inOrder.entries()) {
-    expect(inOrder.map((right) => Math.sign(compareBytes(left, right)))).toEqual(inOrder.map((_, j) => Math.sign(i - j)));
+    expect(inOrder.map((right) => Math.sign(compareBytes(left, right)))).toEqual(
+      inOrder.map((_, j) => Math.sign(i - j)),
+    );
     expect(inOrder.map((right) => equalBytes(left, right))).toEqual(inOrder.map((_, j) => i === j));
   }
 });

@@ -12,5 +12,7 @@ export type ColumnFamily = (typeof COLUMN_FAMILIES)[number];
 /** The column family of a request that names none. */
 export const DEFAULT_COLUMN_FAMILY: ColumnFamily = 'default';
 
-/** The column families with the data of clients, and therefore of regions. The other one belongs to the store itself. */
+/**
+ * The column families with the data of clients, and therefore of regions. The other one belongs to the store itself.
+ */
 export const DATA_COLUMN_FAMILIES: readonly ColumnFamily[] = ['default', 'lock', 'write'];

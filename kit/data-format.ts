@@ -1,6 +1,7 @@
 /**
- * The version of the data that a store writes: its records (`kit/store/layout`, `kit/mvcc/keys`), the keys of column families, and the files of
- * its engine. A release that changes them increases it, and migrates the data of every earlier version.
+ * The version of the data that a store writes: its records (`kit/store/layout`, `kit/mvcc/keys`), the keys of column
+ * families, and the files of its engine. A release that changes them increases it, and migrates the data of every
+ * earlier version.
  *
  * | version | difference from the one before | migration |
  * | --- | --- | --- |
@@ -15,5 +16,8 @@ export const DATA_FORMAT = 2;
  */
 export function formatProblem(found: number): string | undefined {
   if (Number.isInteger(found) && found >= 1 && found <= DATA_FORMAT) return undefined;
-  return `it has data format ${found}, and this version of TypeKV knows only formats 1 to ${DATA_FORMAT}. Use the version of TypeKV that wrote it. Nothing was changed`;
+  return (
+    `it has data format ${found}, and this version of TypeKV knows only formats 1 to ${DATA_FORMAT}. ` +
+    'Use the version of TypeKV that wrote it. Nothing was changed'
+  );
 }

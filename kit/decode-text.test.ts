@@ -21,7 +21,11 @@ test.each([
 });
 
 test('an empty file is an empty text, with and without a mark', () => {
-  expect([decodeText(saved('')), decodeText(saved('', [0xff, 0xfe])), decodeText(saved('', [0xef, 0xbb, 0xbf]))]).toEqual(['', '', '']);
+  expect([
+    decodeText(saved('')),
+    decodeText(saved('', [0xff, 0xfe])),
+    decodeText(saved('', [0xef, 0xbb, 0xbf])),
+  ]).toEqual(['', '', '']);
 });
 
 test('an unknown byte does not hide the other text: a comment in an old encoding costs nothing', () => {

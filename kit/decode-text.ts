@@ -10,11 +10,11 @@ export class NotText extends Error {
 }
 
 /**
- * The text of a file that a person wrote, whatever editor and system saved it. Every file of a user is read through this function, so
- * that the same file means the same everywhere.
+ * The text of a file that a person wrote, whatever editor and system saved it. Every file of a user is read through
+ * this function, so that the same file means the same everywhere.
  *
- * The encoding is UTF-8, or UTF-16 with a byte-order mark; the text has no mark. The compiler of TypeScript decodes files in the same way.
- * Lines end with `\n`, as in the value of a template string of JavaScript.
+ * The encoding is UTF-8, or UTF-16 with a byte-order mark; the text has no mark. The compiler of TypeScript decodes
+ * files in the same way. Lines end with `\n`, as in the value of a template string of JavaScript.
  *
  * @throws NotText for UTF-16 and UTF-32 without a byte-order mark, and for binary files that look like them
  */

@@ -2,17 +2,18 @@
  * The interface to the disk: an ordered key-value store with column families, atomic batches and snapshots. In the
  * simulation, the simulated disk implements it and adds latency, crashes and lost writes.
  *
- * Other implementations: `kit/engines/mem-engine` (memdown) and `kit/engines/level-engine` (LevelDB on disk). One conformance
- * suite checks all of them against this contract.
+ * Other implementations: `kit/engines/mem-engine` (memdown) and `kit/engines/level-engine` (LevelDB on disk). One
+ * conformance suite checks all of them against this contract.
  *
  * Column families are plain strings, as in requests. A family that is not in `COLUMN_FAMILIES` is rejected with
- * `UnknownColumnFamily`. Keys and values are arbitrary bytes, including empty ones. Bytes are copied in both directions: the
- * caller may modify its own buffers after a call, and the buffers that it received.
+ * `UnknownColumnFamily`. Keys and values are arbitrary bytes, including empty ones. Bytes are copied in both
+ * directions: the caller may modify its own buffers after a call, and the buffers that it received.
  */
 export interface Engine {
   /**
    * Opens the engine. Must complete before any other call.
-   * @throws TypeKVError `InvalidArgument` if the engine is open or was closed; `DiskError`, and then it may be called again
+   * @throws TypeKVError `InvalidArgument` if the engine is open or was closed; `DiskError`, and then it may be called
+   *   again
    */
   open(): Promise<void>;
 
@@ -26,8 +27,8 @@ export interface Engine {
    * Applies the operations of `batch` in order, all of them or none. Completes when readers can see them.
    *
    * With `sync: true` it completes only when this batch, and every batch that completed before, survives a crash. With
-   * `sync: false` a crash can lose the complete batch, until a later batch was synced. Concurrent batches take effect in
-   * any order.
+   * `sync: false` a crash can lose the complete batch, until a later batch was synced. Concurrent batches take effect
+   * in any order.
    *
    * @throws TypeKVError `UnknownColumnFamily`, with nothing changed; `DiskError`: the batch may or may not take effect;
    *   `NotStarted`; `Stopped`
@@ -75,12 +76,16 @@ export interface EngineSnapshot {
   get(cf: string, key: Uint8Array): Promise<Uint8Array | undefined>;
 
   /**
-   * The entries of `cf` with `range.start <= key < range.end`, in ascending order of bytes, unless `range.isDescending`.
+   * The entries of `cf` with `range.start <= key < range.end`, in ascending order of bytes, unless
+   * `range.isDescending`.
    * @throws TypeKVError `UnknownColumnFamily`, `ReaderClosed`, `Stopped`
    */
   iterator(cf: string, range?: IteratorRange): EngineIterator;
 
-  /** Closes the snapshot and its iterators. A second close has no effect. Synchronous, so that it can be used in a `finally`. */
+  /**
+   * Closes the snapshot and its iterators. A second close has no effect. Synchronous, so that it can be used in a
+   * `finally`.
+   */
   close(): void;
 }
 
@@ -101,7 +106,8 @@ export interface IteratorRange extends KeyRange {
 export interface EngineIterator {
   /**
    * The next entry; `undefined` after the last one. Wait for the result before you call it again.
-   * @throws TypeKVError `ReaderClosed`; `DiskError`; `Stopped`; `InvalidArgument` if the previous call has not completed
+   * @throws TypeKVError `ReaderClosed`; `DiskError`; `Stopped`; `InvalidArgument` if the previous call has not
+   *   completed
    */
   next(): Promise<KeyValue | undefined>;
 

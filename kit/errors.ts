@@ -1,6 +1,6 @@
 /**
- * Errors that a caller can handle. Each has a code, which is part of the contract, and a message for people, which is not. The
- * message says what happened, where, and what to do.
+ * Errors that a caller can handle. Each has a code, which is part of the contract, and a message for people, which is
+ * not. The message says what happened, where, and what to do.
  *
  * A violated invariant of TypeKV itself is an assertion (`kit/assert`) instead.
  */
@@ -50,7 +50,10 @@ type StubListener = (stub: NotImplemented) => void;
 
 let stubCalled: StubListener | undefined;
 
-/** Calls `hear` with the error of each stub that is called, also if the caller hides it, until the returned function is called. */
+/**
+ * Calls `hear` with the error of each stub that is called, also if the caller hides it, until the returned function is
+ * called.
+ */
 export function onStubCalled(hear: StubListener): () => void {
   const before = stubCalled;
   stubCalled = hear;

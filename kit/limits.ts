@@ -2,13 +2,13 @@
 export const MAX_KEY_BYTES = 4096;
 
 /**
- * The maximum length of a key in a transaction, in bytes. Encoded and with a timestamp, it still fits into `MAX_KEY_BYTES`: 454 groups of 8
- * bytes become 9 bytes each, and the last group has at most 7.
+ * The maximum length of a key in a transaction, in bytes. Encoded and with a timestamp, it still fits into
+ * `MAX_KEY_BYTES`: 454 groups of 8 bytes become 9 bytes each, and the last group has at most 7.
  */
 export const MAX_TRANSACTION_KEY_BYTES = 3631;
 
 /**
- * The maximum size of the writes that a region replicates together: keys and values, in bytes. They are one message between stores. A larger one
- * could never be sent, and neither could the log entries after it.
+ * The maximum size of the writes that a region replicates together: keys and values, in bytes. They are one message
+ * between stores. A larger one could never be sent, and neither could the log entries after it.
  */
 export const MAX_BATCH_BYTES = 16 * 1024 * 1024;

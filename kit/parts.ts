@@ -13,20 +13,20 @@ export interface Part {
   /** The page in `docs/` that teaches it, without `.md`. */
   readonly page: string;
   /**
-   * The files that belong to this part and not to the others in its folder: `["election.ts", "log.ts"]`. Only for parts that
-   * share a folder; the other parts have all files of their folder.
+   * The files that belong to this part and not to the others in its folder: `["election.ts", "log.ts"]`. Only for parts
+   * that share a folder; the other parts have all files of their folder.
    */
   readonly files?: readonly string[];
   /**
-   * Whether the part belongs to an optional lab. Commands, totals and overviews leave it out unless someone names it: `grade lab5`.
-   * A part of the course never needs it. Default false.
+   * Whether the part belongs to an optional lab. Commands, totals and overviews leave it out unless someone names it:
+   * `grade lab5`. A part of the course never needs it. Default false.
    */
   readonly optional?: boolean;
 }
 
 /**
- * All parts, in the order of the course: a part may import the parts before it. This list is the only one. The catalogue
- * of graded tests, the loader, the lint rules, the handout and the site read it.
+ * All parts, in the order of the course: a part may import the parts before it. This list is the only one. The
+ * catalogue of graded tests, the loader, the lint rules, the handout and the site read it.
  */
 export const PARTS: readonly Part[] = parts;
 
@@ -45,8 +45,8 @@ export const PART_FOLDERS: readonly string[] = [...new Set(PARTS.map((part) => p
 export const LABS: readonly string[] = [...new Set(PARTS.map((part) => part.lab))];
 
 /**
- * The parts that a name on the command line means: a part, all parts of a folder, or all parts of a lab. `undefined` for
- * an unknown name.
+ * The parts that a name on the command line means: a part, all parts of a folder, or all parts of a lab. `undefined`
+ * for an unknown name.
  */
 export function partsNamed(name: string): readonly Part[] | undefined {
   const named = PARTS.filter((part) => part.name === name || part.folder === name || part.lab === name);

@@ -1,9 +1,12 @@
 /**
- * The interface to time and randomness. The code of a store must use it for both, so that a run can be reproduced: in the
- * simulation the clock is virtual, and every random number is a function of the seed.
+ * The interface to time and randomness. The code of a store must use it for both, so that a run can be reproduced: in
+ * the simulation the clock is virtual, and every random number is a function of the seed.
  */
 export interface Runtime {
-  /** The time of this store's clock in milliseconds, since an arbitrary start. Never decreases. Clocks of stores can drift apart. */
+  /**
+   * The time of this store's clock in milliseconds, since an arbitrary start. Never decreases. Clocks of stores can
+   * drift apart.
+   */
   now(): number;
 
   /** Calls `callback` once after `delayMs` milliseconds (at least 0; may be a fraction). The result can cancel it. */

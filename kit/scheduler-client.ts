@@ -2,11 +2,11 @@ import type { Peer, Region, Store } from '#kit/wire/meta';
 import type { RegionHeartbeatResponse, StoreStats } from '#kit/wire/scheduler';
 
 /**
- * The interface to the scheduler. The scheduler knows the location of every region, allocates ids and timestamps, and orders
- * regions to move. Both stores and clients use it.
+ * The interface to the scheduler. The scheduler knows the location of every region, allocates ids and timestamps, and
+ * orders regions to move. Both stores and clients use it.
  *
- * Implementations: the scheduler's code behind the simulated network, and gRPC. Every call can be delayed, and can fail with
- * `Unavailable`; it may have taken effect nevertheless. After `close`, every call is rejected with `Stopped`.
+ * Implementations: the scheduler's code behind the simulated network, and gRPC. Every call can be delayed, and can fail
+ * with `Unavailable`; it may have taken effect nevertheless. After `close`, every call is rejected with `Stopped`.
  *
  * The scheduler's information about a region can be outdated: it is the last reported one. The region's epoch decides.
  */
@@ -15,15 +15,15 @@ export interface SchedulerClient {
   allocateId(): Promise<number>;
 
   /**
-   * Allocates a unique timestamp (see `kit/timestamp`). It is greater than every timestamp whose call completed before this
-   * call started, in the whole cluster.
+   * Allocates a unique timestamp (see `kit/timestamp`). It is greater than every timestamp whose call completed before
+   * this call started, in the whole cluster.
    */
   timestamp(): Promise<bigint>;
 
   /**
    * Creates the cluster with its first store.
-   * @returns true if this call created it. False if the cluster already existed, perhaps because of an earlier call whose
-   *   answer was lost; then `store` was not added
+   * @returns true if this call created it. False if the cluster already existed, perhaps because of an earlier call
+   *   whose answer was lost; then `store` was not added
    */
   bootstrap(store: Store): Promise<boolean>;
 
@@ -42,14 +42,14 @@ export interface SchedulerClient {
   allStores(): Promise<Store[]>;
 
   /**
-   * Reports the state of a region. Only the region's leader sends it. Does not wait: a heartbeat can be lost, and the next one
-   * has the same information. The scheduler's answer goes to the handler of `onRegionOrder`.
+   * Reports the state of a region. Only the region's leader sends it. Does not wait: a heartbeat can be lost, and the
+   * next one has the same information. The scheduler's answer goes to the handler of `onRegionOrder`.
    */
   sendRegionHeartbeat(heartbeat: RegionHeartbeat): void;
 
   /**
-   * Sets the handler for the scheduler's orders to regions whose leader is on this store. It replaces an earlier handler.
-   * Orders that arrive while there is no handler are dropped.
+   * Sets the handler for the scheduler's orders to regions whose leader is on this store. It replaces an earlier
+   * handler. Orders that arrive while there is no handler are dropped.
    */
   onRegionOrder(handler: RegionOrderHandler): void;
 
@@ -67,11 +67,15 @@ export interface SchedulerClient {
 
   /**
    * Allocates the ids that a split of `region` needs.
-   * @throws TypeKVError `InvalidArgument` if the scheduler knows a newer epoch of the region, or does not know the region
+   * @throws TypeKVError `InvalidArgument` if the scheduler knows a newer epoch of the region, or does not know the
+   *   region
    */
   askSplit(region: Region): Promise<SplitIds>;
 
-  /** The safe point of garbage collection: versions that only older transactions can read may be removed. 0 if it was never raised. */
+  /**
+   * The safe point of garbage collection: versions that only older transactions can read may be removed. 0 if it was
+   * never raised.
+   */
   gcSafePoint(): Promise<bigint>;
 
   /**
@@ -99,8 +103,8 @@ export interface RegionHeartbeat {
 }
 
 /**
- * Handles an order for the region `regionId`: `changePeer` adds or removes a peer, `transferLeader` transfers the leadership;
- * with neither, there is nothing to do. The order is valid only for the epoch in it. Must not throw.
+ * Handles an order for the region `regionId`: `changePeer` adds or removes a peer, `transferLeader` transfers the
+ * leadership; with neither, there is nothing to do. The order is valid only for the epoch in it. Must not throw.
  */
 export type RegionOrderHandler = (order: RegionHeartbeatResponse) => void;
 

@@ -1,8 +1,8 @@
 import { TypeKVError } from '#kit/errors';
 
 /**
- * The two parts of a cluster timestamp. A timestamp is one 64-bit number: milliseconds since 1970 in the upper 46 bits, a
- * counter within the millisecond in the lower 18 bits. It exceeds 2^53, so it is always a `bigint`.
+ * The two parts of a cluster timestamp. A timestamp is one 64-bit number: milliseconds since 1970 in the upper 46 bits,
+ * a counter within the millisecond in the lower 18 bits. It exceeds 2^53, so it is always a `bigint`.
  */
 export interface TimestampParts {
   /** Milliseconds since 1970: an integer from 0 to 2^46 - 1. */
@@ -29,12 +29,16 @@ export function decomposeTimestamp(timestamp: bigint): TimestampParts {
   if (BigInt.asUintN(64, timestamp) !== timestamp) {
     throw new TypeKVError('InvalidArgument', `a timestamp must be from 0 to 2^64 - 1, not ${timestamp}`);
   }
-  return { physicalMs: Number(timestamp >> LOGICAL_BITS), logical: Number(BigInt.asUintN(Number(LOGICAL_BITS), timestamp)) };
+  return {
+    physicalMs: Number(timestamp >> LOGICAL_BITS),
+    logical: Number(BigInt.asUintN(Number(LOGICAL_BITS), timestamp)),
+  };
 }
 
 /**
- * A timestamp for people: `1141.2` is number 2 of millisecond 1141. A timestamp of millisecond 0, as scripted tests use them, is only its number: `7`.
- * The greatest one is `max`. Of anything else it prints the text: what a solution returns may lack a timestamp.
+ * A timestamp for people: `1141.2` is number 2 of millisecond 1141. A timestamp of millisecond 0, as scripted tests use
+ * them, is only its number: `7`. The greatest one is `max`. Of anything else it prints the text: what a solution
+ * returns may lack a timestamp.
  */
 export function printTimestamp(timestamp: unknown): string {
   if (timestamp === GREATEST) return 'max';

@@ -4,12 +4,12 @@ const Released = bufferOfFirstRelease() as typeof Buffer;
 
 test('a buffer has the methods of Node, and memory of its own', () => {
   const moon = Released.from('moon');
-  expect([moon.toString('hex'), moon.slice(1, 3).toString(), moon.readUInt16BE(0), moon.equals(Buffer.from('moon'))]).toEqual([
-    '6d6f6f6e',
-    'oo',
-    0x6d6f,
-    true,
-  ]);
+  expect([
+    moon.toString('hex'),
+    moon.slice(1, 3).toString(),
+    moon.readUInt16BE(0),
+    moon.equals(Buffer.from('moon')),
+  ]).toEqual(['6d6f6f6e', 'oo', 0x6d6f, true]);
   expect(Released.concat([moon, Released.from([33])]).toString()).toBe('moon!');
   expect([moon, Released.from(moon), Released.alloc(4)].map(({ buffer }) => buffer.byteLength)).toEqual([4, 4, 4]);
 });

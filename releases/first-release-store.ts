@@ -16,8 +16,9 @@ interface Apply {
 }
 
 /**
- * `applyCommitted` of the first release with today's rules: it did not ask `checkApply` whether a command may still take effect, and
- * `applyAdmin` returned the response alone. A command for which this makes a difference is applied alone, the others together.
+ * `applyCommitted` of the first release with today's rules: it did not ask `checkApply` whether a command may still
+ * take effect, and `applyAdmin` returned the response alone. A command for which this makes a difference is applied
+ * alone, the others together.
  */
 export function adaptApplyCommitted({ applyCommitted }: Apply): Apply['applyCommitted'] {
   return async (engine, work) => {
@@ -67,7 +68,9 @@ function answerWith(peer: StorePeer, { index, term }: Entry, response: RaftCmdRe
     outcomeUnknown: () => callback.outcomeUnknown(),
   });
   peer.proposals = peer.proposals.map((proposal) =>
-    proposal.index === index && proposal.term === term ? { ...proposal, callback: answered(proposal.callback) } : proposal,
+    proposal.index === index && proposal.term === term
+      ? { ...proposal, callback: answered(proposal.callback) }
+      : proposal,
   );
 }
 

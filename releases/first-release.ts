@@ -1,6 +1,7 @@
 /**
- * Solutions that were written for commit 09afe4b, the first release. It had lab1 and lab2. Some functions of lab2a had other names, and in
- * lab2 a region never changed. The loader changes the exports of these solutions, so that their files stay as they are.
+ * Solutions that were written for commit 09afe4b, the first release. It had lab1 and lab2. Some functions of lab2a had
+ * other names, and in lab2 a region never changed. The loader changes the exports of these solutions, so that their
+ * files stay as they are.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -36,17 +37,22 @@ function textOf(file: string): string {
 }
 
 /**
- * The exports of a module, for a solution of the first release and for the code that calls it: renamed exports have both names, and functions
- * of the store follow today's rules.
+ * The exports of a module, for a solution of the first release and for the code that calls it: renamed exports have
+ * both names, and functions of the store follow today's rules.
  *
  * @param name `#labs/lab2a/log`
  * @param source the text of the module
  */
 export function adaptExports(name: string, source: string, exports: object): object {
-  const changed = { ...withBothNames(exports, RENAMED_EXPORTS[name] ?? {}), ...withCurrentRules(name, source, exports) };
+  const changed = {
+    ...withBothNames(exports, RENAMED_EXPORTS[name] ?? {}),
+    ...withCurrentRules(name, source, exports),
+  };
   if (Object.keys(changed).length === 0) return exports;
   const members = Object.entries(changed).map(([member, value]) => [member, { value, enumerable: true }]);
-  return Object.freeze(Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(exports), ...Object.fromEntries(members) }));
+  return Object.freeze(
+    Object.defineProperties({}, { ...Object.getOwnPropertyDescriptors(exports), ...Object.fromEntries(members) }),
+  );
 }
 
 type Members = Readonly<Record<string, unknown>>;
@@ -63,6 +69,7 @@ function withBothNames(exports: object, renamed: Readonly<Record<string, string>
 
 function withCurrentRules(name: string, source: string, exports: object): Members {
   // A file that asks `checkApply` was written for a later release.
-  if (name === '#labs/lab2b/apply' && !source.includes('checkApply')) return { applyCommitted: adaptApplyCommitted(exports as never) };
+  if (name === '#labs/lab2b/apply' && !source.includes('checkApply'))
+    return { applyCommitted: adaptApplyCommitted(exports as never) };
   return name === '#labs/lab2c/compact-log' ? { applyCompactLog: adaptApplyCompactLog(exports as never) } : {};
 }

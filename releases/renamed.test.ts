@@ -15,5 +15,9 @@ test('a released name of a benchmark gives the one of today, and other names sta
 });
 
 test('help is a command, as in the first release', () => {
-  expect([['help'], ['help', 'grade'], ['grade', 'help']].map(currentWords)).toEqual([['--help'], ['grade', '--help'], ['grade', 'help']]);
+  expect([['help'], ['help', 'grade'], ['grade', 'help']].map(currentWords)).toEqual([
+    ['--help'],
+    ['grade', '--help'],
+    ['grade', 'help'],
+  ]);
 });

@@ -1,9 +1,13 @@
 /**
- * What a release offers stays valid in every later release: solutions, command lines, fields of results, replay files. This folder is the
- * only place that knows the names of earlier releases. The kit, the stubs and the pages offer today's names only, so new code uses these.
+ * What a release offers stays valid in every later release: solutions, command lines, fields of results, replay files.
+ * This folder is the only place that knows the names of earlier releases. The kit, the stubs and the pages offer
+ * today's names only, so new code uses these.
  */
 
-/** The name of a part's module. Commit 09afe4b writes `#lab1/raw-api` for `#labs/lab1/raw-api`; package.json maps these names, too. */
+/**
+ * The name of a part's module. Commit 09afe4b writes `#lab1/raw-api` for `#labs/lab1/raw-api`; package.json maps these
+ * names, too.
+ */
 export function currentImport(name: string): string {
   return name.replace(/^#(?=lab\d\w*\/)/, '#labs/');
 }
@@ -21,8 +25,8 @@ export function currentBenchmark(name: string): string {
 }
 
 /**
- * The variation of a replay file with today's fields. Commit 09afe4b calls `minimalLatency` `tame`, and lists the operations without
- * the times before which they must not begin.
+ * The variation of a replay file with today's fields. Commit 09afe4b calls `minimalLatency` `tame`, and lists the
+ * operations without the times before which they must not begin.
  */
 export function currentVariation({ tame, ...variation }: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const { operations } = variation;
@@ -50,5 +54,7 @@ export function withReleasedFields(results: Results): Results {
 }
 
 function withReading(test: TestResult): TestResult {
-  return test.failure === undefined ? test : { ...test, failure: { ...test.failure, reading: test.failure.references } };
+  return test.failure === undefined
+    ? test
+    : { ...test, failure: { ...test.failure, reading: test.failure.references } };
 }

@@ -1,4 +1,7 @@
-/** Goal: programs that use MySQL run on this server. Method: the client mysql2 and the library Sequelize, on data in memory. */
+/**
+ * Goal: programs that use MySQL run on this server. Method: the client mysql2 and the library Sequelize, on data in
+ * memory.
+ */
 import { type Connection, createConnection } from 'mysql2/promise';
 import { DataTypes, Sequelize } from 'sequelize';
 
@@ -18,7 +21,13 @@ afterEach(() => Promise.all(connections.splice(0).map((connection) => connection
 afterAll(() => server.stop());
 
 async function connect(): Promise<Connection> {
-  const connection = await createConnection({ host: '127.0.0.1', port, user: 'root', database: 'test', supportBigNumbers: true });
+  const connection = await createConnection({
+    host: '127.0.0.1',
+    port,
+    user: 'root',
+    database: 'test',
+    supportBigNumbers: true,
+  });
   connections.push(connection);
   return connection;
 }
@@ -50,9 +59,13 @@ test.each(METHODS)('mysql2 reads the values that it wrote, with %s', async (meth
     name VARCHAR(20), data VARBINARY(20), nothing INT)`);
   const marks = Object.keys(VALUES).fill('?').join();
   const send = sender(db, method);
-  expect(await send(`INSERT INTO ${method}_values VALUES (${marks})`, Object.values(VALUES))).toMatchObject({ affectedRows: 1 });
+  expect(await send(`INSERT INTO ${method}_values VALUES (${marks})`, Object.values(VALUES))).toMatchObject({
+    affectedRows: 1,
+  });
   expect(await send(`SELECT * FROM ${method}_values WHERE id = ?`, [VALUES.id])).toEqual([VALUES]);
-  expect(await send(`SELECT id FROM ${method}_values WHERE data = ? AND at = ?`, [VALUES.data, VALUES.at])).toHaveLength(1);
+  expect(
+    await send(`SELECT id FROM ${method}_values WHERE data = ? AND at = ?`, [VALUES.data, VALUES.at]),
+  ).toHaveLength(1);
 });
 
 test.each(METHODS)('mysql2 gets errors with their code and SQLSTATE, with %s', async (method) => {
@@ -62,7 +75,11 @@ test.each(METHODS)('mysql2 gets errors with their code and SQLSTATE, with %s', a
   const insert = `INSERT INTO ${method}_errors VALUES (?)`;
   await send(insert, [1]);
   await expect(send(insert, [1])).rejects.toMatchObject({ code: 'ER_DUP_ENTRY', errno: 1062, sqlState: '23000' });
-  await expect(send('SELECT * FROM nix')).rejects.toMatchObject({ code: 'ER_NO_SUCH_TABLE', errno: 1146, sqlState: '42S02' });
+  await expect(send('SELECT * FROM nix')).rejects.toMatchObject({
+    code: 'ER_NO_SUCH_TABLE',
+    errno: 1146,
+    sqlState: '42S02',
+  });
   expect(await send(`SELECT * FROM ${method}_errors`)).toEqual([{ id: 1 }]);
 });
 
@@ -90,7 +107,11 @@ test('Sequelize creates tables, joins them, and rolls a transaction back', async
       name: { type: DataTypes.STRING, allowNull: false, unique: true },
       born: DataTypes.DATEONLY,
     });
-    const Book = sequelize.define('Book', { title: DataTypes.STRING, price: DataTypes.DECIMAL(8, 2), isSold: DataTypes.BOOLEAN });
+    const Book = sequelize.define('Book', {
+      title: DataTypes.STRING,
+      price: DataTypes.DECIMAL(8, 2),
+      isSold: DataTypes.BOOLEAN,
+    });
     Author.hasMany(Book, { as: 'books', foreignKey: 'authorId', constraints: false });
     Book.belongsTo(Author, { as: 'author', foreignKey: 'authorId', constraints: false });
     await sequelize.sync();
@@ -107,7 +128,9 @@ test('Sequelize creates tables, joins them, and rolls a transaction back', async
     expect(found.map((author) => author.toJSON())).toMatchObject([
       { name: 'Ann', born: '1980-02-29', books: [{ title: 'One', price: '9.90', isSold: true }] },
     ]);
-    expect(await Author.findAndCountAll({ include: 'books', limit: 1, order: [['name', 'DESC']], distinct: true })).toMatchObject({
+    expect(
+      await Author.findAndCountAll({ include: 'books', limit: 1, order: [['name', 'DESC']], distinct: true }),
+    ).toMatchObject({
       count: 2,
       rows: [{ name: 'Bob', books: [] }],
     });

@@ -48,7 +48,9 @@ export class SqlServer {
       parse: (sql) => this.node.parse(sql),
       startSession: ({ user, database }) => this.node.session(user, database),
       ...(password !== undefined && { password }),
-      ...(secureContext && { encrypt: () => new TLSSocket(socket, { isServer: true, secureContext }).on('error', () => socket.destroy()) }),
+      ...(secureContext && {
+        encrypt: () => new TLSSocket(socket, { isServer: true, secureContext }).on('error', () => socket.destroy()),
+      }),
     });
     void connection.serve();
   }

@@ -14,7 +14,8 @@ withProtoc('the protocol generator', () => {
 
   beforeEach(() => {
     copy = mkdtempSync(join(tmpdir(), 'typekv-proto-test-'));
-    for (const folder of ['kit/wire', 'cluster/services']) cpSync(join(repository, folder), join(copy, folder), { recursive: true });
+    for (const folder of ['kit/wire', 'cluster/services'])
+      cpSync(join(repository, folder), join(copy, folder), { recursive: true });
   });
 
   afterEach(() => {

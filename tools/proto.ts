@@ -24,8 +24,8 @@ export type ProtoResult =
   | { readonly kind: 'done'; readonly changes: readonly string[] };
 
 /**
- * Generates `kit/wire/gen` (messages, which import no Node API) and `cluster/services/gen` (services, which import grpc-js)
- * from the `.proto` files beside them. The generated code is committed, so that a student needs no protoc.
+ * Generates `kit/wire/gen` (messages, which import no Node API) and `cluster/services/gen` (services, which import
+ * grpc-js) from the `.proto` files beside them. The generated code is committed, so that a student needs no protoc.
  */
 export function generateProto({ check, root = REPOSITORY }: ProtoOptions): ProtoResult {
   const protoc = findProtoc();
@@ -34,7 +34,9 @@ export function generateProto({ check, root = REPOSITORY }: ProtoOptions): Proto
   try {
     const failure = generate(protoc, root, temporary);
     if (failure !== undefined) return { kind: 'failed', message: failure };
-    const changed = generatedFiles(root, temporary).filter((file) => contents(join(root, file)) !== contents(join(temporary, file)));
+    const changed = generatedFiles(root, temporary).filter(
+      (file) => contents(join(root, file)) !== contents(join(temporary, file)),
+    );
     const changes = changed.map((file) => describeChange(file, root, temporary));
     if (!check) for (const file of changed) install(file, root, contents(join(temporary, file)));
     return { kind: 'done', changes };
@@ -45,7 +47,9 @@ export function generateProto({ check, root = REPOSITORY }: ProtoOptions): Proto
 
 function describeChange(file: string, root: string, temporary: string): string {
   if (contents(join(root, file)) === undefined) return `${file} is missing`;
-  return contents(join(temporary, file)) === undefined ? `${file} has no .proto file` : `${file} differs from its .proto file`;
+  return contents(join(temporary, file)) === undefined
+    ? `${file} has no .proto file`
+    : `${file} differs from its .proto file`;
 }
 
 function install(file: string, root: string, content: string | undefined): void {
@@ -54,7 +58,10 @@ function install(file: string, root: string, content: string | undefined): void 
   writeFileSync(join(root, file), content);
 }
 
-/** Writes `<temporary>/kit/wire/gen` and `<temporary>/cluster/services/gen`; returns the error message of protoc, or `undefined`. */
+/**
+ * Writes `<temporary>/kit/wire/gen` and `<temporary>/cluster/services/gen`; returns the error message of protoc, or
+ * `undefined`.
+ */
 function generate(protoc: string, root: string, temporary: string): string | undefined {
   for (const generation of generations(root)) {
     const output = join(temporary, generation.folder, 'gen');
@@ -65,11 +72,16 @@ function generate(protoc: string, root: string, temporary: string): string | und
   const failure = describe(protoc, root, temporary);
   if (failure !== undefined) return failure;
   // ts-proto compares the elements of repeated 64-bit fields as bigints even if they are numbers.
-  replaceInFiles(join(temporary, MESSAGES, 'gen'), 'BigInt.asUintN(64, v) !== v', 'BigInt.asUintN(64, BigInt(v)) !== BigInt(v)');
+  replaceInFiles(
+    join(temporary, MESSAGES, 'gen'),
+    'BigInt.asUintN(64, v) !== v',
+    'BigInt.asUintN(64, BigInt(v)) !== BigInt(v)',
+  );
   const library = 'from "@bufbuild/protobuf/wire";';
   replaceInFiles(join(temporary, MESSAGES, 'gen'), library, `${library}\nimport { nextWriter } from "../next-writer";`);
   replaceInFiles(join(temporary, MESSAGES, 'gen'), 'new BinaryWriter()', 'nextWriter()');
-  // Bytes in a decoded message are views of the decoded bytes. A view of a Buffer is a Buffer, which no interface of ours has.
+  // Bytes in a decoded message are views of the decoded bytes. A view of a Buffer is a Buffer, which no interface of
+  // ours has.
   replaceInFiles(join(temporary, SERVICES, 'gen'), '.decode(value)', '.decode(new Uint8Array(value))');
   return undefined;
 }

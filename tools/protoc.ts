@@ -61,7 +61,10 @@ export function runProtoc(protoc: string, generation: Generation, output: string
   ]);
 }
 
-/** Writes the sources and all files that they import into `output`, as a google.protobuf.FileDescriptorSet. Returns the error message, or `undefined`. */
+/**
+ * Writes the sources and all files that they import into `output`, as a google.protobuf.FileDescriptorSet. Returns the
+ * error message, or `undefined`.
+ */
 export function describeWithProtoc(protoc: string, generation: Generation, output: string): string | undefined {
   return run(protoc, generation, ['--include_imports', `--descriptor_set_out=${output}`]);
 }
@@ -70,7 +73,11 @@ function run(protoc: string, { sources, imports }: Generation, outputOptions: re
   const files = readdirSync(sources)
     .filter((file) => file.endsWith('.proto'))
     .sort();
-  const result = spawnSync(protoc, [...outputOptions, ...[sources, ...imports].map((folder) => `--proto_path=${folder}`), ...files]);
+  const result = spawnSync(protoc, [
+    ...outputOptions,
+    ...[sources, ...imports].map((folder) => `--proto_path=${folder}`),
+    ...files,
+  ]);
   if (result.error !== undefined) return `protoc did not start: ${result.error.message}`;
   return result.status === 0 ? undefined : `protoc failed:\n${result.stderr.toString()}`;
 }

@@ -37,7 +37,8 @@ const browserHost: Plugin = {
   setup({ onLoad }) {
     onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const file = relative(PROJECT_ROOT, path).split(sep).join('/').slice(0, -3);
-      if (file === 'grader/worker/shared-modules') return { contents: sharedModules(PROJECT_ROOT), loader: 'js', resolveDir: PROJECT_ROOT };
+      if (file === 'grader/worker/shared-modules')
+        return { contents: sharedModules(PROJECT_ROOT), loader: 'js', resolveDir: PROJECT_ROOT };
       const counterpart = HOST_FILES[file];
       if (counterpart === undefined) return undefined;
       return {

@@ -21,8 +21,8 @@ export interface DebuggerPrograms {
 export const BUILT = { page: 'debugger-page.js', worker: 'debugger-worker.js' } as const;
 
 /**
- * The scripts of the debugger. They are built at first use, in a few seconds, and kept in `.cache/` under a hash of their sources. The npm package has
- * them built.
+ * The scripts of the debugger. They are built at first use, in a few seconds, and kept in `.cache/` under a hash of
+ * their sources. The npm package has them built.
  */
 export async function debuggerPrograms(): Promise<DebuggerPrograms> {
   if (IS_INSTALLED) return { page: built(BUILT.page), worker: built(BUILT.worker) };
@@ -44,7 +44,10 @@ async function buildPrograms(): Promise<DebuggerPrograms> {
   // Loaded here, because the npm package is without it.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { bundle } = require('./bundle') as typeof BundleFile;
-  const [page, worker] = await Promise.all([bundle('browser/debugger/page/main.ts'), bundle('browser/debugger/worker/worker.ts')]);
+  const [page, worker] = await Promise.all([
+    bundle('browser/debugger/page/main.ts'),
+    bundle('browser/debugger/worker/worker.ts'),
+  ]);
   return { page, worker };
 }
 

@@ -1,6 +1,6 @@
 /**
- * The files that touch the host, and their counterparts in a browser. Everything else is the same code on both. A counterpart exports what the
- * browser's program needs of its file.
+ * The files that touch the host, and their counterparts in a browser. Everything else is the same code on both. A
+ * counterpart exports what the browser's program needs of its file.
  */
 export const HOST_FILES: Readonly<Record<string, string>> = {
   'harness/simulation/yield': 'browser/host/yield',

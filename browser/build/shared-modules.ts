@@ -7,14 +7,16 @@ import { withSlashes } from '#server/system/files';
 const OF_PROCESSES = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.ts$)/;
 
 /**
- * The text of `grader/worker/shared-modules.ts` for a browser, which cannot load a module by a name that it gets at run time: a table of all
- * modules that stores share.
+ * The text of `grader/worker/shared-modules.ts` for a browser, which cannot load a module by a name that it gets at run
+ * time: a table of all modules that stores share.
  */
 export function sharedModules(root: string): string {
   const files = readdirSync(join(root, 'kit'), { recursive: true, encoding: 'utf8' })
     .map((file) => withSlashes(file))
     .sort();
-  const kit = files.filter((file) => file.endsWith('.ts') && !OF_PROCESSES.test(file)).map((file) => `#kit/${file.slice(0, -3)}`);
+  const kit = files
+    .filter((file) => file.endsWith('.ts') && !OF_PROCESSES.test(file))
+    .map((file) => `#kit/${file.slice(0, -3)}`);
   const rows = [...kit, '@bufbuild/protobuf/wire'].map((name) => `  '${name}': () => require('${name}'),`);
   return [
     'const modules = {',

@@ -11,7 +11,9 @@ const TEST = /\.(?:test|bench)\.ts$/;
 /** The TypeScript files of a folder, without tests: path below `folder` with `/` → text. */
 export function sourcesIn(folder: string): Readonly<Record<string, string>> {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
-  const sources = paths.map((path) => path.split(sep).join('/')).filter((path) => path.endsWith('.ts') && !TEST.test(path));
+  const sources = paths
+    .map((path) => path.split(sep).join('/'))
+    .filter((path) => path.endsWith('.ts') && !TEST.test(path));
   return Object.fromEntries(sources.map((path) => [path, decodeText(readFileSync(join(folder, path)))]));
 }
 

@@ -1,4 +1,7 @@
-/** Goal: a student sees the wrong step of a failure, decides something else, and saves the run. Method: the page with real runs, opened from disk. */
+/**
+ * Goal: a student sees the wrong step of a failure, decides something else, and saves the run. Method: the page with
+ * real runs, opened from disk.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +22,10 @@ const FOLDER = '/typekv/labs/lab2a';
 /** A voter does not check whether it has already voted. The text of a student stays text. */
 function mistakenElections(): DebuggedRun {
   const files = sourcesIn(join(PROJECT_ROOT, 'reference', 'lab2a'));
-  const mistaken = files['election.ts']!.replace('state.vote === 0 || state.vote === message.from', 'true /* </script><b>true</b> */');
+  const mistaken = files['election.ts']!.replace(
+    'state.vote === 0 || state.vote === message.from',
+    'true /* </script><b>true</b> */',
+  );
   return {
     testId: 'lab2aa/simulated-elections',
     seed: 1,

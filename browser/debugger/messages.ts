@@ -3,7 +3,10 @@ import type { ClientOperation, Verdict } from '#harness/scenario/verdict';
 import type { RunVariation } from '#harness/scenario/context';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 
-/** What the debugger shows: a run of a graded test. The command writes it into the page, and the page sends it to the worker. */
+/**
+ * What the debugger shows: a run of a graded test. The command writes it into the page, and the page sends it to the
+ * worker.
+ */
 export interface DebuggedRun {
   readonly testId: string;
   readonly seed: number;
@@ -16,8 +19,9 @@ export interface DebuggedRun {
 }
 
 /**
- * From the page to the worker. The worker keeps no branches: each question has the whole list of decisions, so the page can go back, try something
- * else, and compare. The answer has the number of the question. A new question ends the one that is still running.
+ * From the page to the worker. The worker keeps no branches: each question has the whole list of decisions, so the page
+ * can go back, try something else, and compare. The answer has the number of the question. A new question ends the one
+ * that is still running.
  */
 export type ToDebugger = { readonly question: number } & Question;
 
@@ -29,12 +33,20 @@ export type Question =
   /** Continues after `step` events until something has happened, or the run ends. Answer: `moment`. */
   | ({ readonly kind: 'until'; readonly step: number; readonly goal: Goal } & Place)
   /**
-   * No timer of another store expires, and no client sends a request, until this store is a candidate or leader. Answer: `moment` with the decisions
-   * about it.
+   * No timer of another store expires, and no client sends a request, until this store is a candidate or leader.
+   * Answer: `moment` with the decisions about it.
    */
   | ({ readonly kind: 'election'; readonly step: number; readonly actor: string; readonly role: ElectedRole } & Place)
-  /** Searches for the smallest number of further decisions that lead to a violation. Answers: `working`, then `searched`. */
-  | { readonly kind: 'search'; readonly step: number; readonly decisions: readonly DecisionAt[]; readonly maxRuns: number }
+  /**
+   * Searches for the smallest number of further decisions that lead to a violation. Answers: `working`, then
+   * `searched`.
+   */
+  | {
+      readonly kind: 'search';
+      readonly step: number;
+      readonly decisions: readonly DecisionAt[];
+      readonly maxRuns: number;
+    }
   /** Answer: `saved`. */
   | { readonly kind: 'save'; readonly decisions: readonly DecisionAt[] };
 
@@ -65,7 +77,10 @@ export type FromDebugger = { readonly question: number } & Answer;
 export type Answer =
   | Opened
   | Moment
-  /** Sent several times per second until the answer is ready: the number of events that were repeated, or the number of runs of a search. */
+  /**
+   * Sent several times per second until the answer is ready: the number of events that were repeated, or the number of
+   * runs of a search.
+   */
   | { readonly kind: 'working'; readonly done: number }
   | Searched
   | Saved
@@ -116,7 +131,10 @@ export interface Moment {
   /** What can happen next, the earliest first. It runs if nobody decides. */
   readonly pending: readonly PendingEvent[];
   readonly stores: readonly StoreState[];
-  /** The stores before the last event: mark the differences. Empty in an answer to `until` and `election`: ask for them with `show`. */
+  /**
+   * The stores before the last event: mark the differences. Empty in an answer to `until` and `election`: ask for them
+   * with `show`.
+   */
   readonly before: readonly StoreState[];
   readonly links: readonly LinkState[];
   /** Offers that concern everything: heal. */
@@ -133,8 +151,8 @@ export interface StepEvent extends ReportEvent {
 }
 
 /**
- * The line of the student's code that sent a message, made a write, or opened or closed a reader: `labs/lab2b/peer.ts:81`. Without a number: it tried
- * to send the message with which the run ends.
+ * The line of the student's code that sent a message, made a write, or opened or closed a reader:
+ * `labs/lab2b/peer.ts:81`. Without a number: it tried to send the message with which the run ends.
  */
 export interface ActingLine {
   readonly actor: string;
@@ -155,7 +173,10 @@ export interface Offer {
 }
 
 export interface PendingEvent {
-  /** Names the event in decisions. Only the first event of each channel can be chosen: `store 1 → store 2`, `store 2 timer`. */
+  /**
+   * Names the event in decisions. Only the first event of each channel can be chosen: `store 1 → store 2`,
+   * `store 2 timer`.
+   */
   readonly id: string;
   /** `test`: a step of the test itself. It has no lane. */
   readonly kind: 'message' | 'disk' | 'timer' | 'test';

@@ -22,7 +22,8 @@ export async function figureFiles(scene: Scene): Promise<ReadonlyMap<string, str
   const code = referenceCode();
   const packer = new Packer();
   const runs: PackedRun[] = [];
-  for (const script of scene.recordings) runs.push({ label: script.label, rows: packer.pack(await record(scene, code, script)) });
+  for (const script of scene.recordings)
+    runs.push({ label: script.label, rows: packer.pack(await record(scene, code, script)) });
   const recording: Recording = { speed: scene.speed, runs, words: packer.list };
   return new Map([
     [`${scene.name}.svg`, stillPicture(scene, recording)],
@@ -49,5 +50,6 @@ function referenceCode(): CodeSource {
 /** Writes the pictures and recordings of today into `docs/figures/`. */
 export async function updateFigures(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  for (const scene of SCENES) for (const [name, text] of await figureFiles(scene)) writeFileSync(join(folder, name), text);
+  for (const scene of SCENES)
+    for (const [name, text] of await figureFiles(scene)) writeFileSync(join(folder, name), text);
 }

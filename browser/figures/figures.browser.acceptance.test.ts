@@ -1,4 +1,7 @@
-/** Goal: a figure of a page is a running system that a reader can change. Method: the page in a headless Chromium, opened from disk. */
+/**
+ * Goal: a figure of a page is a running system that a reader can change. Method: the page in a headless Chromium,
+ * opened from disk.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,7 +31,8 @@ describeInBrowser('the figures', () => {
     writeFileSync(join(folder, 'recorded.js'), recorded!);
     writeFileSync(join(folder, 'figure-worker.js'), `figureProgram = ${JSON.stringify(worker!)};`);
     const figures = SCENES.map(
-      ({ name, spanMs }) => `<figure data-simulation="${name}" data-span-ms="${spanMs}"><div class="picture"></div></figure>`,
+      ({ name, spanMs }) =>
+        `<figure data-simulation="${name}" data-span-ms="${spanMs}"><div class="picture"></div></figure>`,
     );
     for (const kind of ['live', 'recorded']) {
       const script = `<script src="${kind}.js" data-assets="."></script>`;
@@ -89,7 +93,10 @@ describeInBrowser('the figures', () => {
   test('without the reference, a figure plays the recorded answers to its question', async () => {
     mkdirSync(join(folder, 'recordings'));
     const recording = readFileSync(join(PROJECT_ROOT, 'docs', 'figures', 'leader-dies.json'), 'utf8');
-    writeFileSync(join(folder, 'recordings', 'leader-dies.js'), `globalThis.figureRecordings = { 'leader-dies': ${recording} };`);
+    writeFileSync(
+      join(folder, 'recordings', 'leader-dies.js'),
+      `globalThis.figureRecordings = { 'leader-dies': ${recording} };`,
+    );
     await page.goto(pathToFileURL(join(folder, 'recorded.html')).href);
     const figure = page.locator('[data-simulation="leader-dies"]');
     await figure.getByText('Run it').press('Enter');

@@ -37,7 +37,13 @@ export class LiveRun implements Stage {
     const { scene, code, seed, pace } = options;
     this.shown = new ShownEvents(scene);
     const choices = new SeededChoices(seed, scene.name);
-    this.simulation = new Simulation({ choices, trace: this.trace, maxEvents: Infinity, maxMilliseconds: Infinity, pace });
+    this.simulation = new Simulation({
+      choices,
+      trace: this.trace,
+      maxEvents: Infinity,
+      maxMilliseconds: Infinity,
+      pace,
+    });
     this.context = new ScenarioContext({
       simulation: this.simulation,
       kinds: [],
@@ -80,7 +86,12 @@ export class LiveRun implements Stage {
 
   frame(now: number): Frame {
     const events = this.shown.filter(reportEvents(this.trace.takeEvents()));
-    const buttons = this.buttons.map(({ id, label, actor, canPress }) => ({ id, label: label(), actor, canPress: canPress?.() ?? true }));
+    const buttons = this.buttons.map(({ id, label, actor, canPress }) => ({
+      id,
+      label: label(),
+      actor,
+      canPress: canPress?.() ?? true,
+    }));
     const presses = this.presses.slice(this.shownPresses);
     this.shownPresses = this.presses.length;
     return { now: Math.max(now, this.now), events, presses, boxes: this.boxes(), buttons, end: this.end };

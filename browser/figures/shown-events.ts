@@ -18,7 +18,8 @@ export class ShownEvents {
     if (kind === 'status') return data['region'] === this.scene.region;
     const number = Number(data['message']);
     if (kind === 'send') {
-      const isOmitted = this.scene.omits?.({ from: actor, to: String(data['to']), type: String(data['type']) }) ?? false;
+      const isOmitted =
+        this.scene.omits?.({ from: actor, to: String(data['to']), type: String(data['type']) }) ?? false;
       if (isOmitted) this.omitted.add(number);
       return !isOmitted;
     }

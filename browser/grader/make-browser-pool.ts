@@ -10,6 +10,10 @@ import { WebWorker } from './web-worker';
  * @param script the address of the program of `browser/worker/worker.ts`
  * @param files the solution and the given code, by path
  */
-export function makeBrowserPool(script: string, files: Readonly<Record<string, string>>, size = navigator.hardwareConcurrency): GradePool {
+export function makeBrowserPool(
+  script: string,
+  files: Readonly<Record<string, string>>,
+  size = navigator.hardwareConcurrency,
+): GradePool {
   return new WorkerPool<GradeTask, number, TaskResult>(() => new WebWorker(() => new Worker(script), files), size);
 }

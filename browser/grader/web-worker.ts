@@ -17,8 +17,9 @@ const WATCHED_SECONDS_MAX = 6;
 /**
  * One worker of the page. It has no CPU budget, because a page cannot measure CPU time.
  *
- * A thread that does not pause cannot be asked where it is. So a second thread, the probe, runs the same task with code that watches its
- * loops. The first thread continues meanwhile, and has its whole time limit. Most tasks pause, and their code is not slowed down.
+ * A thread that does not pause cannot be asked where it is. So a second thread, the probe, runs the same task with code
+ * that watches its loops. The first thread continues meanwhile, and has its whole time limit. Most tasks pause, and
+ * their code is not slowed down.
  */
 export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   gone = false;
@@ -56,7 +57,10 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
     this.thread.send({ kind: 'files', files });
   }
 
-  /** @param spinSeconds below the default if the grade has already found an endless loop. Then the task watches its loops from the start */
+  /**
+   * @param spinSeconds below the default if the grade has already found an endless loop. Then the task watches its
+   *   loops from the start
+   */
   run(
     task: GradeTask,
     onProgress: (progress: number) => void,

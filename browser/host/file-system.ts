@@ -42,7 +42,9 @@ export function readdirSync(folder: string, options: { readonly withFileTypes: t
 export function readdirSync(folder: string, options?: { readonly withFileTypes: true }): string[] | Entry[] {
   const names = [...namesIn(folder)];
   if (names.length === 0) throw new Error(`There is no folder ${folder}.`);
-  return options === undefined ? names : names.map((name) => ({ name, isDirectory: () => !files.has(`${folder}/${name}`) }));
+  return options === undefined
+    ? names
+    : names.map((name) => ({ name, isDirectory: () => !files.has(`${folder}/${name}`) }));
 }
 
 function namesIn(folder: string): ReadonlySet<string> {

@@ -21,7 +21,8 @@ export function evaluate(file: string, expression: string): unknown {
   // An indirect call, so that the code sees only global names.
   const evaluateGlobally = eval;
   if (round !== undefined) {
-    const code = `(function (typekvRound) { return ${withRounds(expression, 'typekvRound()')}\n})\n//# sourceURL=${file}`;
+    const code =
+      `(function (typekvRound) { return ${withRounds(expression, 'typekvRound()')}\n})\n` + `//# sourceURL=${file}`;
     return (evaluateGlobally(code) as (called: () => void) => unknown)(round);
   }
   return evaluateGlobally(`${expression}\n//# sourceURL=${file}`) as unknown;
@@ -57,14 +58,17 @@ function compile(file: string, source: string): string {
 }
 
 /**
- * Imported functions are called as by other compilers, `(0, _rawapi.rawScan)(…)` instead of `_rawapi.rawScan.call(void 0, …)`: if there is
- * no such function, the browser's error names it.
+ * Imported functions are called as by other compilers, `(0, _rawapi.rawScan)(…)` instead of
+ * `_rawapi.rawScan.call(void 0, …)`: if there is no such function, the browser's error names it.
  */
 function withPlainCalls(code: string): string {
   return code.replace(/(\b_\w+\.\w+)\.call\(void 0, /g, '(0, $1)(       ');
 }
 
-/** Stacks name the places in the code that runs. A place in it is taken for the place in the source: the lines are equal. */
+/**
+ * Stacks name the places in the code that runs. A place in it is taken for the place in the source: the lines are
+ * equal.
+ */
 export function originalPlaces(): (place: CodePlace) => CodePlace | undefined {
   return (place) => place;
 }

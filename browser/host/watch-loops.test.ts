@@ -11,7 +11,9 @@ sum`;
 
 test('code with calls in its loops has the same result, and each round of each loop is a call', () => {
   let rounds = 0;
-  const run = new Function('round', `return eval(${JSON.stringify(withRounds(CODE, 'round()'))})`) as (round: () => void) => number;
+  const run = new Function('round', `return eval(${JSON.stringify(withRounds(CODE, 'round()'))})`) as (
+    round: () => void,
+  ) => number;
   expect(run(() => void rounds++)).toBe(13);
   expect(rounds).toBe(2 + 4 + 1 + 3 + 1 + 1);
 });

@@ -3,7 +3,9 @@ import type { Node } from 'acorn';
 import { LOOPS, childrenOf, parseCode } from '#grader/run/explain/find-loop';
 import type { StackFrame } from '#harness/workers/pool/protocol';
 
-/** Code that does not pause for this time is in a loop. Real time: the thread runs only code that was stopped before. */
+/**
+ * Code that does not pause for this time is in a loop. Real time: the thread runs only code that was stopped before.
+ */
 const SPIN_MS = 2_000;
 const PAUSE_CHECK_MS = 100;
 /** The clock is read once in so many rounds. */
@@ -21,7 +23,8 @@ export function withRounds(code: string, call: string): string {
     childrenOf(node).forEach(visit);
   };
   visit(parseCode(code));
-  // Stable: what an outer loop inserts at a place comes before the text of an inner one, except for an end, which has no order.
+  // Stable: what an outer loop inserts at a place comes before the text of an inner one, except for an end, which has
+  // no order.
   insertions.sort(([left], [right]) => left - right);
   let result = '';
   let end = 0;
@@ -33,8 +36,8 @@ export function withRounds(code: string, call: string): string {
 }
 
 /**
- * A function for `withRounds` that reports once where the code is if it does not pause. Nobody outside can see where a thread of a browser is, but the
- * thread can send a message while it spins.
+ * A function for `withRounds` that reports once where the code is if it does not pause. Nobody outside can see where a
+ * thread of a browser is, but the thread can send a message while it spins.
  */
 export function spinReporter(report: (stack: readonly StackFrame[]) => void): () => void {
   let pausedAt = performance.now();
@@ -55,6 +58,8 @@ const OTHER_FRAME = /^(?<name>[^@]*)@(?<file>.+?):(?<line>\d+):(?<column>\d+)$/;
 export function readStack(stack: string): readonly StackFrame[] {
   return stack.split('\n').flatMap((text) => {
     const { name, file, line, column } = (CHROMIUM_FRAME.exec(text) ?? OTHER_FRAME.exec(text))?.groups ?? {};
-    return file === undefined ? [] : [{ name: name || '(anonymous)', file, line: Number(line), column: Number(column) }];
+    return file === undefined
+      ? []
+      : [{ name: name || '(anonymous)', file, line: Number(line), column: Number(column) }];
   });
 }

@@ -15,14 +15,15 @@ function message(): Promise<void> {
 const { scheduler } = globalThis as { readonly scheduler?: { yield?(): Promise<void> } };
 
 /** Once per event, so it is a large part of the time of a run. */
-export const microtasksDone: () => Promise<void> = scheduler?.yield === undefined ? message : scheduler.yield.bind(scheduler);
+export const microtasksDone: () => Promise<void> =
+  scheduler?.yield === undefined ? message : scheduler.yield.bind(scheduler);
 
 let reportRejection: (reason: unknown) => void = () => undefined;
 const rejections: unknown[] = [];
 
 /**
- * Calls `report` for the promises that were rejected and that nothing awaited. As in Node, it is called in a turn of the host, and not at
- * some event before.
+ * Calls `report` for the promises that were rejected and that nothing awaited. As in Node, it is called in a turn of
+ * the host, and not at some event before.
  */
 export function onUnhandledRejection(report: (reason: unknown) => void): void {
   reportRejection = report;

@@ -40,7 +40,10 @@ export class BothHosts {
     const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id), ...seeds }));
     const runs = await runTests(this.node, folders, planned, { confirm });
     // As it crosses the border of a page.
-    return { node: runs.map((run) => structuredClone(resultOf(run))), browser: await this.browser.grade(folder, tests, { confirm }) };
+    return {
+      node: runs.map((run) => structuredClone(resultOf(run))),
+      browser: await this.browser.grade(folder, tests, { confirm }),
+    };
   }
 
   /** The run that is known to kill a mutant. @param name `lab1/group-commit-early` */

@@ -19,13 +19,20 @@ const HOME = '/typekv';
 
 export interface BrowserGrader {
   /** @param folder of the solution, which has a folder for each part */
-  grade(folder: string, tests: readonly PlannedSeeds[], options?: { readonly confirm: boolean }): Promise<readonly GradingResult[]>;
+  grade(
+    folder: string,
+    tests: readonly PlannedSeeds[],
+    options?: { readonly confirm: boolean },
+  ): Promise<readonly GradingResult[]>;
   close(): Promise<void>;
 }
 
 /** A page in Chromium, opened from disk, that grades with the same code as the command line. */
 export async function startBrowserGrader(): Promise<BrowserGrader> {
-  const [program, page] = await Promise.all([bundle('browser/worker/worker.ts'), bundle('browser/testing/grading-page.ts')]);
+  const [program, page] = await Promise.all([
+    bundle('browser/worker/worker.ts'),
+    bundle('browser/testing/grading-page.ts'),
+  ]);
   const home = mkdtempSync(join(tmpdir(), 'typekv-browser-'));
   const browser = await chromium.launchPersistentContext(join(home, 'profile'), CHROMIUM);
   writeFileSync(join(home, 'page.js'), page);
@@ -33,7 +40,8 @@ export async function startBrowserGrader(): Promise<BrowserGrader> {
   const tab = await browser.newPage();
   await tab.goto(pathToFileURL(join(home, 'page.html')).href);
   return {
-    grade: (folder, tests, { confirm } = { confirm: false }) => gradeIn(tab, { ...solutionIn(folder), program, tests, confirm }),
+    grade: (folder, tests, { confirm } = { confirm: false }) =>
+      gradeIn(tab, { ...solutionIn(folder), program, tests, confirm }),
     async close() {
       await browser.close();
       rmSync(home, { recursive: true, force: true });
@@ -43,7 +51,8 @@ export async function startBrowserGrader(): Promise<BrowserGrader> {
 
 function gradeIn(tab: Page, request: GradingRequest): Promise<readonly GradingResult[]> {
   return tab.evaluate(
-    (asked) => (globalThis as unknown as { gradeTests(asked: GradingRequest): Promise<GradingResult[]> }).gradeTests(asked),
+    (asked) =>
+      (globalThis as unknown as { gradeTests(asked: GradingRequest): Promise<GradingResult[]> }).gradeTests(asked),
     request,
   );
 }

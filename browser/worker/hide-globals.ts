@@ -1,6 +1,6 @@
 /**
- * Removes the names that only a browser has, such as `name` and `close`: a solution that forgot to declare one of them fails as in Node. The
- * rest of the program keeps what it has imported before.
+ * Removes the names that only a browser has, such as `name` and `close`: a solution that forgot to declare one of them
+ * fails as in Node. The rest of the program keeps what it has imported before.
  */
 export function hideGlobals(): void {
   for (
@@ -8,7 +8,8 @@ export function hideGlobals(): void {
     owner !== null && owner !== Object.prototype;
     owner = Object.getPrototypeOf(owner) as object | null
   ) {
-    for (const name of Object.getOwnPropertyNames(owner)) if (BROWSER_ONLY.has(name)) Reflect.deleteProperty(owner, name);
+    for (const name of Object.getOwnPropertyNames(owner))
+      if (BROWSER_ONLY.has(name)) Reflect.deleteProperty(owner, name);
   }
 }
 

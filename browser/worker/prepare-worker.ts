@@ -5,7 +5,10 @@ import { onUnhandledRejection } from '#browser/host/yield';
 
 import { hideGlobals } from './hide-globals';
 
-/** Makes this thread a place where solutions run: they can change nothing that others use, and their failures end their run. */
+/**
+ * Makes this thread a place where solutions run: they can change nothing that others use, and their failures end their
+ * run.
+ */
 export function prepareWorker(): void {
   const listen = addEventListener;
   lockDown();

@@ -71,7 +71,13 @@ function regions(): Region[] {
   return Array.from({ length: REGIONS }, (_, i) => {
     const { peers, ...whole } = wholeRegion(STORES);
     const [startKey, endKey] = [i === 0 ? EMPTY_BYTES : keyOf(i), i === REGIONS - 1 ? EMPTY_BYTES : keyOf(i + 1)];
-    return { ...whole, id: i + 1, startKey, endKey, peers: peers.map(({ storeId }) => ({ id: (i + 1) * 10 + storeId, storeId })) };
+    return {
+      ...whole,
+      id: i + 1,
+      startKey,
+      endKey,
+      peers: peers.map(({ storeId }) => ({ id: (i + 1) * 10 + storeId, storeId })),
+    };
   });
 }
 

@@ -15,7 +15,10 @@ export interface StoreSimulationFigures {
   readonly operationsPerSecond: number;
 }
 
-/** The reference on 5 stores with 5 clients in a closed loop, under swarm faults, with the trace hash and all invariants. */
+/**
+ * The reference on 5 stores with 5 clients in a closed loop, under swarm faults, with the trace hash and all
+ * invariants.
+ */
 export async function storeSimulation(): Promise<StoreSimulationFigures> {
   let operations = 0;
   let events = 0;

@@ -12,12 +12,20 @@ import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 const SEEDS = 10;
 const UNTIL_MS = 3_000;
 
-/** Committed transactions per second of wall time: 3 stores with 4 regions, 5 clients in a closed loop, with the trace hash and all invariants. */
+/**
+ * Committed transactions per second of wall time: 3 stores with 4 regions, 5 clients in a closed loop, with the trace
+ * hash and all invariants.
+ */
 export async function transactionsPerSecond(): Promise<number> {
   let committed = 0;
   const seconds = await run(SEEDS, async (context) => {
     const cluster = await startTransactions(context, { stores: 3, bounds: ['e', 'm', 't'] });
-    const workload = new TransactionWorkload(context, cluster, { clients: 5, untilMs: UNTIL_MS, kinds: ALL_KINDS, everyMs: 0 });
+    const workload = new TransactionWorkload(context, cluster, {
+      clients: 5,
+      untilMs: UNTIL_MS,
+      kinds: ALL_KINDS,
+      everyMs: 0,
+    });
     await workload.open();
     await workload.run();
     committed += cluster.log.transactions.filter(({ status }) => status === 'committed').length;
@@ -50,21 +58,35 @@ export async function commitLatencies(): Promise<CommitLatency[]> {
   for (const [protocol, options] of Object.entries(PROTOCOLS)) {
     for (const regions of options.usesOnePhaseCommit === true ? [1] : [1, 2]) {
       let roundTrips = 0;
-      await run(1, async (context) => void (roundTrips = await latencyOf(context, options, ['a', 'z'].slice(0, regions))));
+      await run(
+        1,
+        async (context) => void (roundTrips = await latencyOf(context, options, ['a', 'z'].slice(0, regions))),
+      );
       latencies.push({ protocol, regions, roundTrips });
     }
   }
   return latencies;
 }
 
-async function latencyOf(context: ScenarioContext, options: TransactionCluster['options'], keys: readonly string[]): Promise<number> {
+async function latencyOf(
+  context: ScenarioContext,
+  options: TransactionCluster['options'],
+  keys: readonly string[],
+): Promise<number> {
   const { simulation } = context;
   const config = { tickMs: 500, hibernateTicks: 0 };
-  const cluster = await startTransactions(context, { stores: 3, bounds: ['m'], config, options: { lockTtlMs: 60_000, ...options } });
+  const cluster = await startTransactions(context, {
+    stores: 3,
+    bounds: ['m'],
+    config,
+    options: { lockTtlMs: 60_000, ...options },
+  });
   const session = new TransactionSession(context, cluster);
   let number = 0;
   const write = (): Promise<unknown> =>
-    session.run({ what: 'write', number: ++number }, async (transaction) => keys.forEach((key) => transaction.put(key, '1')));
+    session.run({ what: 'write', number: ++number }, async (transaction) =>
+      keys.forEach((key) => transaction.put(key, '1')),
+    );
   // The first one looks up the regions and their leaders.
   await write();
   const latencies: number[] = [];
@@ -85,7 +107,14 @@ async function run(seeds: number, scenario: (context: ScenarioContext) => Promis
   const network = seeds === 1 ? { latencyMin: latency, latencyMax: latency } : STORE_DEFAULTS.network;
   const begun = process.hrtime.bigint();
   for (let seed = 1; seed <= seeds; seed++) {
-    const test = { ...STORE_DEFAULTS, maxMilliseconds: 600_000, id: 'bench transactions', faults: [], network, run: scenario };
+    const test = {
+      ...STORE_DEFAULTS,
+      maxMilliseconds: 600_000,
+      id: 'bench transactions',
+      faults: [],
+      network,
+      run: scenario,
+    };
     const { failure } = await runScenario(test, { seed, code, keepEvents: false });
     if (failure !== undefined) throw new Error(`seed ${seed}: ${failure.message}`);
   }

@@ -41,7 +41,9 @@ export interface ChangefeedFlags extends ClusterPlace {
 /** The maximum time to find out that no store can be reached, in milliseconds. */
 const CONNECT_MS = 2_000;
 
-const COPY_AGAIN = `Begin again with an empty cluster, an export and an import. Read: ${pagePaths('docs/cluster.md#copy-a-cluster')}`;
+const COPY_AGAIN =
+  'Begin again with an empty cluster, an export and an import. Read: ' +
+  `${pagePaths('docs/cluster.md#copy-a-cluster')}`;
 
 /** Prints the changes of a cluster, or copies them into another one, until the process is told to stop. */
 export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
@@ -50,11 +52,15 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
     const client = new ClusterClient(await find(place, name));
     clients.push(client);
     if (await client.connection.reachesAny(CONNECT_MS)) return client;
-    throw new UsageError(`No store of the cluster ${name} can be reached. If it does not run, start it with npx typekv cluster.`);
+    throw new UsageError(
+      `No store of the cluster ${name} can be reached. If it does not run, start it with npx typekv cluster.`,
+    );
   };
   try {
     const source = await open(flags, flags.address ?? flags.directory);
-    return await (flags.copyTo === undefined ? print(source, flags) : copy(source, await open(placeOf(flags), flags.copyTo), flags));
+    return await (flags.copyTo === undefined
+      ? print(source, flags)
+      : copy(source, await open(placeOf(flags), flags.copyTo), flags));
   } catch (error) {
     if (error instanceof NoTransactions) throw new UsageError(`A change feed needs transactions: ${error.message}.`);
     // An error of the reader is of another instance of its class.
@@ -62,10 +68,12 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
     const { message } = error as Error;
     printError(`The feed cannot continue: ${message}.`);
     const { safePoint } = error as Partial<PositionTooOld>;
-    if (safePoint !== undefined) printError(flags.copyTo === undefined ? `To leave them out, begin with --from ${safePoint}.` : COPY_AGAIN);
+    if (safePoint !== undefined)
+      printError(flags.copyTo === undefined ? `To leave them out, begin with --from ${safePoint}.` : COPY_AGAIN);
     if (message.includes('not implemented yet'))
       printError(
-        `The stores run a solution without lab6c. Start the cluster again ${hasReferenceOf(['lab6c']) ? 'with --assume lab6c, or ' : ''}when you have written it.`,
+        'The stores run a solution without lab6c. Start the cluster again ' +
+          `${hasReferenceOf(['lab6c']) ? 'with --assume lab6c, or ' : ''}when you have written it.`,
       );
     return EXIT.failed;
   } finally {
@@ -80,7 +88,9 @@ async function find(place: ClusterPlace, name: string): Promise<ReachableCluster
   } catch (error) {
     throw error instanceof ClusterError || error instanceof Unavailable ? new UsageError(error.message) : error;
   }
-  throw new UsageError(`There is no cluster in ${name}. Start one with npx typekv cluster, or name its directory with --directory.`);
+  throw new UsageError(
+    `There is no cluster in ${name}. Start one with npx typekv cluster, or name its directory with --directory.`,
+  );
 }
 
 /** The other cluster has the same certificates and token, if any. */
@@ -100,7 +110,10 @@ async function print(source: ClusterClient, flags: ChangefeedFlags): Promise<Exi
 
 async function copy(source: ClusterClient, other: ClusterClient, flags: ChangefeedFlags): Promise<ExitCode> {
   const name = `${await clusterName(source.transactions({ keyPrefix: EMPTY_BYTES }))}/${flags.prefix ?? ''}`;
-  const target = new ClusterTarget(other.transactions({ keyPrefix: EMPTY_BYTES, origin: COPY_ORIGIN, usesOnePhaseCommit: true }), name);
+  const target = new ClusterTarget(
+    other.transactions({ keyPrefix: EMPTY_BYTES, origin: COPY_ORIGIN, usesOnePhaseCommit: true }),
+    name,
+  );
   const from = laterOf(await target.position(), flags.from) ?? 0n;
   const feed = await feedOf(source, { range: rangeOf(flags), from, flags: { ...flags, skipCopies: true } });
   return follow(feed, copier(target, flags.solution));

@@ -10,7 +10,10 @@ import { Unavailable } from '#kit/unavailable';
 const IDLE_MS = 5_000;
 const RETRY_MS = 500;
 
-/** Applies changes to another cluster. If it does not answer, the same changes are applied again: the target knows which of them it has. */
+/**
+ * Applies changes to another cluster. If it does not answer, the same changes are applied again: the target knows which
+ * of them it has.
+ */
 export function copier(target: ClusterTarget, solution: string): (found: ResolvedChanges) => Promise<void> {
   const { folders } = findParts(solution, ['lab6c'], 'A copier');
   const { load } = loadModules(folders, [], printError);

@@ -42,12 +42,15 @@ function checkRows(check: () => void): void {
     check();
   } catch (error) {
     if ((error as Error).name !== 'SqlError') throw error;
-    throw new UsageError('The SQL tables of this cluster were created with another solution of lab6a. Name it with --solution.');
+    throw new UsageError(
+      'The SQL tables of this cluster were created with another solution of lab6a. Name it with --solution.',
+    );
   }
 }
 
 /**
- * Prints the changes of a SQL table as rows: `{"table":"test.users","row":{"id":1},"timestamp":"…"}`. Of a deleted row, `deleted` has the last values. They are
+ * Prints the changes of a SQL table as rows:
+ * `{"table":"test.users","row":{"id":1},"timestamp":"…"}`. Of a deleted row, `deleted` has the last values. They are
  * null if they are not known any more: then `key` has the stored key.
  */
 export class TableRows implements ChangeLines {
@@ -93,7 +96,9 @@ export class TableRows implements ChangeLines {
 
   private show(bytes: Uint8Array): Readonly<Record<string, unknown>> {
     const row = this.read(this.table, bytes);
-    const columns = this.table.columns.flatMap(({ name, state }, id) => (state === 'public' ? [[name, jsonOf(row[id]!)] as const] : []));
+    const columns = this.table.columns.flatMap(({ name, state }, id) =>
+      state === 'public' ? [[name, jsonOf(row[id]!)] as const] : [],
+    );
     return Object.fromEntries(columns);
   }
 }

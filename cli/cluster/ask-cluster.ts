@@ -6,9 +6,18 @@ export interface ActionFlags {
   readonly json?: boolean;
 }
 
-/** Calls the API of the cluster that runs in the directory. @throws UsageError if none does; ClusterError if it refuses */
-export async function askCluster<Result>({ directory }: ActionFlags, method: 'GET' | 'POST', path: string): Promise<Result> {
+/**
+ * Calls the API of the cluster that runs in the directory.
+ * @throws UsageError if none does; ClusterError if it refuses
+ */
+export async function askCluster<Result>(
+  { directory }: ActionFlags,
+  method: 'GET' | 'POST',
+  path: string,
+): Promise<Result> {
   const result = await callCluster<Result>(directory, method, path);
   if (result !== undefined) return result;
-  throw new UsageError(`No cluster runs in ${directory}. Start one with npx typekv cluster, or name its directory with --directory.`);
+  throw new UsageError(
+    `No cluster runs in ${directory}. Start one with npx typekv cluster, or name its directory with --directory.`,
+  );
 }

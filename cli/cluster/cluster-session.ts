@@ -117,10 +117,13 @@ export class ClusterSession {
   async run(): Promise<ExitCode> {
     const ended = new Promise<ExitCode>((resolve) => (this.end = resolve));
     const interrupt = (): void => this.end(EXIT.pass);
-    // Not `once`: npm also passes on an interrupt that the terminal has sent already. The second one must not end the process.
+    // Not `once`: npm also passes on an interrupt that the terminal has sent already. The second one must not end the
+    // process.
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
     const { size } = this.cluster.addresses;
-    print(`Starting ${quantity(size, 'store')} with the code of ${this.flags.solution}, data in ${this.flags.directory} …`);
+    print(
+      `Starting ${quantity(size, 'store')} with the code of ${this.flags.solution}, data in ${this.flags.directory} …`,
+    );
     const starting = this.start();
     const code = await Promise.race([ended, starting]);
     return this.stop(code ?? (await ended));
@@ -149,7 +152,10 @@ export class ClusterSession {
         NO_LEADER_MS,
         () =>
           this.leader === undefined &&
-          print(`No store has become leader in ${NO_LEADER_MS / 1000} s. Still waiting; until then, no request is answered.`),
+          print(
+            `No store has become leader in ${NO_LEADER_MS / 1000} s. Still waiting; ` +
+              'until then, no request is answered.',
+          ),
       );
     return undefined;
   }
@@ -160,7 +166,10 @@ export class ClusterSession {
     this.later(NEWS_MS, () => this.printNews());
     const status = await waitForOthers(this.cluster, NO_LEADER_MS);
     if (status === undefined) {
-      print('The stores of this machine run, but the cluster does not answer yet. Still waiting for the stores of other machines:');
+      print(
+        'The stores of this machine run, but the cluster does not answer yet. ' +
+          'Still waiting for the stores of other machines:',
+      );
       for (const line of await problemsOfOthers(this.cluster)) print(line);
       return undefined;
     }
@@ -193,7 +202,11 @@ export class ClusterSession {
         return {};
       },
     };
-    return startControlServer(this.flags.directory, { routes, files: publicFiles(this.cluster), port: this.flags.statusPort });
+    return startControlServer(this.flags.directory, {
+      routes,
+      files: publicFiles(this.cluster),
+      port: this.flags.statusPort,
+    });
   }
 
   /** Somebody has pressed a button of the status page. */
@@ -231,7 +244,9 @@ export class ClusterSession {
     this.state = 'up';
     this.later(NEWS_MS, () => this.printNews());
     const directory = this.flags.directory === DEFAULT_DIRECTORY ? '' : `--directory ${this.flags.directory} `;
-    print(`Up: store ${storeId} is leader in term ${term}. Press Ctrl-C to stop. The next start continues with the data.\n`);
+    print(
+      `Up: store ${storeId} is leader in term ${term}. Press Ctrl-C to stop. The next start continues with the data.\n`,
+    );
     print(`  npx typekv kv ${directory}put greeting hello\n  npx typekv kv ${directory}get greeting\n`);
     print(`Watch it: ${pageAddress(this.control!)}\n`);
   }

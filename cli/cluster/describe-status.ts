@@ -10,7 +10,9 @@ export function describeStatus(status: ClusterStatus): string[] {
   const rows = [HEADER, ...status.stores.map((store) => rowOf(store, status.scheduler))];
   const widths = HEADER.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   const lines = rows.map((row) =>
-    row.map((cell, column) => (column < FIRST_NUMBER ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!))).join('  '),
+    row
+      .map((cell, column) => (column < FIRST_NUMBER ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!)))
+      .join('  '),
   );
   return [...lines, '', ...summary(status)];
 }
@@ -29,8 +31,12 @@ function summary({ regions, replicas }: ClusterStatus): string[] {
   return [
     `${quantity(regions.length, 'region')} with ${describeBytes(bytes)}, ${quantity(replicas, 'replica')} each.`,
     ...(incomplete > 0 ? [`${quantity(incomplete, 'region has', 'regions have')} fewer replicas.`] : []),
-    ...(learning > 0 ? [`${quantity(learning, 'region has', 'regions have')} a learner: a replica that does not vote.`] : []),
-    ...(joint > 0 ? [`${quantity(joint, 'region is', 'regions are')} in a joint configuration: its replicas are changing.`] : []),
+    ...(learning > 0
+      ? [`${quantity(learning, 'region has', 'regions have')} a learner: a replica that does not vote.`]
+      : []),
+    ...(joint > 0
+      ? [`${quantity(joint, 'region is', 'regions are')} in a joint configuration: its replicas are changing.`]
+      : []),
     ...(leaderless > 0 ? [`${quantity(leaderless, 'region has', 'regions have')} no leader now.`] : []),
   ];
 }

@@ -19,7 +19,10 @@ const OUTPUT_BYTES_MAX = 10 * 1024 * 1024;
 
 const POLL_MS = 100;
 
-/** @param action the words before the options, for example `join ADDRESS`. Starts a cluster in the background. Completes when it answers requests, or when it has ended; then its output is printed here. */
+/**
+ * @param action the words before the options, for example `join ADDRESS`. Starts a cluster in the background. Completes
+ *   when it answers requests, or when it has ended; then its output is printed here.
+ */
 export async function startDetached(flags: ClusterFlags, action: readonly string[] = []): Promise<ExitCode> {
   const file = join(flags.directory, OUTPUT);
   const output = openOutput(flags.directory, file);
@@ -38,10 +41,14 @@ export async function startDetached(flags: ClusterFlags, action: readonly string
     return status as ExitCode;
   }
   cluster.unref();
-  for (const { id, address, process: pid } of status.stores) if (pid !== null) print(`store ${id}  ${address}  process ${pid}`);
+  for (const { id, address, process: pid } of status.stores)
+    if (pid !== null) print(`store ${id}  ${address}  process ${pid}`);
   print(`Up, in the background. Its output goes to ${file}.\n`);
   const directory = flags.directory === '.cluster' ? '' : ` --directory ${flags.directory}`;
-  print(`  npx typekv cluster open${directory}\n  npx typekv cluster status${directory}\n  npx typekv cluster stop${directory}\n`);
+  print(
+    `  npx typekv cluster open${directory}\n  npx typekv cluster status${directory}\n` +
+      `  npx typekv cluster stop${directory}\n`,
+  );
   return EXIT.pass;
 }
 
@@ -57,11 +64,40 @@ function openOutput(directory: string, file: string): number {
 }
 
 /** The options with which the cluster is started. */
-function wordsOf({ directory, solution, stores, basePort, replicas, regionSize, statusPort, tokenFile, ...flags }: ClusterFlags): string[] {
+function wordsOf({
+  directory,
+  solution,
+  stores,
+  basePort,
+  replicas,
+  regionSize,
+  statusPort,
+  tokenFile,
+  ...flags
+}: ClusterFlags): string[] {
   const { assume, listen, advertise, ca, cert, key, logLevel, logFormat, raft } = flags;
   const options = {
-    ...{ directory, solution, stores, 'base-port': basePort, replicas, 'region-size': regionSize, 'status-port': statusPort },
-    ...{ assume, listen, advertise, ca, cert, key, 'token-file': tokenFile, 'log-level': logLevel, 'log-format': logFormat, raft },
+    ...{
+      directory,
+      solution,
+      stores,
+      'base-port': basePort,
+      replicas,
+      'region-size': regionSize,
+      'status-port': statusPort,
+    },
+    ...{
+      assume,
+      listen,
+      advertise,
+      ca,
+      cert,
+      key,
+      'token-file': tokenFile,
+      'log-level': logLevel,
+      'log-format': logFormat,
+      raft,
+    },
   };
   return Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
 }
@@ -71,8 +107,11 @@ async function untilUp(directory: string, cluster: ChildProcess): Promise<Cluste
   for (;;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     // Another cluster may run in the directory; then this one ends.
-    const status = await callCluster<ClusterStatus & { readonly process: number }>(directory, 'GET', '/status').catch(() => undefined);
-    const isUp = status !== undefined && status.regions.length > 0 && status.regions.every(({ leader }) => leader !== null);
+    const status = await callCluster<ClusterStatus & { readonly process: number }>(directory, 'GET', '/status').catch(
+      () => undefined,
+    );
+    const isUp =
+      status !== undefined && status.regions.length > 0 && status.regions.every(({ leader }) => leader !== null);
     if (isUp && status.process === cluster.pid) return status;
   }
 }

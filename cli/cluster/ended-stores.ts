@@ -6,7 +6,10 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { hasReferenceOf } from '#grader/edition';
 
-/** A store that was killed from outside restarts after this time, so that the user can watch the others continue without it. */
+/**
+ * A store that was killed from outside restarts after this time, so that the user can watch the others continue without
+ * it.
+ */
 const RESTART_MS = 5_000;
 
 export interface EndedStoresEnvironment {
@@ -48,7 +51,11 @@ export class EndedStores {
       return undefined;
     }
     this.down.add(storeId);
-    const result = this.complain(storeId, failure, `store ${storeId} has stopped: ${failure?.message ?? `exit code ${code}`}`);
+    const result = this.complain(
+      storeId,
+      failure,
+      `store ${storeId} has stopped: ${failure?.message ?? `exit code ${code}`}`,
+    );
     const isLast = this.down.size === this.environment.cluster.addresses.size;
     if (isLast) printError('All stores have stopped.');
     if (isLast || failure?.name === 'NotImplemented') return result;
@@ -61,7 +68,8 @@ export class EndedStores {
     const running = all - this.down.size;
     if (running * 2 <= all)
       print(
-        `Only ${running} of ${all} stores ${running === 1 ? 'runs' : 'run'}. This is no majority: no request is answered. Press Ctrl-C to stop.`,
+        `Only ${running} of ${all} stores ${running === 1 ? 'runs' : 'run'}. This is no majority: ` +
+          'no request is answered. Press Ctrl-C to stop.',
       );
   }
 

@@ -13,9 +13,11 @@ export async function recover({ directory }: ActionFlags): Promise<ExitCode> {
   const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
   for (const [id, reason] of unreadable) print(`store ${id} is lost: ${reason}`);
   for (const range of lost) print(`Lost, because no store has a copy: ${describe(range)}`);
-  for (const range of incomplete) print(`The last writes may be missing, and transactions may be incomplete: ${describe(range)}`);
+  for (const range of incomplete)
+    print(`The last writes may be missing, and transactions may be incomplete: ${describe(range)}`);
   print(
-    `store ${storeId} is new and has all that was found: ${quantity(entries, 'entry', 'entries')}. The folders of the old stores stay.`,
+    `store ${storeId} is new and has all that was found: ${quantity(entries, 'entry', 'entries')}. ` +
+      'The folders of the old stores stay.',
   );
   print('Start the cluster, then add stores with npx typekv cluster add-store.');
   return EXIT.pass;

@@ -20,13 +20,16 @@ export class RegionNews {
   /** A store leads a region. @returns a line if this was the last region without a leader */
   leads(storeId: number, region: PeerInspection, nowMs: number): string | undefined {
     const last = this.regions.get(region.regionId);
-    const isOld = last !== undefined && (last.region.term > region.term || (last.leader === 0 && last.region.term === region.term));
+    const isOld =
+      last !== undefined && (last.region.term > region.term || (last.leader === 0 && last.region.term === region.term));
     if (isOld) return undefined;
     this.regions.set(region.regionId, { leader: storeId, region });
     const since = this.leaderlessSince;
     if (since === undefined || [...this.regions.values()].some(({ leader }) => leader === 0)) return undefined;
     this.leaderlessSince = undefined;
-    return this.count === 1 ? undefined : `All ${this.count} regions have a leader again, after ${((nowMs - since) / 1000).toFixed(1)} s.`;
+    return this.count === 1
+      ? undefined
+      : `All ${this.count} regions have a leader again, after ${((nowMs - since) / 1000).toFixed(1)} s.`;
   }
 
   /** The process of a store has ended. */
@@ -38,12 +41,17 @@ export class RegionNews {
     }
   }
 
-  /** The number of regions, and where they are. `undefined` if that is as in the last summary, or if there is one region that has never changed. */
+  /**
+   * The number of regions, and where they are. `undefined` if that is as in the last summary, or if there is one region
+   * that has never changed.
+   */
   summary(): string | undefined {
     const replicas = new Map<number, number>();
     for (const { region } of this.regions.values())
       for (const storeId of region.stores) replicas.set(storeId, (replicas.get(storeId) ?? 0) + 1);
-    const places = [...replicas].sort(([left], [right]) => left - right).map(([storeId, count]) => `${count} on store ${storeId}`);
+    const places = [...replicas]
+      .sort(([left], [right]) => left - right)
+      .map(([storeId, count]) => `${count} on store ${storeId}`);
     const summary = `${quantity(this.count, 'region')}: ${places.join(', ')}.`;
     const isFirst = this.lastSummary === '' && this.count <= 1;
     if (summary === this.lastSummary || this.count === 0) return undefined;

@@ -41,15 +41,22 @@ async function printJoined(flags: ActionFlags, storeId: number): Promise<void> {
 
 const POLL_MS = 500;
 
-/** Completes when the store is a tombstone, and every region has all its replicas on other stores. Prints how many regions are left. */
+/**
+ * Completes when the store is a tombstone, and every region has all its replicas on other stores. Prints how many
+ * regions are left.
+ */
 async function untilGone(flags: ActionFlags, storeId: number): Promise<void> {
   for (let last: number | undefined; ;) {
     const status = await callCluster<ClusterStatus>(flags.directory, 'GET', '/status');
-    if (status === undefined) throw new ClusterError(`The cluster has stopped. Its next start continues to remove store ${storeId}.`);
+    if (status === undefined)
+      throw new ClusterError(`The cluster has stopped. Its next start continues to remove store ${storeId}.`);
     const left = regionsToMove(status, storeId);
-    const isGone = status.stores.some(({ id, process: pid, state }) => id === storeId && pid === null && state === 'tombstone');
+    const isGone = status.stores.some(
+      ({ id, process: pid, state }) => id === storeId && pid === null && state === 'tombstone',
+    );
     if (left === 0 && isGone && isComplete(status.regions)) return;
-    if (left !== last && left > 0) print(`${quantity(left, 'region needs', 'regions need')} a replica on another store.`);
+    if (left !== last && left > 0)
+      print(`${quantity(left, 'region needs', 'regions need')} a replica on another store.`);
     last = left;
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }

@@ -5,7 +5,10 @@ import { securityOf } from '#server/directory/network-record';
 
 const POLL_MS = 300;
 
-/** Waits until the stores of all machines together serve every key. @returns the state of the cluster; `undefined` if this takes longer than `timeoutMs` */
+/**
+ * Waits until the stores of all machines together serve every key.
+ * @returns the state of the cluster; `undefined` if this takes longer than `timeoutMs`
+ */
 export async function waitForOthers(cluster: LocalCluster, timeoutMs: number): Promise<ClusterStatus | undefined> {
   for (const end = performance.now() + timeoutMs; performance.now() < end;) {
     const status = await cluster.status();

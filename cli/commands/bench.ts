@@ -59,7 +59,8 @@ function onlyOption(): Option {
 /** Prints one line per figure. Asserts nothing: figures depend on the machine, and tests must not. */
 async function bench(flags: BenchFlags): Promise<ExitCode> {
   try {
-    for (const { run } of BENCHMARKS.filter(({ name }) => flags.only === undefined || flags.only === name)) await run(flags);
+    for (const { run } of BENCHMARKS.filter(({ name }) => flags.only === undefined || flags.only === name))
+      await run(flags);
     return EXIT.pass;
   } catch (error) {
     if (error instanceof Interrupted) return EXIT.interrupted;
@@ -92,10 +93,14 @@ async function benchGrade(): Promise<void> {
 function timeGrade(words: readonly string[]): Promise<{ firstResult: number; total: number }> {
   const begun = process.hrtime.bigint();
   const seconds = (): number => Number(process.hrtime.bigint() - begun) / 1e9;
-  const child = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   let firstResult: number | undefined;
   child.stdout.on('data', () => (firstResult ??= seconds()));
-  return new Promise((resolve) => child.on('close', () => resolve({ firstResult: firstResult ?? seconds(), total: seconds() })));
+  return new Promise((resolve) =>
+    child.on('close', () => resolve({ firstResult: firstResult ?? seconds(), total: seconds() })),
+  );
 }
 
 const MESSAGES = 300_000;
@@ -123,30 +128,54 @@ async function benchStore(): Promise<void> {
 async function benchRegions(): Promise<void> {
   const { idle, operationsPerSecond } = await manyRegions();
   print('regions: 1,000 on 3 stores, idle', `${idle.toFixed(1)} virtual seconds per second`);
-  print('regions: 1,000 on 3 stores, one client on each of 10', `${Math.round(operationsPerSecond).toLocaleString('en')} operations/s`);
+  print(
+    'regions: 1,000 on 3 stores, one client on each of 10',
+    `${Math.round(operationsPerSecond).toLocaleString('en')} operations/s`,
+  );
 }
 
 async function benchTransactions(): Promise<void> {
   const what = 'transactions: 3 stores with 4 regions, 5 clients in a closed loop';
   print(what, `${Math.round(await transactionsPerSecond()).toLocaleString('en')} transactions/s`);
   for (const { protocol, regions, roundTrips } of await commitLatencies())
-    print(`transactions: writing in ${regions} region${regions === 1 ? '' : 's'}, ${protocol}`, `${roundTrips.toFixed(1)} round trips`);
+    print(
+      `transactions: writing in ${regions} region${regions === 1 ? '' : 's'}, ${protocol}`,
+      `${roundTrips.toFixed(1)} round trips`,
+    );
 }
 
 async function benchCluster(): Promise<void> {
   const cluster = new ClusterBench();
   const { figures, syncsPerSecond } = await unlessInterrupted(cluster.run(), () => cluster.cleanUp());
   for (const figure of figures) printClusterFigure(figure);
-  print('cluster: synced writes of one writer to the same disk', `${Math.round(syncsPerSecond).toLocaleString('en')} writes/s`);
+  print(
+    'cluster: synced writes of one writer to the same disk',
+    `${Math.round(syncsPerSecond).toLocaleString('en')} writes/s`,
+  );
   if (!cluster.hasEtcd) print('cluster: etcd, for comparison', 'not installed (Debian: etcd-server)');
 }
 
-function printClusterFigure({ operation, clients, database, perSecond, p50Ms, p99Ms, failures, ratio }: ClusterFigure): void {
+function printClusterFigure({
+  operation,
+  clients,
+  database,
+  perSecond,
+  p50Ms,
+  p99Ms,
+  failures,
+  ratio,
+}: ClusterFigure): void {
   const what = `cluster: ${operation}, ${clients} client${clients === 1 ? '' : 's'}: ${database}`;
   const speed = `${Math.round(perSecond).toLocaleString('en')}/s`.padStart(8);
   const beside = ratio === undefined ? '' : `, ${ratio.toFixed(2)} times etcd`;
-  print(what, perSecond === 0 ? 'none in the measured time' : `${speed}, p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms${beside}`);
-  if (failures.length > 0) print(`${what}, not acknowledged`, `${failures.length.toLocaleString('en')}, the first one: ${failures[0]}`);
+  print(
+    what,
+    perSecond === 0
+      ? 'none in the measured time'
+      : `${speed}, p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms${beside}`,
+  );
+  if (failures.length > 0)
+    print(`${what}, not acknowledged`, `${failures.length.toLocaleString('en')}, the first one: ${failures[0]}`);
 }
 
 const PROTOCOL_SEEDS = 10_000;
@@ -155,5 +184,10 @@ const PROTOCOL_SEEDS = 10_000;
 async function benchProtocol(): Promise<void> {
   const begun = process.hrtime.bigint();
   const seconds = (): number => Number(process.hrtime.bigint() - begun) / 1e9;
-  await soakProtocol({ firstSeed: 1, seeds: PROTOCOL_SEEDS, print: (line) => process.stdout.write(`${line}\n`), seconds });
+  await soakProtocol({
+    firstSeed: 1,
+    seeds: PROTOCOL_SEEDS,
+    print: (line) => process.stdout.write(`${line}\n`),
+    seconds,
+  });
 }

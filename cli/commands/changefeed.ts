@@ -7,20 +7,31 @@ import { workingSolutionOption } from '#cli/options';
 export function define(command: Command): Action {
   command
     .option('--directory <dir>', 'where the data of the cluster are stored', '.cluster')
-    .addOption(new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'))
-    .addOption(new Option('--ca <file>', 'the certificate of the authority, if connections are encrypted').env('TYPEKV_CA'))
+    .addOption(
+      new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'),
+    )
+    .addOption(
+      new Option('--ca <file>', 'the certificate of the authority, if connections are encrypted').env('TYPEKV_CA'),
+    )
     .addOption(new Option('--token-file <file>', 'a file with the token of the cluster').env('TYPEKV_TOKEN_FILE'))
-    .option('--from <timestamp>', 'begin after this timestamp; 0: with the first change (default: now; with --copy-to: 0)', timestamp)
+    .option(
+      '--from <timestamp>',
+      'begin after this timestamp; 0: with the first change (default: now; with --copy-to: 0)',
+      timestamp,
+    )
     .option('--position <file>', 'continue where the last feed with this file has ended')
     .option('--prefix <key>', 'only keys that begin with this text')
-    .addOption(new Option('--table <name>', 'the rows of a SQL table, as in test.users').conflicts(['prefix', 'copyTo', 'hex']))
+    .addOption(
+      new Option('--table <name>', 'the rows of a SQL table, as in test.users').conflicts(['prefix', 'copyTo', 'hex']),
+    )
     .option('--skip-copies', 'leave out what was copied from another cluster')
     .option('--resolved', 'also print up to which timestamp the feed is complete')
     .option('--once', 'end when all changes up to now are printed')
     .addOption(
-      new Option('--copy-to <cluster>', 'apply the changes to another cluster: its directory, or the address of a store').conflicts(
-        'position',
-      ),
+      new Option(
+        '--copy-to <cluster>',
+        'apply the changes to another cluster: its directory, or the address of a store',
+      ).conflicts('position'),
     )
     .option('--hex', 'keys and values are hexadecimal')
     .addOption(workingSolutionOption('lab6c'));

@@ -49,7 +49,12 @@ export function define(command: Command): Action {
     .addOption(testOption())
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
     .option('--seed-base <n>', 'the first seed', integer, 1)
-    .option('--minutes <n>', 'the time that the grade of one submission may take', positiveInteger, DEFAULT_LIMITS.minutes)
+    .option(
+      '--minutes <n>',
+      'the time that the grade of one submission may take',
+      positiveInteger,
+      DEFAULT_LIMITS.minutes,
+    )
     .addOption(workersOption())
     .option('--queue <url>', 'grade on the workers of this Redis or Valkey server: redis://host:6379');
   return gradeAll;
@@ -96,7 +101,10 @@ async function connectQueue(url: string): Promise<JobQueue> {
   const { SharedQueue } = require('#grader/class/jobs/shared-queue') as typeof SharedQueueFile;
   const queue = await SharedQueue.connect(url);
   if ((await queue.workers()) === 0)
-    print('No worker with this version of TypeKV waits for jobs yet. Start one on each machine: npx typekv worker --queue URL');
+    print(
+      'No worker with this version of TypeKV waits for jobs yet. Start one on each machine: ' +
+        'npx typekv worker --queue URL',
+    );
   return queue;
 }
 
@@ -104,7 +112,8 @@ async function readAll(paths: readonly string[], { parts, assumed }: Selection):
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
   const needed = new Set(PARTS.slice(0, last + 1).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])));
   const submissions: Submission[] = [];
-  for (const path of paths) for await (const submission of readSubmissions(path, [...needed])) submissions.push(submission);
+  for (const path of paths)
+    for await (const submission of readSubmissions(path, [...needed])) submissions.push(submission);
   print(`Found ${quantity(submissions.length, 'submission')}.`);
   return submissions;
 }

@@ -21,7 +21,9 @@ export function define(command: Command): Action {
   command
     .argument('[action]', `${ACTION_NAMES}. Without an action, start a cluster`)
     .argument('[store]', 'the id of a store; with join: the address of a store of the cluster')
-    .addOption(new Option('--stores <n>', 'number of stores (default: as in the directory, or 3)').argParser(positiveInteger))
+    .addOption(
+      new Option('--stores <n>', 'number of stores (default: as in the directory, or 3)').argParser(positiveInteger),
+    )
     .option('--directory <dir>', 'where the data are stored', '.cluster')
     .addOption(
       new Option(
@@ -31,17 +33,29 @@ export function define(command: Command): Action {
     )
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
-    .addOption(new Option('--replicas <n>', 'number of replicas of each region (default: as last time, or 3)').argParser(positiveInteger))
     .addOption(
-      new Option('--region-size <size>', 'a larger region is split: 500KiB, 64MiB (default: as last time, or 96MiB)').argParser(byteSize),
+      new Option('--replicas <n>', 'number of replicas of each region (default: as last time, or 3)').argParser(
+        positiveInteger,
+      ),
+    )
+    .addOption(
+      new Option(
+        '--region-size <size>',
+        'a larger region is split: 500KiB, 64MiB (default: as last time, or 96MiB)',
+      ).argParser(byteSize),
     )
     .addOption(
       new Option(
         '--raft <kind>',
-        'production: with pre-votes, reads without the log, learners and joint changes; basic: the Raft of the paper (default: production, as far as the solution has it)',
+        'production: with pre-votes, reads without the log, learners and joint changes; basic: ' +
+          'the Raft of the paper (default: production, as far as the solution has it)',
       ).choices(RAFT_KINDS),
     )
-    .addOption(new Option('--status-port <n>', 'port of the status page and the metrics (default: any free port)').argParser(port))
+    .addOption(
+      new Option('--status-port <n>', 'port of the status page and the metrics (default: any free port)').argParser(
+        port,
+      ),
+    )
     .option('--listen <address>', 'where store 1 listens: host or host:port (default: as last time, or 127.0.0.1)')
     .option('--advertise <address>', 'where other machines reach store 1, if it is another address')
     .option('--ca <file>', 'the certificate of the authority that signs those of the stores')
@@ -49,9 +63,13 @@ export function define(command: Command): Action {
     .option('--key <file>', 'the key of this certificate')
     .option('--token-file <file>', 'a file with the token that stores and clients share')
     .addOption(
-      new Option('--log-level <level>', 'the least important events in the logs of the stores').choices(LOG_LEVELS).default('info'),
+      new Option('--log-level <level>', 'the least important events in the logs of the stores')
+        .choices(LOG_LEVELS)
+        .default('info'),
     )
-    .addOption(new Option('--log-format <format>', 'text for people, JSON for programs').choices(LOG_FORMATS).default('text'))
+    .addOption(
+      new Option('--log-format <format>', 'text for people, JSON for programs').choices(LOG_FORMATS).default('text'),
+    )
     .option('--detach', 'run in the background; return when the cluster is up')
     .option('--json', 'with status: print JSON');
   return (action: string | undefined, store: string | undefined, flags: Flags) => run(command, action, store, flags);
@@ -65,13 +83,21 @@ const OPTIONS_OF_ACTIONS = ['directory', 'json'];
 /** The options that concern the whole cluster: a store that joins takes them from it. */
 const OPTIONS_OF_CLUSTER = ['stores', 'replicas'];
 
-async function run(command: Command, name: string | undefined, store: string | undefined, flags: Flags): Promise<ExitCode> {
+async function run(
+  command: Command,
+  name: string | undefined,
+  store: string | undefined,
+  flags: Flags,
+): Promise<ExitCode> {
   if (name === undefined) return flags.detach ? startDetached(flags) : new ClusterSession(flags).run();
   if (name === 'join') return join(command, store, flags);
   const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name]! : undefined;
   if (action === undefined) throw new UsageError(`Unknown action '${name}'. Available actions: ${ACTION_NAMES}.`);
-  const other = command.options.find((option) => !OPTIONS_OF_ACTIONS.includes(option.attributeName()) && isGiven(command, option));
-  if (other !== undefined) throw new UsageError(`${other.long} is an option for the start of a cluster, not for ${name}.`);
+  const other = command.options.find(
+    (option) => !OPTIONS_OF_ACTIONS.includes(option.attributeName()) && isGiven(command, option),
+  );
+  if (other !== undefined)
+    throw new UsageError(`${other.long} is an option for the start of a cluster, not for ${name}.`);
   const isId = store !== undefined && /^[1-9]\d{0,8}$/.test(store);
   if (action.takesStore ? !isId : store !== undefined)
     throw new UsageError(`Usage: npx typekv cluster ${name}${action.takesStore ? ' <store>, for example 2' : ''}`);
@@ -80,12 +106,19 @@ async function run(command: Command, name: string | undefined, store: string | u
 
 /** Starts a store that belongs to a cluster of other machines. */
 async function join(command: Command, at: string | undefined, flags: Flags): Promise<ExitCode> {
-  const other = command.options.find((option) => OPTIONS_OF_CLUSTER.includes(option.attributeName()) && isGiven(command, option));
+  const other = command.options.find(
+    (option) => OPTIONS_OF_CLUSTER.includes(option.attributeName()) && isGiven(command, option),
+  );
   if (other !== undefined) throw new UsageError(`${other.long} is an option for the start of a cluster, not for join.`);
-  if (at === undefined) throw new UsageError('Usage: npx typekv cluster join <address of a store>, for example 10.0.0.1:20160');
+  if (at === undefined)
+    throw new UsageError('Usage: npx typekv cluster join <address of a store>, for example 10.0.0.1:20160');
   if (flags.detach) return startDetached(flags, ['join', at]);
   try {
-    await joinCluster(at, { ...flags, security: flags, ...(flags.regionSize !== undefined && { regionMaxBytes: flags.regionSize }) });
+    await joinCluster(at, {
+      ...flags,
+      security: flags,
+      ...(flags.regionSize !== undefined && { regionMaxBytes: flags.regionSize }),
+    });
   } catch (error) {
     throw error instanceof ClusterError ? new UsageError(error.message) : error;
   }

@@ -9,7 +9,10 @@ const output = mkdtempSync(join(tmpdir(), 'typekv-site-'));
 
 afterAll(() => rmSync(output, { recursive: true, force: true }));
 
-/** In a separate process, because jest's context cannot load shiki. `docs --check` is tested in cli/elsewhere.acceptance.test.ts. */
+/**
+ * In a separate process, because jest's context cannot load shiki. `docs --check` is tested in
+ * cli/elsewhere.acceptance.test.ts.
+ */
 async function runDocs(): Promise<string> {
   const { stdout } = await runTypekv('docs', '--output', output);
   return stdout;
@@ -17,7 +20,9 @@ async function runDocs(): Promise<string> {
 
 test('docs writes the site, with highlighted code for light and dark', async () => {
   expect(await runDocs()).toMatch(/^Wrote \d+ pages to /);
-  expect(readFileSync(join(output, 'lab1.html'), 'utf8')).toMatch(/<span style="color:light-dark\(#[0-9a-f]+, ?#[0-9a-f]+\)/i);
+  expect(readFileSync(join(output, 'lab1.html'), 'utf8')).toMatch(
+    /<span style="color:light-dark\(#[0-9a-f]+, ?#[0-9a-f]+\)/i,
+  );
 });
 
 test('a folder that cannot be created ends docs with a usage error that names it', async () => {

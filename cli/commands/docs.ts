@@ -39,14 +39,17 @@ function docsOfProject(page: string | undefined, flags: DocsFlags): ExitCode {
   const files = projectSite(join(PROJECT_ROOT, 'dist', 'site'), '.');
   const address = findPage(page ?? 'index', [...files.keys()]);
   if (filesOfSite(output).length === 0 && [...files.keys()].some((path) => existsSync(join(output, path))))
-    throw new UsageError(`The folder ${output} has files that the pages would replace. Name another folder with --output.`);
+    throw new UsageError(
+      `The folder ${output} has files that the pages would replace. Name another folder with --output.`,
+    );
   writeSite(output, files);
   return show(address, flags);
 }
 
 async function docsOfCheckout(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
   const { output, check } = flags;
-  if (check === true && page !== undefined) throw new UsageError(`--check checks all pages, and opens none. Leave out ${page}.`);
+  if (check === true && page !== undefined)
+    throw new UsageError(`--check checks all pages, and opens none. Leave out ${page}.`);
   // Loaded only here: the package does not have it.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const pages = await (require('#cli/docs/render-site') as typeof RenderSite).renderSite(flags);

@@ -43,15 +43,23 @@ const MARGIN_SECONDS = 30;
 /** Writes the archive that makes Gradescope grade submissions. */
 async function gradescope(parts: readonly string[], flags: GradescopeFlags): Promise<ExitCode> {
   const { out, timeout } = flags;
-  if (!out.endsWith('.zip')) throw new UsageError(`--out ${out}: Gradescope accepts only files whose names end with .zip.`);
+  if (!out.endsWith('.zip'))
+    throw new UsageError(`--out ${out}: Gradescope accepts only files whose names end with .zip.`);
   const selection = select({ parts, ...flags });
   // The submissions will be elsewhere. This checks that the reference of the assumed parts is here.
   foldersFor({ name: 'labs', folder: '/' }, selection.parts, selection.assumed);
   const reference = new Set(PARTS.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
-  const archive = await autograderArchive({ words: wordsFor(parts, flags), seconds: timeout * 60 - MARGIN_SECONDS, reference });
+  const archive = await autograderArchive({
+    words: wordsFor(parts, flags),
+    seconds: timeout * 60 - MARGIN_SECONDS,
+    reference,
+  });
   write(out, archive);
   const points = selection.tests.reduce((sum, { test }) => sum + test.points, 0);
-  print(`Wrote ${out} (${(archive.length / 1e6).toFixed(1)} MB): ${quantity(selection.tests.length, 'test')}, ${points} points.`);
+  print(
+    `Wrote ${out} (${(archive.length / 1e6).toFixed(1)} MB): ` +
+      `${quantity(selection.tests.length, 'test')}, ${points} points.`,
+  );
   return EXIT.pass;
 }
 
@@ -59,7 +67,9 @@ function wordsFor(parts: readonly string[], { assume, test, seeds, seedBase, wor
   const options = { assume, test, seeds, 'seed-base': seedBase, workers };
   return [
     ...parts,
-    ...Object.entries(options).flatMap(([name, value]) => [value ?? []].flat().flatMap((each) => [`--${name}`, String(each)])),
+    ...Object.entries(options).flatMap(([name, value]) =>
+      [value ?? []].flat().flatMap((each) => [`--${name}`, String(each)]),
+    ),
   ];
 }
 

@@ -65,5 +65,6 @@ function packageName(project: string): string {
 }
 
 function copyWork(from: string, to: string): void {
-  for (const part of PART_FOLDERS) if (existsSync(join(from, part))) cpSync(join(from, part), join(to, part), { recursive: true });
+  for (const part of PART_FOLDERS)
+    if (existsSync(join(from, part))) cpSync(join(from, part), join(to, part), { recursive: true });
 }

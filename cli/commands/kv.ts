@@ -21,8 +21,12 @@ export function define(command: Command): Action {
   command
     .argument('[words...]', 'an operation and its arguments: npx typekv kv lists them')
     .option('--directory <dir>', 'where the data of the cluster are stored', '.cluster')
-    .addOption(new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'))
-    .addOption(new Option('--ca <file>', 'the certificate of the authority, if connections are encrypted').env('TYPEKV_CA'))
+    .addOption(
+      new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'),
+    )
+    .addOption(
+      new Option('--ca <file>', 'the certificate of the authority, if connections are encrypted').env('TYPEKV_CA'),
+    )
     .addOption(new Option('--token-file <file>', 'a file with the token of the cluster').env('TYPEKV_TOKEN_FILE'))
     .option('--cf <name>', 'the column family: default, lock or write', 'default')
     .option('--limit <n>', 'maximum number of entries that a scan prints', positiveInteger, 100)
@@ -67,7 +71,13 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     isWrite: true,
     run: raw(remove),
   },
-  scan: { words: '[start] [end]', wordsMin: 0, wordsMax: 2, help: 'print entries in the order of their keys', run: raw(scan) },
+  scan: {
+    words: '[start] [end]',
+    wordsMin: 0,
+    wordsMax: 2,
+    help: 'print entries in the order of their keys',
+    run: raw(scan),
+  },
   txn: {
     words: '[operation...]',
     wordsMin: 0,
@@ -76,7 +86,13 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     run: transaction,
   },
   shell: { words: '', wordsMin: 0, wordsMax: 0, help: 'type operations and transactions', run: shell },
-  export: { words: '[file]', wordsMin: 0, wordsMax: 1, help: 'write all data to a file, or continue such a file', run: exportEntries },
+  export: {
+    words: '[file]',
+    wordsMin: 0,
+    wordsMax: 1,
+    help: 'write all data to a file, or continue such a file',
+    run: exportEntries,
+  },
   import: {
     words: '[file]',
     wordsMin: 0,
@@ -98,10 +114,13 @@ function raw(operation: RawOperation): Operation['run'] {
 async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
   const [name = '', ...rest] = words;
   const operation = Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name]! : undefined;
-  if (operation === undefined) throw new UsageError(`${name === '' ? '' : `Unknown operation '${name}'.\n\n`}${usage()}`);
+  if (operation === undefined)
+    throw new UsageError(`${name === '' ? '' : `Unknown operation '${name}'.\n\n`}${usage()}`);
   if (rest.length < operation.wordsMin || rest.length > operation.wordsMax)
     throw new UsageError(`Usage: npx typekv kv ${name} ${operation.words}`);
-  return withClient(await clusterOf(flags), (cluster) => operation.run(cluster, rest, flags, timesOf(operation, flags)));
+  return withClient(await clusterOf(flags), (cluster) =>
+    operation.run(cluster, rest, flags, timesOf(operation, flags)),
+  );
 }
 
 /** A write is sent once, so it waits for its answer the whole time. A read asks another store earlier. */
@@ -115,7 +134,9 @@ const READ_TRIES = 4;
 const READ_TRY_MS_MIN = 1_000;
 
 function usage(): string {
-  const lines = Object.entries(OPERATIONS).map(([name, { words, help }]) => `  ${`${name} ${words}`.padEnd(22)} ${help}`);
+  const lines = Object.entries(OPERATIONS).map(
+    ([name, { words, help }]) => `  ${`${name} ${words}`.padEnd(22)} ${help}`,
+  );
   return `Usage: npx typekv kv OPERATION\n${lines.join('\n')}\nOptions: npx typekv kv --help`;
 }
 
@@ -127,29 +148,38 @@ async function clusterOf(flags: KvFlags): Promise<ReachableCluster> {
   } catch (error) {
     throw error instanceof ClusterError || error instanceof Unavailable ? new UsageError(error.message) : error;
   }
-  throw new UsageError(`There is no cluster in ${directory}. Start one with npx typekv cluster, or name its directory with --directory.`);
+  throw new UsageError(
+    `There is no cluster in ${directory}. Start one with npx typekv cluster, or name its directory with --directory.`,
+  );
 }
 
 /** The maximum time to find out that no store can be reached. Milliseconds. */
 const CONNECT_MS = 2_000;
 
-async function withClient(cluster: ReachableCluster, act: (client: ClusterClient) => Promise<ExitCode>): Promise<ExitCode> {
+async function withClient(
+  cluster: ReachableCluster,
+  act: (client: ClusterClient) => Promise<ExitCode>,
+): Promise<ExitCode> {
   const failures = new Map<number, CallFailure>();
   const client = new ClusterClient(cluster, (failure) => failures.set(failure.storeId, failure));
   try {
     if (!(await client.connection.reachesAny(CONNECT_MS))) {
       const code = complain(
-        `No store can be reached at ${[...allAddresses(cluster).values()].join(', ')}. If the cluster does not run, start it with npx typekv cluster.`,
+        `No store can be reached at ${[...allAddresses(cluster).values()].join(', ')}. ` +
+          'If the cluster does not run, start it with npx typekv cluster.',
       );
       const security = securityOf(cluster);
       if (security !== undefined)
         for (const [storeId, address] of allAddresses(cluster))
-          complain(`  store ${storeId} at ${address}: ${(await connectionProblem(address, security)) ?? 'connection failed'}`);
+          complain(
+            `  store ${storeId} at ${address}: ${(await connectionProblem(address, security)) ?? 'connection failed'}`,
+          );
       return code;
     }
     const code = await act(client);
     if (code !== EXIT.pass)
-      for (const { storeId, address, reason } of failures.values()) complain(`  store ${storeId} at ${address}: ${reason}`);
+      for (const { storeId, address, reason } of failures.values())
+        complain(`  store ${storeId} at ${address}: ${reason}`);
     return code;
   } catch (error) {
     if (error instanceof RequestRefused) return complain(`Refused, and nothing was changed: ${error.message}.`);

@@ -16,7 +16,9 @@ test('untouched stubs: next names the first function to write, with file and lin
   const { status, stdout } = await runTypekv('next');
   expect(status).toBe(EXIT.pointsLost);
   expect(stdout).toMatch(/^Write StandaloneStorage\.constructor in labs\/lab1\/standalone-storage\.ts:\d+\.\n/);
-  expect(stdout).toMatch(/Read: "Task 1: the storage", docs\/lab1\.md:\d+ \(docs\/lab1\.md#task-1-the-storage\)\n {2}The constructor /);
+  expect(stdout).toMatch(
+    /Read: "Task 1: the storage", docs\/lab1\.md:\d+ \(docs\/lab1\.md#task-1-the-storage\)\n {2}The constructor /,
+  );
   expect(stdout).toContain('Run it: npx typekv grade lab1 --test reader-is-a-snapshot\n');
   const more = await runTypekv('next', '--more');
   expect(more.status).toBe(EXIT.pointsLost);
@@ -24,7 +26,8 @@ test('untouched stubs: next names the first function to write, with file and lin
 });
 
 test(
-  'a wrong solution: next shows the first failing test; after a grade it grades nothing, and a second grade shows the difference and removes old reports',
+  'a wrong solution: next shows the first failing test; ' +
+    'after a grade it grades nothing, and a second grade shows the difference and removes old reports',
   async () => {
     const solution = breakReference({
       'raw-api.ts': (text) => text.replace('pairs.length < request.limit', 'pairs.length <= request.limit'),
@@ -43,14 +46,19 @@ test(
       expect(graded.stdout).not.toContain('best grade');
       // The first test of a grade is the one that `next` names.
       expect(/^✗ .*?\((\S+), /ms.exec(graded.stdout)?.[1]).toBe('lab1/scan-bounds');
-      const [second, seed] = [await runTypekv('next', ...words), await runTypekv(...grade, '--test', 'delete', '--seed', '1')];
+      const [second, seed] = [
+        await runTypekv('next', ...words),
+        await runTypekv(...grade, '--test', 'delete', '--seed', '1'),
+      ];
       expect(second).toEqual({ ...first, stderr: '' });
       expect(seed.stdout).not.toContain('best grade');
 
       copyFileSync(join(PROJECT_ROOT, 'reference', 'lab1', 'raw-api.ts'), solution.file('raw-api.ts'));
       const corrected = await runTypekv(...grade);
       expect(readdirSync(join(solution.folder, 'reports'))).toEqual([]);
-      expect(corrected.stdout).toMatch(/Compared with your best grade:\n {2}lab1: \d+ points gained; now pass: binary-data, /);
+      expect(corrected.stdout).toMatch(
+        /Compared with your best grade:\n {2}lab1: \d+ points gained; now pass: binary-data, /,
+      );
       const again = (await runTypekv(...grade)).stdout;
       expect(again).toContain('The same tests pass as in your best grade.\n');
       expect(again).toMatch(/lab1\/delete +│ +3\/3 +│remembered/);
@@ -62,7 +70,8 @@ test(
         // The test on real sockets runs every time.
         stderr: 'Grading lab1 …\n',
         stdout:
-          'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election: read docs/lab2a.md, then run npx typekv next lab2aa.\n',
+          'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election: ' +
+          'read docs/lab2a.md, then run npx typekv next lab2aa.\n',
       });
     } finally {
       solution.discard();
@@ -71,14 +80,19 @@ test(
   8 * MINUTE,
 );
 
-test('with assumed parts, next names a function of the part itself, and its commands assume the same parts', async () => {
-  const { stdout } = await runTypekv('next', 'lab4b', '--assume', 'lab4a');
-  expect(stdout).toMatch(/^Write \w+ in labs\/lab4b\//);
-  expect(stdout).toMatch(
-    /Run it: npx typekv grade lab4b --test \S+ --assume lab4a\nNext hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/,
-  );
-  expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe('--assume lab4: no part is left to work on.\n');
-});
+test(
+  'with assumed parts, next names a function of the part itself, and its commands assume ' + 'the same parts',
+  async () => {
+    const { stdout } = await runTypekv('next', 'lab4b', '--assume', 'lab4a');
+    expect(stdout).toMatch(/^Write \w+ in labs\/lab4b\//);
+    expect(stdout).toMatch(
+      /Run it: npx typekv grade lab4b --test \S+ --assume lab4a\nNext hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/,
+    );
+    expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
+      '--assume lab4: no part is left to work on.\n',
+    );
+  },
+);
 
 test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {
   const words = ['grade', 'lab4b', '--test', 'get-versions', '--no-type-check'];

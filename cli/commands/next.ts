@@ -37,7 +37,10 @@ export function define(command: Command): Action {
 }
 
 /** Shows the one test to work on now. */
-async function next(parts: readonly string[], { solution: name, assume, workers, test: text, more = false }: NextFlags): Promise<ExitCode> {
+async function next(
+  parts: readonly string[],
+  { solution: name, assume, workers, test: text, more = false }: NextFlags,
+): Promise<ExitCode> {
   const { parts: selected, tests, assumed } = select({ parts, assume, test: text });
   const solution = findSolution(name);
   const graded = selected.filter((part) => !assumed.has(part.name));
@@ -58,7 +61,11 @@ async function next(parts: readonly string[], { solution: name, assume, workers,
   }
   const described = describe(test, { solution, assumed });
   const shown = new ShownHints(solution, test.id, described.hints);
-  const count = more ? Math.min(shown.count + 1, described.hints.length) : described.section?.hint === undefined ? 0 : 1;
+  const count = more
+    ? Math.min(shown.count + 1, described.hints.length)
+    : described.section?.hint === undefined
+      ? 0
+      : 1;
   process.stdout.write(more ? printHint(described, count) : printNext(described));
   shown.save(count);
   return test.verdict === 'unknown' ? EXIT.internalError : EXIT.pointsLost;

@@ -37,7 +37,8 @@ async function pack({ out, withoutSolutions = false, reveal }: PackFlags): Promi
       ? 'without solutions'
       : `with the reference of ${[...revealed].join(', ')}`;
   print(
-    `Wrote ${out}, ${solutions} (${(statSync(out).size / 1e6).toFixed(1)} MB). A student begins with: npx ./${basename(out)} init my-kv`,
+    `Wrote ${out}, ${solutions} (${(statSync(out).size / 1e6).toFixed(1)} MB). A student begins with: ` +
+      `npx ./${basename(out)} init my-kv`,
   );
   return EXIT.pass;
 }

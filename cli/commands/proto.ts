@@ -13,14 +13,19 @@ export function define(command: Command): Action {
   return proto;
 }
 
-/** Generates the code of the wire messages, or with `check` reports the differences. Without protoc, a check is skipped. */
+/**
+ * Generates the code of the wire messages, or with `check` reports the differences. Without protoc, a check is skipped.
+ */
 function proto({ check = false }: ProtoFlags): ExitCode {
   const result = generateProto({ check });
   if (result.kind === 'failed') return complain([result.message], EXIT.internalError);
   if (result.kind === 'no protoc') {
     if (!check)
       return complain(
-        ['protoc is not installed. Install it (Debian: protobuf-compiler; macOS: protobuf) or the optional package grpc-tools.'],
+        [
+          'protoc is not installed. Install it (Debian: protobuf-compiler; macOS: ' +
+            'protobuf) or the optional package grpc-tools.',
+        ],
         EXIT.internalError,
       );
     console.log('Skipped: protoc is not installed.');

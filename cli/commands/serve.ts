@@ -26,7 +26,9 @@ interface ServeFlags {
 
 export function define(command: Command): Action {
   command
-    .addOption(new Option('--engine <mem|level>', 'in memory, or on disk in LevelDB').choices(['mem', 'level']).default('mem'))
+    .addOption(
+      new Option('--engine <mem|level>', 'in memory, or on disk in LevelDB').choices(['mem', 'level']).default('mem'),
+    )
     .option('--dir <dir>', 'where the data are stored; required with --engine level')
     .option('--listen <host:port>', 'address to listen on', '127.0.0.1:20160')
     .addOption(solutionOption('labs'));
@@ -43,7 +45,9 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
     throw new UsageError(`--listen ${flags.listen}: ${error.message}`);
   });
   const where = flags.engine === 'mem' ? 'in memory, lost when the server stops' : `on disk in ${flags.dir}`;
-  print(`TypeKV serves raw requests on ${server.address} (service tinykvpb.TinyKv; data ${where}). Press Ctrl-C to stop.`);
+  print(
+    `TypeKV serves raw requests on ${server.address} (service tinykvpb.TinyKv; data ${where}). Press Ctrl-C to stop.`,
+  );
   await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   await server.stop();
   await node.stop();
@@ -53,7 +57,11 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
 
 function makeNode(flags: ServeFlags, engine: Engine): RawNode {
   const { folder } = findSolution(flags.solution);
-  const loader = new ModuleLoader({ root: PROJECT_ROOT, parts: new Map([['lab1', join(folder, 'lab1')]]), requireShared: require });
+  const loader = new ModuleLoader({
+    root: PROJECT_ROOT,
+    parts: new Map([['lab1', join(folder, 'lab1')]]),
+    requireShared: require,
+  });
   const scope = loader.instance({
     forbidden: () => undefined,
     output: print,

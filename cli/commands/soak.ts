@@ -43,7 +43,9 @@ export function define(command: Command): Action {
     .addOption(checkoutOption('--later-stubs', 'take every file of a later part from the stubs'))
     .option('--seed-base <n>', 'the first seed', integer, 1_000_000)
     .addOption(workersOption())
-    .addOption(checkoutOption('--queue <url>', 'run the seeds on the workers of this Redis or Valkey server: redis://host:6379'))
+    .addOption(
+      checkoutOption('--queue <url>', 'run the seeds on the workers of this Redis or Valkey server: redis://host:6379'),
+    )
     .option('--json <file>', 'write the sums of all rounds as data');
   return soak;
 }
@@ -54,8 +56,8 @@ const REPORT_FOLDER = 'reports';
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
- * Runs rounds of new seeds over all tests of a part. Stops after a round with a failure, or as soon as the time is over. Seeds that
- * are still running then are not counted.
+ * Runs rounds of new seeds over all tests of a part. Stops after a round with a failure, or as soon as the time is
+ * over. Seeds that are still running then are not counted.
  */
 async function soak(flags: SoakFlags): Promise<ExitCode> {
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
@@ -64,7 +66,10 @@ async function soak(flags: SoakFlags): Promise<ExitCode> {
   if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to soak.`);
   const solution = findSolution(flags.solution);
   const { folders, discard } = await foldersOf(solution, selection, flags);
-  print(`Soaking ${flags.part} with the code of ${solution.name}, ${quantity(flags.minutes, 'minute')}, seeds from ${flags.seedBase} on …`);
+  print(
+    `Soaking ${flags.part} with the code of ${solution.name}, ${quantity(flags.minutes, 'minute')}, seeds from ` +
+      `${flags.seedBase} on …`,
+  );
   const session = new SoakSession(selection, await roundsFor(solution, folders, selection, flags), flags);
   const stopped = new Promise<ExitCode>((resolve) => {
     setTimeout(() => resolve(EXIT.pass), Math.min(flags.minutes * 60_000, TIMER_MS_MAX));
@@ -77,7 +82,12 @@ async function soak(flags: SoakFlags): Promise<ExitCode> {
   return code;
 }
 
-async function roundsFor(solution: Solution, folders: PartFolders, selection: Selection, flags: SoakFlags): Promise<Rounds> {
+async function roundsFor(
+  solution: Solution,
+  folders: PartFolders,
+  selection: Selection,
+  flags: SoakFlags,
+): Promise<Rounds> {
   const { queue, workers, laterStubs = false } = flags;
   const options = { workers, loadsLaterParts: laterStubs, reportFolder: REPORT_FOLDER };
   if (queue === undefined) return new LocalRounds(folders, { solution, assumed: selection.assumed }, options);
@@ -105,7 +115,8 @@ class SoakSession {
       await this.rounds.run(roundOf(this.selection.tests, this.flags.seedBase, round));
       this.addRound();
       process.stdout.write(
-        `round ${round + 1}: ${this.sum((test) => test.seedsRun)} seeds, ${this.sum((test) => test.events)} events${this.hasFailed ? ', a failure' : ''}, after ${Math.round(this.seconds)} s\n`,
+        `round ${round + 1}: ${this.sum((test) => test.seedsRun)} seeds, ${this.sum((test) => test.events)} ` +
+          `events${this.hasFailed ? ', a failure' : ''}, after ${Math.round(this.seconds)} s\n`,
       );
       if (this.hasFailed) return EXIT.pointsLost;
     }
@@ -146,10 +157,19 @@ class SoakSession {
 
   private results(): GradeResults {
     const parts = this.selection.parts.map((part) => {
-      const tests = this.selection.tests.flatMap(({ test }) => (test.part === part.name ? (this.totals.get(test.id) ?? []) : []));
-      const points = (value: (test: TestResult) => number): number => tests.reduce((total, test) => total + value(test), 0);
+      const tests = this.selection.tests.flatMap(({ test }) =>
+        test.part === part.name ? (this.totals.get(test.id) ?? []) : [],
+      );
+      const points = (value: (test: TestResult) => number): number =>
+        tests.reduce((total, test) => total + value(test), 0);
       const assumed = this.selection.assumed.has(part.name);
-      return { part: part.name, earned: points((test) => test.earned), possible: points((test) => test.points), assumed, tests };
+      return {
+        part: part.name,
+        earned: points((test) => test.earned),
+        possible: points((test) => test.points),
+        assumed,
+        tests,
+      };
     });
     return {
       schema: 1,
@@ -166,7 +186,11 @@ class SoakSession {
 }
 
 /** With `--later-stubs`, they are copies. */
-async function foldersOf(solution: Solution, { parts, assumed }: Selection, { laterStubs }: SoakFlags): Promise<MadeFolders> {
+async function foldersOf(
+  solution: Solution,
+  { parts, assumed }: Selection,
+  { laterStubs }: SoakFlags,
+): Promise<MadeFolders> {
   if (laterStubs !== true) return { folders: foldersFor(solution, parts, assumed), discard: () => undefined };
   requireCheckout('--later-stubs');
   const made = await makeLaterStubs(solution, parts, assumed);
@@ -175,7 +199,11 @@ async function foldersOf(solution: Solution, { parts, assumed }: Selection, { la
 }
 
 /** Loaded only here: the generator of stubs loads a compiler. */
-function makeLaterStubs(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): Promise<MadeFolders> {
+function makeLaterStubs(
+  solution: Solution,
+  parts: readonly Part[],
+  assumed: ReadonlySet<string>,
+): Promise<MadeFolders> {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { withLaterStubs } = require('#grader/run/plan/later-stubs') as typeof LaterStubs;
   return withLaterStubs(solution, parts, assumed);

@@ -15,19 +15,34 @@ import { loadSqlCode } from '#cli/sql/sql-code';
 export function define(command: Command): Action {
   command
     .option('--directory <dir>', 'where the data of the cluster are stored', '.cluster')
-    .addOption(new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'))
+    .addOption(
+      new Option('--address <address>', 'a store of the cluster, on any machine: host:port').env('TYPEKV_ADDRESS'),
+    )
     .addOption(new Option('--port <n>', 'the port for clients').argParser(port).default(4000))
-    .option('--listen <host>', 'the address for clients; from other machines, they need TLS and a password', '127.0.0.1')
-    .addOption(new Option('--ca <file>', 'the certificate of the authority that signs those of the cluster').env('TYPEKV_CA'))
+    .option(
+      '--listen <host>',
+      'the address for clients; from other machines, they need TLS and a password',
+      '127.0.0.1',
+    )
+    .addOption(
+      new Option('--ca <file>', 'the certificate of the authority that signs those of the cluster').env('TYPEKV_CA'),
+    )
     .option('--cert <file>', 'the certificate of this server')
     .option('--key <file>', 'the key of this certificate')
-    .addOption(new Option('--token-file <file>', 'a file with the token of the cluster, which is the password').env('TYPEKV_TOKEN_FILE'))
+    .addOption(
+      new Option('--token-file <file>', 'a file with the token of the cluster, which is the password').env(
+        'TYPEKV_TOKEN_FILE',
+      ),
+    )
     .addOption(workingSolutionOption('lab6b'));
   const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
   return (flags: SqlFlags) => serve(flags, isGiven('directory') || isGiven('address'));
 }
 
-/** Serves clients of MySQL until the process is told to stop. @param isNamed whether the user has named a cluster: it must run then */
+/**
+ * Serves clients of MySQL until the process is told to stop.
+ * @param isNamed whether the user has named a cluster: it must run then
+ */
 async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   const code = loadSqlCode(flags.solution, printError);
   const listen = { host: flags.listen, port: flags.port };
@@ -51,7 +66,8 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   });
   print(`TypeKV serves SQL on ${address}: ${data.description}.`);
   const fromReference = [...(data.fromReference ?? []), ...code.fromReference];
-  if (fromReference.length > 0) print(`Your solution has no ${fromReference.join(', ')} yet: this code is the reference's.`);
+  if (fromReference.length > 0)
+    print(`Your solution has no ${fromReference.join(', ')} yet: this code is the reference's.`);
   const login = password === undefined ? '' : identity === undefined ? ' -p' : ' -p --ssl';
   print(`Connect with: mariadb -h ${flags.listen} -P ${flags.port} -u root${login}. Press Ctrl-C to stop.`);
   await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));

@@ -9,7 +9,9 @@ let output: string[];
 beforeEach(() => {
   output = [];
   for (const stream of ['log', 'error'] as const) {
-    jest.spyOn(console, stream).mockImplementation((...line: unknown[]) => void output.push(`${stream}: ${line.join(' ')}`));
+    jest
+      .spyOn(console, stream)
+      .mockImplementation((...line: unknown[]) => void output.push(`${stream}: ${line.join(' ')}`));
   }
 });
 afterEach(() => {
@@ -21,13 +23,20 @@ it('prints the written files, then that all is up to date', async () => {
   tree = new SmallTree({ 'reference/lab1/a.ts': 'export {};\n' });
   expect(await stubs({ check: false, root: tree.root })).toBe(EXIT.pass);
   expect(await stubs({ check: true, root: tree.root })).toBe(EXIT.pass);
-  expect(output).toEqual(['log: written: labs/lab1/a.ts', 'log: labs/ is up to date: 1 stub.', 'log: labs/ is up to date: 1 stub.']);
+  expect(output).toEqual([
+    'log: written: labs/lab1/a.ts',
+    'log: labs/ is up to date: 1 stub.',
+    'log: labs/ is up to date: 1 stub.',
+  ]);
 });
 
 it('prints the differences', async () => {
   tree = new SmallTree({ 'reference/lab1/a.ts': 'export {};\n' });
   expect(await stubs({ check: true, root: tree.root })).toBe(EXIT.failed);
-  expect(output).toEqual(['error: labs/ is not up to date with reference/. Run: npx typekv stubs', 'error:   labs/lab1/a.ts is missing']);
+  expect(output).toEqual([
+    'error: labs/ is not up to date with reference/. Run: npx typekv stubs',
+    'error:   labs/lab1/a.ts is missing',
+  ]);
 });
 
 it('refuses to overwrite work', async () => {

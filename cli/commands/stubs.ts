@@ -23,15 +23,16 @@ export function define(command: Command): Action {
 /**
  * Generates labs/ from reference/, or with `check` reports the differences.
  *
- * @returns `failed` if `check` found differences, `internalError` if a file of the reference has a shape that no stub can be
- *   made from
+ * @returns `failed` if `check` found differences, `internalError` if a file of the reference has a shape that no stub
+ *   can be made from
  * @throws UsageError if writing would lose work
  */
 export async function stubs(options: StubOptions): Promise<ExitCode> {
   try {
     const { files, differences } = await generateStubs(options);
     if (options.check && differences.length > 0) return reportDifferences(differences);
-    for (const difference of differences) console.log(`written: ${difference.replace(/ (?:is missing|differs from).*$/, '')}`);
+    for (const difference of differences)
+      console.log(`written: ${difference.replace(/ (?:is missing|differs from).*$/, '')}`);
     console.log(`labs/ is up to date: ${quantity(files.size, 'stub')}.`);
     return EXIT.pass;
   } catch (error) {

@@ -30,7 +30,11 @@ export function define(command: Command): Action {
     .addOption(new Option('--seed <n>', 'decides which faults happen').argParser(integer).default(1))
     .addOption(new Option('--stores <n>', 'number of stores').argParser(positiveInteger).default(5))
     .addOption(new Option('--replicas <n>', 'number of copies of each region').argParser(positiveInteger).default(3))
-    .addOption(new Option('--faults <list>', `some of ${FAULT_KINDS.join(',')}`).argParser(faultKinds).default(FAULT_KINDS, 'all'))
+    .addOption(
+      new Option('--faults <list>', `some of ${FAULT_KINDS.join(',')}`)
+        .argParser(faultKinds)
+        .default(FAULT_KINDS, 'all'),
+    )
     .option('--keep', 'keep the data, logs and histories also if all checks pass')
     .addOption(workingSolutionOption('lab4c'))
     .addOption(assumeOption());
@@ -40,7 +44,8 @@ export function define(command: Command): Action {
 function faultKinds(text: string): FaultKind[] {
   const names = text.split(',');
   const unknown = names.find((name) => !FAULT_KINDS.includes(name as FaultKind));
-  if (unknown !== undefined) throw new InvalidArgumentError(`There is no fault "${unknown}". Faults: ${FAULT_KINDS.join(', ')}.`);
+  if (unknown !== undefined)
+    throw new InvalidArgumentError(`There is no fault "${unknown}". Faults: ${FAULT_KINDS.join(', ')}.`);
   return FAULT_KINDS.filter((kind) => names.includes(kind));
 }
 
@@ -73,12 +78,17 @@ function summarize(
   for (const line of leftOut) print(`left out    ${line}`);
   print(`regions     ${changes.regions}: ${changes.splits} splits, ${changes.moves} moves`);
   print(`operations  ${operations}`);
-  print(`committed   ${transactions} transactions; the longest time between two was ${(longestGapMs / 1000).toFixed(1)} s`);
+  print(
+    `committed   ${transactions} transactions; the longest time between two was ${(longestGapMs / 1000).toFixed(1)} s`,
+  );
   const times = recoveries.filter(({ hadMajority }) => hadMajority).map(({ tookMs }) => tookMs);
   const others = recoveries.filter(({ hadMajority }) => !hadMajority).map(({ tookMs }) => tookMs);
   print(`no answer   ${describe(times)} (${times.length} kills, a majority ran)`);
   if (others.length > 0) print(`            ${describe(others)} (${others.length} kills, none ran)`);
-  print(`memory      ${memory === undefined ? 'not known on this system' : `${Math.round(memory)} MB in the largest store`}`);
+  print(
+    'memory      ' +
+      `${memory === undefined ? 'not known on this system' : `${Math.round(memory)} MB in the largest store`}`,
+  );
   for (const finding of findings) print(`FOUND       ${finding}`);
   print(findings.length > 0 ? 'FAILED' : 'PASSED: nothing acknowledged was lost, nothing refused was applied');
   if (isKept) print(`Data, logs and histories are in ${directory}`);

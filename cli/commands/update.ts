@@ -29,12 +29,13 @@ export function define(command: Command): Action {
   command
     .argument('[file]', 'a newer TypeKV: typekv.tgz (default: the TypeKV that runs)')
     .option('--no-install', 'do not install the packages');
-  return (file: string | undefined, { install }: UpdateFlags) => (file === undefined ? update(install) : updateTo(file, install));
+  return (file: string | undefined, { install }: UpdateFlags) =>
+    file === undefined ? update(install) : updateTo(file, install);
 }
 
 /**
- * Lets a newer TypeKV update the project: only it knows its files. It is installed in a temporary folder first, so a damaged file changes nothing,
- * and the packages of the project stay with its own package manager.
+ * Lets a newer TypeKV update the project: only it knows its files. It is installed in a temporary folder first, so a
+ * damaged file changes nothing, and the packages of the project stay with its own package manager.
  */
 function updateTo(file: string, install: boolean): ExitCode {
   readBase(resolve('.'));
@@ -42,7 +43,10 @@ function updateTo(file: string, install: boolean): ExitCode {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-update-'));
   try {
     copyFileSync(file, join(folder, 'typekv.tgz'));
-    writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: { typekv: 'file:typekv.tgz' } }));
+    writeFileSync(
+      join(folder, 'package.json'),
+      JSON.stringify({ private: true, dependencies: { typekv: 'file:typekv.tgz' } }),
+    );
     printError(`Unpacking ${file} …`);
     runNpm(folder, ['install', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts']);
     const words = [join(folder, 'node_modules', 'typekv', 'typekv'), 'update', ...(install ? [] : ['--no-install'])];
@@ -64,7 +68,9 @@ async function update(install: boolean): Promise<ExitCode> {
   for (const [path, given] of files) {
     const before = read(join(project, path));
     // Whatever else the student has changed in package.json, the older package will be removed.
-    const [older, own] = [base.get(path), before].map((text) => (path === 'package.json' ? withOwnPackage(text, dependency) : text));
+    const [older, own] = [base.get(path), before].map((text) =>
+      path === 'package.json' ? withOwnPackage(text, dependency) : text,
+    );
     const { text, conflicts } = mergeFile(path, { base: older, own, given });
     const isChanged = text !== undefined && text !== before;
     if (isChanged) write(path, text);
@@ -89,7 +95,10 @@ function write(path: string, text: string): void {
   print(`updated: ${path}`);
 }
 
-/** Both changed a place of a file. The student's version stays, and the student decides about the new one. Without a terminal nobody can answer. */
+/**
+ * Both changed a place of a file. The student's version stays, and the student decides about the new one. Without a
+ * terminal nobody can answer.
+ */
 async function offer(path: string, conflicts: readonly Conflict[], given: string): Promise<UnmergedFile> {
   const beside = `${path}.new`;
   const places = placesIn(conflicts);
@@ -116,6 +125,8 @@ function differenceOf({ before, now }: Conflict): string {
 }
 
 function removeOtherPackages(project: string, dependency: string): void {
-  const others = readdirSync(join(project, OWN_FOLDER)).filter((name) => name.endsWith('.tgz') && !dependency.endsWith(`/${name}`));
+  const others = readdirSync(join(project, OWN_FOLDER)).filter(
+    (name) => name.endsWith('.tgz') && !dependency.endsWith(`/${name}`),
+  );
   for (const name of others) rmSync(join(project, OWN_FOLDER, name));
 }

@@ -34,7 +34,11 @@ async function work({ queue, minutes, workers = availableParallelism() }: Worker
   if (missing !== undefined) print(missing);
   const local = new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
   let done = 0;
-  const worker = await QueueWorker.start(queue, { local, size: workers, finished: () => print(`${quantity(++done, 'job')} done`) });
+  const worker = await QueueWorker.start(queue, {
+    local,
+    size: workers,
+    finished: () => print(`${quantity(++done, 'job')} done`),
+  });
   print(`Waiting for jobs, ${workers} at once. Press Ctrl-C to stop: other workers continue the jobs.`);
   await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   await worker.close();

@@ -41,7 +41,11 @@ export function define(command: Command): Action {
     .argument('[parts...]', 'labs or parts (default: all)')
     .option('--quick', 'replay only the test and the seed that killed each mutant before')
     .option('--shrink', 'find the shrunk run of each mutant, and count its events')
-    .addOption(new Option('--update', 'record in grader/zoo/caught.json which test and seed killed each mutant').conflicts('quick'))
+    .addOption(
+      new Option('--update', 'record in grader/zoo/caught.json which test and seed killed each mutant').conflicts(
+        'quick',
+      ),
+    )
     .addOption(new Option('--all', 'find all tests that kill each mutant, not only the first').conflicts('quick'))
     .option('--bug <text>', 'only mutants whose name contains this text')
     .option('--json <file>', 'write the results as data')
@@ -55,10 +59,16 @@ export function define(command: Command): Action {
         'json',
       ]),
     )
-    .option('--base <rev>', 'with --rebase: the git revision at which patches and reference still agreed (default: HEAD)')
-    .addOption(repeatable('--rename <old=new>', 'with --rebase: an identifier that was renamed in the reference', addRename))
+    .option(
+      '--base <rev>',
+      'with --rebase: the git revision at which patches and reference still agreed (default: HEAD)',
+    )
+    .addOption(
+      repeatable('--rename <old=new>', 'with --rebase: an identifier that was renamed in the reference', addRename),
+    )
     .option('--resolved', 'with --rebase: make the patch of the mutant named by --bug from the file that you edited');
-  return (parts: readonly string[], flags: ZooFlags) => (flags.rebase === true ? rebase(parts, flags) : zoo(parts, flags));
+  return (parts: readonly string[], flags: ZooFlags) =>
+    flags.rebase === true ? rebase(parts, flags) : zoo(parts, flags);
 }
 
 /** Reads one `--rename old=new`, and adds it to those before. */
@@ -75,7 +85,8 @@ function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFl
 /**
  * Grades the reference with each mutant injected. With `--update` it records which test killed each of them.
  *
- * @returns `failed` if some mutants survived, `internalError` if a patch does not apply or `--quick` knows no test for it
+ * @returns `failed` if some mutants survived, `internalError` if a patch does not apply or `--quick` knows no test for
+ *   it
  */
 async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
   if (flags.base !== undefined || flags.rename !== undefined || flags.resolved === true)
@@ -98,7 +109,10 @@ function testIds(parts: readonly string[]): readonly string[] {
   return select({ parts: parts.length === 0 ? LABS : parts }).tests.map(({ test }) => test.id);
 }
 
-async function grade(mutants: readonly Mutant[], { quick, all, shrink, workers }: ZooFlags): Promise<readonly ZooResult[]> {
+async function grade(
+  mutants: readonly Mutant[],
+  { quick, all, shrink, workers }: ZooFlags,
+): Promise<readonly ZooResult[]> {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-zoo-'));
   const tidy = (): void => rmSync(folder, { recursive: true, force: true });
   const interrupt = (): void => void endCommand(EXIT.interrupted);
@@ -128,10 +142,16 @@ function notRecorded(results: readonly ZooResult[]): string {
   });
   if (news.length === 0) return '';
   const names = news.map(({ part, bug }) => `  ${part}/${bug}\n`).join('');
-  return `${news.length} of them are not recorded like this in grader/zoo/caught.json. To record them, add --update:\n${names}`;
+  return (
+    `${news.length} of them are not recorded like this in grader/zoo/caught.json. ` +
+    `To record them, add --update:\n${names}`
+  );
 }
 
-/** Mutants that were not graded now, or could not be, keep their record. Records of mutants that no longer exist are removed. */
+/**
+ * Mutants that were not graded now, or could not be, keep their record. Records of mutants that no longer exist are
+ * removed.
+ */
 function recordKilled(results: readonly ZooResult[]): void {
   const killed: Record<string, KnownKills[string]> = { ...readKnownKills() };
   for (const { part, bug, by, seed, caught, broken } of results) {

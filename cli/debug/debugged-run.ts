@@ -35,9 +35,12 @@ function onlyTest({ tests }: Selection): PlannedTest {
   if (first !== undefined && others.length === 0) return first;
   if (first === undefined)
     throw new UsageError(
-      'The debugger shows tests in the simulation. This one uses real sockets. Its report shows each call. To stop in your code, set a breakpoint ' +
+      'The debugger shows tests in the simulation. This one uses real sockets. Its report shows each call. ' +
+        'To stop in your code, set a breakpoint ' +
         'and add --in-process to npx typekv grade.',
     );
   const names = simulated.map(({ test }) => `  ${test.id}: ${test.title}`).join('\n');
-  throw new UsageError(`Choose one test with --test, or a failure with --replay FILE. Tests that the debugger can show:\n${names}`);
+  throw new UsageError(
+    `Choose one test with --test, or a failure with --replay FILE. Tests that the debugger can show:\n${names}`,
+  );
 }

@@ -4,7 +4,9 @@ import { type Selection, select } from '#grader/run/plan/plan';
 import { withFailingRun } from './failing-run';
 
 let solution: BrokenSolution;
-beforeAll(() => (solution = breakReference({ 'raw-api.ts': (text) => text.replace('notFound: true', 'notFound: false') })));
+beforeAll(
+  () => (solution = breakReference({ 'raw-api.ts': (text) => text.replace('notFound: true', 'notFound: false') })),
+);
 afterAll(() => solution.discard());
 
 const runOf = ({ tests }: Selection) => tests.map(({ test, firstSeed }) => [test.id, firstSeed]);

@@ -4,7 +4,8 @@ import { findNext } from '#cli/next/find-next';
 import { printError } from '#cli/print';
 
 /**
- * The selection with the run that a grade shows first: a person who names no seed wants to see why the test fails. Tests that pass are remembered.
+ * The selection with the run that a grade shows first: a person who names no seed wants to see why the test fails.
+ * Tests that pass are remembered.
  *
  * @returns the same selection if all of its tests pass
  */
@@ -23,5 +24,8 @@ export async function withFailingRun(selection: Selection, solutionName: string)
   }
   const seed = failed.failure!.seed!;
   printError(`${failed.id} fails with seed ${seed}: ${failed.failure!.rule}.`);
-  return { ...selection, tests: shown.filter(({ test }) => test.id === failed.id).map((plan) => ({ ...plan, firstSeed: seed, seeds: 1 })) };
+  return {
+    ...selection,
+    tests: shown.filter(({ test }) => test.id === failed.id).map((plan) => ({ ...plan, firstSeed: seed, seeds: 1 })),
+  };
 }

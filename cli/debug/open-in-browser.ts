@@ -2,7 +2,10 @@ import { spawn } from 'node:child_process';
 
 import { THIS_SYSTEM } from '#server/system/system';
 
-/** Opens a file with the program that the user has for it. If there is none, nothing happens: the command has printed the path. */
+/**
+ * Opens a file with the program that the user has for it. If there is none, nothing happens: the command has printed
+ * the path.
+ */
 export function openInBrowser(file: string): void {
   const [program, ...words] = THIS_SYSTEM.openCommand(file);
   spawn(program, words, { detached: true, stdio: 'ignore' })

@@ -1,6 +1,7 @@
 /**
- * Goal: a person makes the situations of the course by hand, from an empty scene and with few choices, and keeps them. Method: the page's moves on real
- * runs. The reference survives each scene. A mutant fails in it, and the debugger makes a test of this failure.
+ * Goal: a person makes the situations of the course by hand, from an empty scene and with few choices, and keeps them.
+ * Method: the page's moves on real runs. The reference survives each scene. A mutant fails in it, and the debugger
+ * makes a test of this failure.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,7 +41,16 @@ describe.each(SCENES)('$name', ({ test: testId, mutant, make }) => {
     await byHand.until({ kind: 'end' });
     const file = join(folder, saved.replay.name);
     writeFileSync(file, saved.replay.text);
-    const { stdout } = await runTypekv('grade', '--replay', file, '--solution', 'reference', '--in-process', '--report', folder);
+    const { stdout } = await runTypekv(
+      'grade',
+      '--replay',
+      file,
+      '--solution',
+      'reference',
+      '--in-process',
+      '--report',
+      folder,
+    );
     expect(stdout).toContain(`trace ${byHand.session.moment.traceHash}`);
   });
 

@@ -15,7 +15,8 @@ export function withFreeRun(selection: Selection, stores: number, clients = 2): 
   const part = selection.parts.at(-1)!;
   if (PARTS.indexOf(part) < FIRST)
     throw new UsageError(`--stores: ${part.name} has no replication that runs by itself. Use lab2ac or a later part.`);
-  if (Math.max(stores, clients) > SIZE_MAX) throw new UsageError(`--stores and --clients: the largest number is ${SIZE_MAX}.`);
+  if (Math.max(stores, clients) > SIZE_MAX)
+    throw new UsageError(`--stores and --clients: the largest number is ${SIZE_MAX}.`);
   const test = testById(freeRunId(part.name, { stores, clients })) as SimulatedTest;
   const seed = selection.tests[0]?.firstSeed ?? 1;
   return { ...selection, tests: [{ test, firstSeed: seed, seeds: 1 }] };

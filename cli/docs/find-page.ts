@@ -6,7 +6,8 @@ import { partsNamed } from '#kit/parts';
 /**
  * The address of a page in the site: `lab1.html#durability`.
  *
- * @param name as a message or a person writes it: `lab1#durability`, `docs/lab1.md#durability`, or a part or lab such as `lab2aa`
+ * @param name as a message or a person writes it: `lab1#durability`, `docs/lab1.md#durability`, or a part or lab such
+ *   as `lab2aa`
  * @param pages the paths of the files of the site
  * @throws UsageError if there is no such page
  */
@@ -16,5 +17,7 @@ export function findPage(name: string, pages: readonly string[]): string {
   const page = `${partsNamed(plain)?.[0]?.page ?? plain}.html`;
   if (pages.includes(page)) return anchor === undefined ? page : `${page}#${encodeURIComponent(anchor)}`;
   const known = DOCUMENTS.map(outputPath).filter((path) => pages.includes(path) && !path.includes('/'));
-  throw new UsageError(`Unknown page '${file}'. Available pages: ${known.map((path) => path.replace(/\.html$/, '')).join(', ')}.`);
+  throw new UsageError(
+    `Unknown page '${file}'. Available pages: ${known.map((path) => path.replace(/\.html$/, '')).join(', ')}.`,
+  );
 }

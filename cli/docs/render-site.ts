@@ -20,7 +20,8 @@ export interface RenderOptions {
 /**
  * Renders the pages of a checkout, and writes the generated tables, pictures and recordings into their files.
  *
- * @returns the number of pages; `undefined` if a page cannot be published. Then each problem was printed with its file and line.
+ * @returns the number of pages; `undefined` if a page cannot be published. Then each problem was printed with its file
+ *   and line.
  */
 export async function renderSite({ output, check, withoutSolutions }: RenderOptions): Promise<number | undefined> {
   const own = thisEdition();

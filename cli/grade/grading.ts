@@ -51,7 +51,11 @@ export interface GradeFlags {
  * @param takePool gives the workers of one grade, which closes them
  * @throws UsageError for names or files that are wrong
  */
-export async function gradeParts(parts: readonly string[], flags: GradeFlags, takePool: () => GradePool): Promise<ExitCode> {
+export async function gradeParts(
+  parts: readonly string[],
+  flags: GradeFlags,
+  takePool: () => GradePool,
+): Promise<ExitCode> {
   const selection = select({ parts, ...flags });
   const solution = findSolution(flags.solution);
   checkWritable(flags);
@@ -71,7 +75,9 @@ To debug the smaller run, replace --seed by --replay and the .replay.json file t
 class Grading {
   private readonly begun = process.hrtime.bigint();
   private readonly folders: PartFolders;
-  /** `undefined` with `--no-type-check`, and in a debugger, which would attach to the process of the type check, too. */
+  /**
+   * `undefined` with `--no-type-check`, and in a debugger, which would attach to the process of the type check, too.
+   */
   private types: TypeCheck | undefined;
   private readonly progress: GradeProgress;
   private readonly finished: TestRun[] = [];
@@ -100,7 +106,8 @@ class Grading {
 
   async run(): Promise<ExitCode> {
     const interrupt = (): void => this.interrupt();
-    // Not `once`: npm also passes on an interrupt that the terminal has sent already. The second one must not end the process.
+    // Not `once`: npm also passes on an interrupt that the terminal has sent already. The second one must not end the
+    // process.
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
     const tests = runTests(this.pool, this.folders, this.known.plans, {
       progressed: (run) => this.progress.update(run),
@@ -123,7 +130,8 @@ class Grading {
   private startTypeCheck(): void {
     const { selection, flags } = this;
     const graded = selection.parts.filter((part) => !selection.assumed.has(part.name));
-    if (flags.inProcess !== true && flags.typeCheck && !this.known.hasNoTypeErrors) this.types = startTypeCheck(this.folders, graded);
+    if (flags.inProcess !== true && flags.typeCheck && !this.known.hasNoTypeErrors)
+      this.types = startTypeCheck(this.folders, graded);
   }
 
   private testFinished(run: TestRun): void {
@@ -137,7 +145,10 @@ class Grading {
     return this.flags.seed !== undefined || this.flags.replay !== undefined;
   }
 
-  /** Keeps the finished tests. If all tests have finished, only the type check is cancelled, and the reports for which there is no time. */
+  /**
+   * Keeps the finished tests. If all tests have finished, only the type check is cancelled, and the reports for which
+   * there is no time.
+   */
   private interrupt(): void {
     this.types?.cancel();
     this.reportsEndAt = Math.min(this.reportsEndAt, performance.now() + REPORTS_AFTER_INTERRUPT_MS);
@@ -153,11 +164,14 @@ class Grading {
     const results = this.results();
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
     process.stdout.write(printMissingParts(results, styleFor(process.stdout).columns));
-    process.stdout.write(printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }));
+    process.stdout.write(
+      printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }),
+    );
     if (this.flags.inProcess === true && this.flags.seed !== undefined && results.earned < results.possible)
       process.stdout.write(NOT_SHRUNK);
     this.known.save(results, this.types);
-    if (this.hasDefaultSeeds) new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
+    if (this.hasDefaultSeeds)
+      new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));
     const problems = [...this.reports.problems, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
@@ -169,7 +183,10 @@ class Grading {
     return [seed, seeds, seedBase, replay].every((option) => option === undefined);
   }
 
-  /** Compares with the best grade of the same folder, and saves this one if it is as good. A grade of some tests or other seeds does neither. */
+  /**
+   * Compares with the best grade of the same folder, and saves this one if it is as good. A grade of some tests or
+   * other seeds does neither.
+   */
   private difference(results: GradeResults): readonly GradeDifference[] {
     if (results.interrupted || this.flags.test !== undefined || !this.hasDefaultSeeds) return [];
     const differences = results.parts.flatMap((part) => {

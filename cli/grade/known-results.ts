@@ -27,7 +27,12 @@ export class KnownResults {
   private readonly failedSeeds: FailedSeeds;
 
   /** Make it before a worker gets a task. */
-  constructor(solution: Solution, folders: PartFolders, { tests, parts, assumed }: Selection, flags: KnownResultsFlags) {
+  constructor(
+    solution: Solution,
+    folders: PartFolders,
+    { tests, parts, assumed }: Selection,
+    flags: KnownResultsFlags,
+  ) {
     if (hasUsualSeeds(flags)) this.remembered = new RememberedResults(solution, folders);
     const usable = runsAll(flags) ? undefined : this.remembered;
     this.results = tests.flatMap((plan) => usable?.passed(plan) ?? []);

@@ -21,7 +21,11 @@ const PACKAGE = { name: 'autograder', private: true, dependencies: { typekv: 'fi
 
 /** The archive that an instructor uploads: `setup.sh`, `run_autograder`, and TypeKV as a package. */
 export async function autograderArchive({ words, seconds, reference }: Autograder): Promise<Uint8Array> {
-  const values = { NODE_VERSION: process.versions.node, ARGUMENTS: words.map(quote).join(' '), SECONDS: String(seconds) };
+  const values = {
+    NODE_VERSION: process.versions.node,
+    ARGUMENTS: words.map(quote).join(' '),
+    SECONDS: String(seconds),
+  };
   const files = {
     'setup.sh': withMode(0o755, strToU8(template('setup.sh', values))),
     run_autograder: withMode(0o755, strToU8(template('run_autograder', values))),

@@ -16,19 +16,24 @@ async function* inPieces(bytes: Uint8Array, size: number): AsyncGenerator<Uint8A
 
 test('any bytes come back from their line, in whatever pieces the file is read', async () => {
   const entry = fc.record({ cf: fc.constantFrom(undefined, 'default', 'write'), key: anyBytes, value: anyBytes });
-  const property = fc.asyncProperty(fc.array(entry, { maxLength: 4 }), fc.integer({ min: 1, max: 50 }), async (entries, size) => {
-    const file = new TextEncoder().encode(entries.map(entryLine).join(''));
-    const found = [];
-    for await (const line of linesOf(inPieces(file, size))) found.push(parseDumpLine(line));
-    expect(found).toEqual(entries.map((some) => ({ kind: 'entry', ...some })));
-  });
+  const property = fc.asyncProperty(
+    fc.array(entry, { maxLength: 4 }),
+    fc.integer({ min: 1, max: 50 }),
+    async (entries, size) => {
+      const file = new TextEncoder().encode(entries.map(entryLine).join(''));
+      const found = [];
+      for await (const line of linesOf(inPieces(file, size))) found.push(parseDumpLine(line));
+      expect(found).toEqual(entries.map((some) => ({ kind: 'entry', ...some })));
+    },
+  );
   await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test('a last line without its end is found, and reported as such', async () => {
   let isComplete = true;
   const lines = [];
-  for await (const line of linesOf(inPieces(new TextEncoder().encode('a\nbc'), 3), (isWhole) => (isComplete = isWhole))) lines.push(line);
+  for await (const line of linesOf(inPieces(new TextEncoder().encode('a\nbc'), 3), (isWhole) => (isComplete = isWhole)))
+    lines.push(line);
   expect([lines, isComplete]).toEqual([['a', 'bc'], false]);
 });
 

@@ -8,9 +8,9 @@
  * {"entries":2}
  * ```
  *
- * The first line has the version of the format, and the timestamp of the data of transactions; it is missing if the cluster has no transactions. Entries
- * with a column family are data outside of transactions. Bytes are text, or an object with hexadecimal digits if they are not UTF-8. Without its last
- * line, a file is incomplete.
+ * The first line has the version of the format, and the timestamp of the data of transactions; it is missing if the
+ * cluster has no transactions. Entries with a column family are data outside of transactions. Bytes are text, or an
+ * object with hexadecimal digits if they are not UTF-8. Without its last line, a file is incomplete.
  */
 import { UsageError } from '#grader/usage-error';
 import { bytesOf, toHex } from '#kit/bytes';
@@ -56,11 +56,18 @@ export function parseDumpLine(text: string): DumpLine {
   if (typekv === DUMP_VERSION && (timestamp === undefined || isDigits(timestamp)))
     return { kind: 'header', typekv, ...(timestamp !== undefined && { timestamp }) };
   if (typekv !== undefined)
-    throw new UsageError(`it has version ${JSON.stringify(typekv)} of the format, and this version of TypeKV reads ${DUMP_VERSION}`);
+    throw new UsageError(
+      `it has version ${JSON.stringify(typekv)} of the format, and this version of TypeKV reads ${DUMP_VERSION}`,
+    );
   if (typeof entries === 'number') return { kind: 'end', entries };
   if (cf !== undefined && !DATA_COLUMN_FAMILIES.some((family) => family === cf))
     throw new UsageError(`there is no column family ${JSON.stringify(cf)}`);
-  return { kind: 'entry', key: bytesIn(key, 'key'), value: bytesIn(value, 'value'), ...(cf !== undefined && { cf: cf as string }) };
+  return {
+    kind: 'entry',
+    key: bytesIn(key, 'key'),
+    value: bytesIn(value, 'value'),
+    ...(cf !== undefined && { cf: cf as string }),
+  };
 }
 
 function objectIn(text: string): Partial<Record<string, unknown>> {
@@ -84,7 +91,10 @@ function bytesIn(value: unknown, name: string): Uint8Array {
   throw new UsageError(`its ${name} is neither a text nor {"hex":"…"}`);
 }
 
-/** The lines of a stream of bytes, without their ends. Only a line feed ends a line. @param ended whether the last line has its end */
+/**
+ * The lines of a stream of bytes, without their ends. Only a line feed ends a line.
+ * @param ended whether the last line has its end
+ */
 export async function* linesOf(
   source: AsyncIterable<Uint8Array>,
   ended: (isComplete: boolean) => void = () => undefined,

@@ -94,7 +94,8 @@ async function progressOf(file: string): Promise<Progress | undefined> {
   let isComplete = true;
   let pending: string | undefined;
   const take = (text: string): void => {
-    const line = number++ === 0 && !text.startsWith('{"typekv"') ? refuse('exists and is no export') : parseDumpLine(text);
+    const line =
+      number++ === 0 && !text.startsWith('{"typekv"') ? refuse('exists and is no export') : parseDumpLine(text);
     if (line.kind === 'end') refuse('is a complete export');
     if (line.kind === 'header') timestamp = line.timestamp;
     if (line.kind === 'entry') [last, entries] = [line, entries + 1];

@@ -86,13 +86,15 @@ class BatchWriter {
     cluster: ClusterClient,
     private readonly times: Required<CallTimes>,
   ) {
-    this.transactions = cluster.scheduler && cluster.transactions({ ...times, lockWaitMs: times.timeoutMs, usesOnePhaseCommit: true });
+    this.transactions =
+      cluster.scheduler && cluster.transactions({ ...times, lockWaitMs: times.timeoutMs, usesOnePhaseCommit: true });
     this.keys = cluster.keys(times);
   }
 
   async add(entry: DumpEntry, line: number): Promise<void> {
     const size = entry.key.length + entry.value.length;
-    const isFull = this.batch.length === BATCH_ENTRIES || this.bytes + size > BATCH_BYTES || this.batch[0]?.cf !== entry.cf;
+    const isFull =
+      this.batch.length === BATCH_ENTRIES || this.bytes + size > BATCH_BYTES || this.batch[0]?.cf !== entry.cf;
     if (isFull && this.batch.length > 0) await this.flush();
     this.batch.push(entry);
     this.bytes += size;

@@ -1,4 +1,6 @@
-/** Goal: a person can type in the shell at any time. Method: keys are sent to a terminal that only records its output. */
+/**
+ * Goal: a person can type in the shell at any time. Method: keys are sent to a terminal that only records its output.
+ */
 import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 

@@ -82,7 +82,8 @@ export class LineReader {
   private prompt(): void {
     if (this.options.terminal === undefined) return;
     this.lines.setPrompt(this.options.prompt());
-    // With the cursor where it is: otherwise, the rest of a line that was begun meanwhile would be inserted before its begin.
+    // With the cursor where it is: otherwise, the rest of a line that was begun meanwhile would be inserted before its
+    // begin.
     this.lines.prompt(true);
   }
 }

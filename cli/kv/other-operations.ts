@@ -66,12 +66,20 @@ export async function importEntries(
   times: Required<CallTimes>,
 ): Promise<ExitCode> {
   const source = file === undefined ? process.stdin : createReadStream(file);
-  const { lines, entries, error } = await importData(cluster, patient(times), source as AsyncIterable<Uint8Array>, skip);
+  const { lines, entries, error } = await importData(
+    cluster,
+    patient(times),
+    source as AsyncIterable<Uint8Array>,
+    skip,
+  );
   if (error === undefined) {
     print(`Imported ${quantity(entries, 'entry', 'entries')}.`);
     return EXIT.pass;
   }
-  printError(`The import stopped: ${error.message}. Everything up to line ${lines} is written. To continue there, add --skip ${lines}.`);
+  printError(
+    `The import stopped: ${error.message}. Everything up to line ${lines} is written. ` +
+      `To continue there, add --skip ${lines}.`,
+  );
   return EXIT.failed;
 }
 
@@ -83,7 +91,8 @@ async function explained(work: () => Promise<ExitCode>): Promise<ExitCode> {
     if (error instanceof NotCommitted) return complain(`Nothing was written: ${error.message}. You may retry.`);
     if (error instanceof OutcomeUnknown)
       return complain(`It is not known whether the transaction was committed. Read its keys before you try again.`);
-    if (error instanceof NoTransactions) return complain(`${error.message}. Use the operations put, get, delete and scan.`);
+    if (error instanceof NoTransactions)
+      return complain(`${error.message}. Use the operations put, get, delete and scan.`);
     if (error instanceof Unavailable) return complain(`Not done: ${error.message}.`);
     throw error;
   }

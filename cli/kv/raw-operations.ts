@@ -12,12 +12,18 @@ import { intersection, rangeOfPrefix } from '#kit/store/key-range';
 
 import type { KvFlags } from './flags';
 
-export async function put(client: KvClient, [word, text]: readonly string[], { cf, hex = false }: KvFlags): Promise<ExitCode> {
+export async function put(
+  client: KvClient,
+  [word, text]: readonly string[],
+  { cf, hex = false }: KvFlags,
+): Promise<ExitCode> {
   const notation = new ByteNotation(hex);
   const key = notation.parse(word!);
   const value = text === undefined ? await fromInput() : notation.parse(text);
   if (key.length + value.length > MAX_MESSAGE_BYTES)
-    return complain(`put failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. It was not applied.`);
+    return complain(
+      `put failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. It was not applied.`,
+    );
   return show(await client.put({ cf, key, value }), 'put', () => 'OK\n');
 }
 
@@ -37,11 +43,16 @@ async function fromInput(): Promise<Uint8Array> {
 export async function get(client: KvClient, [key]: readonly string[], { cf, hex = false }: KvFlags): Promise<ExitCode> {
   const notation = new ByteNotation(hex);
   const result = await client.get({ cf, key: notation.parse(key!) });
-  if (result.kind === 'answered' && result.response === undefined) return complain(`Key ${JSON.stringify(key)} does not exist.`);
+  if (result.kind === 'answered' && result.response === undefined)
+    return complain(`Key ${JSON.stringify(key)} does not exist.`);
   return show(result, 'get', (value) => `${notation.show(value!)}\n`);
 }
 
-export async function remove(client: KvClient, [key]: readonly string[], { cf, hex = false }: KvFlags): Promise<ExitCode> {
+export async function remove(
+  client: KvClient,
+  [key]: readonly string[],
+  { cf, hex = false }: KvFlags,
+): Promise<ExitCode> {
   return show(await client.delete({ cf, key: new ByteNotation(hex).parse(key!) }), 'delete', () => 'OK\n');
 }
 
@@ -91,11 +102,14 @@ function show<Response>(result: CallResult<Response>, what: string, print: (resp
     return EXIT.pass;
   }
   if (result.kind === 'refused')
-    return complain(`${what} failed: no store accepted it in time. It was not applied. Check whether a majority of the stores runs.`);
+    return complain(
+      `${what} failed: no store accepted it in time. It was not applied. Check whether a majority of the stores runs.`,
+    );
   const isWrite = what === 'put' || what === 'delete';
   return complain(
     isWrite
-      ? `${what} ended without an answer: a store received it, and it is not known whether it was applied. It may be applied later. Read the key with get before you try again.`
+      ? `${what} ended without an answer: a store received it, and it is not known whether it was applied. ` +
+          'It may be applied later. Read the key with get before you try again.'
       : `${what} failed: no answer in time. Check whether a majority of the stores runs.`,
   );
 }

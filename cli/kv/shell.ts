@@ -46,7 +46,8 @@ export class Shell {
     private readonly options: ShellOptions,
   ) {
     this.database = new Database(cluster, options.timeoutMs);
-    this.transactions = cluster.scheduler && cluster.transactions({ timeoutMs: options.timeoutMs, lockWaitMs: options.timeoutMs });
+    this.transactions =
+      cluster.scheduler && cluster.transactions({ timeoutMs: options.timeoutMs, lockWaitMs: options.timeoutMs });
   }
 
   /** Completes at the end of the input. `failed` if an operation of a pipe has failed. */
@@ -62,7 +63,10 @@ export class Shell {
       run: (line) => this.runLine(line.trim()),
     });
     if (isTerminal)
-      print(`${this.transactions === undefined ? `${noTransactions()}\n` : ''}Type help for the operations, and exit or Ctrl-D to end.`);
+      print(
+        `${this.transactions === undefined ? `${noTransactions()}\n` : ''}Type help for the operations, and exit ` +
+          'or Ctrl-D to end.',
+      );
     if (await reader.run()) printError('Interrupted: a write that had begun may take effect.');
     if (this.open !== undefined) printError('The transaction was not committed: nothing of it was written.');
     this.open?.rollback();
@@ -121,7 +125,8 @@ export class Shell {
     const word = /\S*$/.exec(line)![0];
     const isRaw = /^raw\s/.test(line);
     const names = isRaw ? Object.keys(STATEMENTS) : NAMES;
-    if (word === line.replace(/^raw\s+/, '')) return [names.filter((name) => name.startsWith(word)).map((name) => `${name} `), word];
+    if (word === line.replace(/^raw\s+/, ''))
+      return [names.filter((name) => name.startsWith(word)).map((name) => `${name} `), word];
     const keys: string[] = [];
     const notation = new ByteNotation(false);
     const data = isRaw ? this.database.raw : this.data;

@@ -20,11 +20,18 @@ interface Syntax {
 
 const notation = new ByteNotation(false);
 
-const row = (key: Uint8Array, value: Uint8Array): string => `${notation.showInRow(key)}\t${notation.showInRow(value)}\n`;
+const row = (key: Uint8Array, value: Uint8Array): string =>
+  `${notation.showInRow(key)}\t${notation.showInRow(value)}\n`;
 
 export const STATEMENTS: Readonly<Record<string, Syntax>> = {
   get: { words: '<key>', min: 1, max: 1, isWrite: false, run: get },
-  put: { words: '<key> <value>', min: 2, max: 2, isWrite: true, run: (data, [key, value]) => data.put(key!, value!).then(() => '') },
+  put: {
+    words: '<key> <value>',
+    min: 2,
+    max: 2,
+    isWrite: true,
+    run: (data, [key, value]) => data.put(key!, value!).then(() => ''),
+  },
   delete: { words: '<key>', min: 1, max: 1, isWrite: true, run: (data, [key]) => data.delete(key!).then(() => '') },
   scan: { words: '[start] [end] [--prefix <key>] [--limit <n>]', min: 0, max: 2, isWrite: false, run: scan },
 };
@@ -36,7 +43,8 @@ async function get(data: Data, [key]: readonly Uint8Array[]): Promise<string> {
 
 async function scan(data: Data, [start, end]: readonly Uint8Array[], options: ScanOptions): Promise<string> {
   const rows: string[] = [];
-  for await (const { key, value } of data.scan({ ...options, ...(start && { start }), ...(end && { end }) })) rows.push(row(key, value));
+  for await (const { key, value } of data.scan({ ...options, ...(start && { start }), ...(end && { end }) }))
+    rows.push(row(key, value));
   return rows.join('');
 }
 
@@ -44,7 +52,8 @@ async function scan(data: Data, [start, end]: readonly Uint8Array[], options: Sc
 export function parseStatement(line: string, limit: number): Statement {
   const [name = '', ...rest] = wordsOf(line);
   const syntax = Object.hasOwn(STATEMENTS, name) ? STATEMENTS[name] : undefined;
-  if (syntax === undefined) throw new UsageError(`Unknown operation '${name}'. Available: ${Object.keys(STATEMENTS).join(', ')}.`);
+  if (syntax === undefined)
+    throw new UsageError(`Unknown operation '${name}'. Available: ${Object.keys(STATEMENTS).join(', ')}.`);
   const { words, options } = name === 'scan' ? takeOptions(rest, limit) : { words: rest, options: {} };
   if (words.length < syntax.min || words.length > syntax.max)
     throw new UsageError(`Usage: ${name} ${syntax.words}. Put a text with spaces in double quotes.`);
@@ -77,9 +86,13 @@ function takeOptions(all: readonly string[], defaultLimit: number): { words: str
     return value;
   };
   const [prefix, limit] = [take('--prefix'), take('--limit')];
-  if (limit !== undefined && !/^[1-9]\d{0,14}$/.test(limit)) throw new UsageError(`--limit needs a whole number above 0, not '${limit}'.`);
+  if (limit !== undefined && !/^[1-9]\d{0,14}$/.test(limit))
+    throw new UsageError(`--limit needs a whole number above 0, not '${limit}'.`);
   return {
     words,
-    options: { limit: limit === undefined ? defaultLimit : Number(limit), ...(prefix !== undefined && { prefix: bytesIn(prefix) }) },
+    options: {
+      limit: limit === undefined ? defaultLimit : Number(limit),
+      ...(prefix !== undefined && { prefix: bytesIn(prefix) }),
+    },
   };
 }

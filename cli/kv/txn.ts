@@ -8,8 +8,8 @@ import { type Statement, parseStatement } from './statement';
 const ENDS = ['commit', 'rollback'];
 
 /**
- * Runs operations in one transaction. The operations do not depend on what was read, so they can be repeated after a conflict. The output is complete only
- * then, so it is returned at the end.
+ * Runs operations in one transaction. The operations do not depend on what was read, so they can be repeated after a
+ * conflict. The output is complete only then, so it is returned at the end.
  *
  * @param lines one operation each; empty lines, and those that begin with `#`, are skipped
  * @throws UsageError before anything is done, NotCommitted, OutcomeUnknown
@@ -21,8 +21,10 @@ export async function runLines(
 ): Promise<string> {
   const useful = lines.map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'));
   const end = ENDS.includes(useful.at(-1) ?? '') ? useful.pop() : 'commit';
-  if (useful.some((line) => ENDS.includes(line))) throw new UsageError('commit or rollback must be the last operation.');
-  if (useful.length === 0) throw new UsageError('The transaction has no operations. Example: npx typekv kv txn "put a 1" "put b 2"');
+  if (useful.some((line) => ENDS.includes(line)))
+    throw new UsageError('commit or rollback must be the last operation.');
+  if (useful.length === 0)
+    throw new UsageError('The transaction has no operations. Example: npx typekv kv txn "put a 1" "put b 2"');
   const statements = useful.map((line) => parseStatement(line, limit));
   return client.run(async (inner) => {
     const transaction = new Transaction(inner);

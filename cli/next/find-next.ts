@@ -21,12 +21,16 @@ export interface FindNextOptions {
 }
 
 /**
- * The failure to work on now: the one that a grade of `parts` shows first. A test whose inputs have not changed since its last run does
- * not run again. In a part that has stubs, later tasks do not run.
+ * The failure to work on now: the one that a grade of `parts` shows first. A test whose inputs have not changed since
+ * its last run does not run again. In a part that has stubs, later tasks do not run.
  *
  * @returns `undefined` if all tests pass
  */
-export async function findNext(solution: Solution, parts: readonly Part[], options: FindNextOptions): Promise<TestResult | undefined> {
+export async function findNext(
+  solution: Solution,
+  parts: readonly Part[],
+  options: FindNextOptions,
+): Promise<TestResult | undefined> {
   const remembered = new RememberedResults(solution, foldersFor(solution, parts, options.assumed ?? new Set()));
   for (const part of parts) {
     const grading = new PartGrading(solution, part, remembered, options);
@@ -39,7 +43,9 @@ export async function findNext(solution: Solution, parts: readonly Part[], optio
 /** The tests of a part by the tasks on its page, in the order of the page. */
 function tasksOf(tests: readonly PlannedTest[]): readonly (readonly PlannedTest[])[] {
   const numbers = tests.map(({ test }) => taskOfTest(test.id));
-  return [...new Set(numbers)].sort((left, right) => left - right).map((number) => tests.filter((_, i) => numbers[i] === number));
+  return [...new Set(numbers)]
+    .sort((left, right) => left - right)
+    .map((number) => tests.filter((_, i) => numbers[i] === number));
 }
 
 class PartGrading {

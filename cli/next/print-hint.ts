@@ -8,10 +8,13 @@ import type { NextTest } from './print-next';
 /** @param number of the hint, from 1 on; 0 if the page has none about this failure */
 export function printHint({ test, page, docs, section, hints, command, columns }: NextTest, number: number): string {
   const read =
-    section === undefined ? pagePaths(page) : `"${section.heading}", ${IS_INSTALLED ? pagePaths(docs) : `${page}:${section.line}`}`;
+    section === undefined
+      ? pagePaths(page)
+      : `"${section.heading}", ${IS_INSTALLED ? pagePaths(docs) : `${page}:${section.line}`}`;
   const title = wrap(`${test.name}  (${test.id})`, columns);
   if (number === 0) return [...title, '', `The page has no hint about this failure. Read: ${read}`, ''].join('\n');
-  const next = number < hints.length ? `Next hint: ${hintCommand(test.id, command)}` : `This is the last hint. Read: ${read}`;
+  const next =
+    number < hints.length ? `Next hint: ${hintCommand(test.id, command)}` : `This is the last hint. Read: ${read}`;
   const lines = pagePaths(hints[number - 1]!).split('\n');
   const text = lines.flatMap((line) => wrap(`  ${line}`, columns));
   return [...title, '', `Hint ${number} of ${hints.length}:`, ...text, '', next, ''].join('\n');

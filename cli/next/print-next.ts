@@ -39,8 +39,14 @@ export function printNext(next: NextTest): string {
 
 function message(rule: string, text: string, columns: number): string[] {
   const lines = text.split('\n');
-  const more = lines.length > MESSAGE_LINES_MAX ? [`  … ${lines.length - MESSAGE_LINES_MAX} more lines: run the test`] : [];
-  return [`It fails: ${rule}`, ...lines.slice(0, MESSAGE_LINES_MAX).flatMap((line) => wrap(`  ${line}`, columns)), ...more, ''];
+  const more =
+    lines.length > MESSAGE_LINES_MAX ? [`  … ${lines.length - MESSAGE_LINES_MAX} more lines: run the test`] : [];
+  return [
+    `It fails: ${rule}`,
+    ...lines.slice(0, MESSAGE_LINES_MAX).flatMap((line) => wrap(`  ${line}`, columns)),
+    ...more,
+    '',
+  ];
 }
 
 function about(page: string, docs: string, section: PageSection | undefined, columns: number): string[] {
@@ -64,5 +70,8 @@ export function printAllPass(graded: readonly Part[], next: Part | undefined): s
   const endsCourse = next === undefined || (next.optional === true && graded.at(-1)!.optional !== true);
   const completed = endsCourse ? `${done} You have completed the course.` : done;
   if (next === undefined) return `${completed}\n`;
-  return `${completed}\n${endsCourse ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}: read ${pagePaths(`docs/${next.page}.md`)}, then run npx typekv next ${next.name}.\n`;
+  return (
+    `${completed}\n${endsCourse ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}: ` +
+    `read ${pagePaths(`docs/${next.page}.md`)}, then run npx typekv next ${next.name}.\n`
+  );
 }

@@ -15,7 +15,10 @@ export async function buildDist(dist: string, edition: Edition): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
   compilePrograms(dist);
   // esbuild bundles in another process meanwhile.
-  const [{ page, worker }] = await Promise.all([debuggerPrograms(), buildSite({ output: join(dist, 'site'), edition })]);
+  const [{ page, worker }] = await Promise.all([
+    debuggerPrograms(),
+    buildSite({ output: join(dist, 'site'), edition }),
+  ]);
   writeFileSync(join(dist, BUILT.page), page);
   writeFileSync(join(dist, BUILT.worker), worker);
 }

@@ -13,7 +13,8 @@ import type * as BuildDist from './build-dist';
 import { stubTexts } from './stub-texts';
 
 /**
- * Writes an npm package of this TypeKV. Its `labs/` has the stubs, also if somebody works in the `labs/` of this checkout.
+ * Writes an npm package of this TypeKV. Its `labs/` has the stubs, also if somebody works in the `labs/` of this
+ * checkout.
  *
  * @param reference the folders of the parts whose reference is in the package. Default: all that this TypeKV has
  * @throws UsageError if npm fails
@@ -44,16 +45,25 @@ function installedFiles(): readonly string[] {
   return names.filter((name) => !/^(?:\.cache|node_modules)\//.test(name));
 }
 
-/** What `files` of `package.json` selects. An earlier build in `dist/` is of another edition, and `labs/` may have somebody's work. */
+/**
+ * What `files` of `package.json` selects. An earlier build in `dist/` is of another edition, and `labs/` may have
+ * somebody's work.
+ */
 function checkoutFiles(): readonly string[] {
   const output = runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']);
   return listedFiles(output).filter((name) => !/^(?:dist|labs)\//.test(name));
 }
 
-/** @param output of `npm pack --json`: an array of packages until npm 11, and an object with the packages by their names since npm 12 */
+/**
+ * @param output of `npm pack --json`: an array of packages until npm 11, and an object with the packages by their names
+ *   since npm 12
+ */
 export function listedFiles(output: string): readonly string[] {
   // npm 10 runs `prepare` in spite of `--ignore-scripts`, and prints its name first.
-  const packages = JSON.parse(output.slice(output.search(/^[[{]/m))) as Record<string, { files: readonly { path: string }[] }>;
+  const packages = JSON.parse(output.slice(output.search(/^[[{]/m))) as Record<
+    string,
+    { files: readonly { path: string }[] }
+  >;
   return Object.values(packages).flatMap(({ files }) => files.map(({ path }) => path));
 }
 
@@ -62,7 +72,9 @@ const ONLY_IN_A_CHECKOUT = 'grpc-tools';
 
 /** Without the scripts, which need a checkout. */
 function packageFile(): string {
-  const file = JSON.parse(textOf('package.json')) as { readonly optionalDependencies: Readonly<Record<string, string>> };
+  const file = JSON.parse(textOf('package.json')) as {
+    readonly optionalDependencies: Readonly<Record<string, string>>;
+  };
   const optional = Object.entries(file.optionalDependencies).filter(([name]) => name !== ONLY_IN_A_CHECKOUT);
   return `${JSON.stringify({ ...file, scripts: undefined, optionalDependencies: Object.fromEntries(optional) }, null, 2)}\n`;
 }

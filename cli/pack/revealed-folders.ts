@@ -12,13 +12,16 @@ export function revealedFolders(list: string): ReadonlySet<string> {
   const parts = names.flatMap((name) => {
     const named = partsNamed(name);
     if (named === undefined)
-      throw new UsageError(`--reveal ${name}: unknown part. Available parts: ${PARTS.map((part) => part.name).join(', ')}.`);
+      throw new UsageError(
+        `--reveal ${name}: unknown part. Available parts: ${PARTS.map((part) => part.name).join(', ')}.`,
+      );
     return named;
   });
   const half = parts.find(({ folder }) => PARTS.some((part) => part.folder === folder && !parts.includes(part)));
   if (half !== undefined)
     throw new UsageError(
-      `--reveal ${half.name}: this part shares the folder ${half.folder} with other parts. Use --reveal ${half.folder}.`,
+      `--reveal ${half.name}: this part shares the folder ${half.folder} with other parts. ` +
+        `Use --reveal ${half.folder}.`,
     );
   return new Set(parts.map(({ folder }) => folder));
 }

@@ -6,7 +6,10 @@ import { decodeText } from '#kit/decode-text';
 import type * as Generator from '#tools/stubs/generate-stubs';
 import { treeFiles } from '#tools/stubs/tree-files';
 
-/** The stubs by their paths: `labs/lab1/raw-api.ts`. In a checkout, `labs/` may have somebody's work, so they are generated. */
+/**
+ * The stubs by their paths: `labs/lab1/raw-api.ts`. In a checkout, `labs/` may have somebody's work, so they are
+ * generated.
+ */
 export function stubTexts(): Promise<ReadonlyMap<string, string>> {
   return (texts ??= readOrGenerate());
 }
@@ -15,7 +18,9 @@ let texts: Promise<ReadonlyMap<string, string>> | undefined;
 
 async function readOrGenerate(): Promise<ReadonlyMap<string, string>> {
   if (IS_INSTALLED)
-    return new Map(treeFiles(PROJECT_ROOT, 'labs').map((name) => [name, decodeText(readFileSync(join(PROJECT_ROOT, name)))]));
+    return new Map(
+      treeFiles(PROJECT_ROOT, 'labs').map((name) => [name, decodeText(readFileSync(join(PROJECT_ROOT, name)))]),
+    );
   // The package does not have the generator.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { generateStubs } = require('#tools/stubs/generate-stubs') as typeof Generator;

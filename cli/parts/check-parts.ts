@@ -55,7 +55,13 @@ export async function staleStubs(): Promise<readonly string[]> {
 
 function checkReference({ name, folder }: Part): Finding[] {
   if (filesIn(`reference/${folder}`).some((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))) return [];
-  return [{ where: name, problem: `reference/${folder}/ has no TypeScript file`, action: 'write the complete solution there' }];
+  return [
+    {
+      where: name,
+      problem: `reference/${folder}/ has no TypeScript file`,
+      action: 'write the complete solution there',
+    },
+  ];
 }
 
 /** Every file of a folder that parts share belongs to one of them. The first part of the folder reports it. */
@@ -68,8 +74,16 @@ function checkFiles({ name, folder }: Part, parts: readonly Part[]): Finding[] {
   const lost = present.filter((file) => listed.filter((other) => other === file).length !== 1);
   const missing = listed.filter((file) => !present.includes(file));
   return [
-    ...lost.map((file) => ({ where: name, problem: `reference/${folder}/${file} does not belong to exactly one part`, action })),
-    ...missing.map((file) => ({ where: name, problem: `reference/${folder}/${file} is listed and does not exist`, action })),
+    ...lost.map((file) => ({
+      where: name,
+      problem: `reference/${folder}/${file} does not belong to exactly one part`,
+      action,
+    })),
+    ...missing.map((file) => ({
+      where: name,
+      problem: `reference/${folder}/${file} is listed and does not exist`,
+      action,
+    })),
   ];
 }
 
@@ -81,21 +95,31 @@ function checkStubs({ name, folder }: Part, differences: readonly string[]): Fin
 function checkTests({ name, folder }: Part): Finding[] {
   const tests = loadSuite(folder);
   const file = suiteFile(folder);
-  if (tests === undefined) return [{ where: name, problem: `${file} is missing`, action: 'export the list "tests" from it' }];
+  if (tests === undefined)
+    return [{ where: name, problem: `${file} is missing`, action: 'export the list "tests" from it' }];
   if (tests.some(({ part }) => part === name)) return [];
   return [{ where: name, problem: `${file} has no test of this part`, action: `add a test with part: '${name}'` }];
 }
 
 function checkPage({ name, folder, page }: Part): Finding[] {
   const file = `docs/${page}.md`;
-  if (!existsSync(join(PROJECT_ROOT, file))) return [{ where: name, problem: `${file} is missing`, action: 'write the page of the part' }];
+  if (!existsSync(join(PROJECT_ROOT, file)))
+    return [{ where: name, problem: `${file} is missing`, action: 'write the page of the part' }];
   const text = decodeText(readFileSync(join(PROJECT_ROOT, file)));
-  const missing = (problem: string, action: string): Finding => ({ where: name, problem: `${file} ${problem}`, action });
+  const missing = (problem: string, action: string): Finding => ({
+    where: name,
+    problem: `${file} ${problem}`,
+    action,
+  });
   const findings: Finding[] = [];
   if (!new RegExp(`^::: graded-tests ${name}$`, 'm').test(text))
-    findings.push(missing('has no table of the graded tests', `add a block "::: graded-tests ${name}", then a line ":::"`));
+    findings.push(
+      missing('has no table of the graded tests', `add a block "::: graded-tests ${name}", then a line ":::"`),
+    );
   if (!/^::: hint /m.test(hintsAsBlocks(text)))
-    findings.push(missing('has no hints', 'add hints as in "<details>" of docs/lab1.md, from a question to the algorithm in words'));
+    findings.push(
+      missing('has no hints', 'add hints as in "<details>" of docs/lab1.md, from a question to the algorithm in words'),
+    );
   if (!NAVIGATION.some(({ files }) => files.includes(file)))
     findings.push(missing('is not in the navigation', 'add it to docs/site/navigation.ts'));
   const anchors = new Set([...text.matchAll(/^#{2,} (.+)$/gm)].map(([, heading]) => slug(heading!)));
@@ -120,7 +144,13 @@ function checkMutants({ name, folder }: Part): Finding[] {
   return patches.flatMap((patch) => {
     const file = `grader/zoo/${folder}/${patch}`;
     if (!/^diff --git /m.test(decodeText(readFileSync(join(PROJECT_ROOT, file)))))
-      return [{ where: name, problem: `${file} contains no diff`, action: 'commit the reference, edit it, and run git diff reference' }];
+      return [
+        {
+          where: name,
+          problem: `${file} contains no diff`,
+          action: 'commit the reference, edit it, and run git diff reference',
+        },
+      ];
     if (kills[`${folder}/${patch.replace(/\.patch$/, '')}`] !== undefined) return [];
     return [{ where: name, problem: `no test is recorded that kills ${file}`, action: kill }];
   });
@@ -135,7 +165,13 @@ function checkPoints(total: string, parts: readonly Part[]): Finding[] {
   const points = tests.reduce((sum, test) => sum + test.points, 0);
   // Without tests, the missing suite is reported.
   if (points === TOTAL_POINTS || tests.length === 0) return [];
-  return [{ where: total, problem: `its tests have ${points} points`, action: `change their points so that the sum is ${TOTAL_POINTS}` }];
+  return [
+    {
+      where: total,
+      problem: `its tests have ${points} points`,
+      action: `change their points so that the sum is ${TOTAL_POINTS}`,
+    },
+  ];
 }
 
 /** The names of the files in a folder, and in the folders inside; none if it does not exist. */

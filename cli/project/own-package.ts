@@ -8,8 +8,9 @@ import { VERSION } from '#grader/version';
 import { OWN_FOLDER } from './saved-base';
 
 /**
- * Puts the TypeKV that runs into a project, as a file. So everybody who has the project can install it: the student, the instructor, and the
- * server that grades each push. The file has the same edition: what this TypeKV does not have of the reference, the project does not have either.
+ * Puts the TypeKV that runs into a project, as a file. So everybody who has the project can install it: the student,
+ * the instructor, and the server that grades each push. The file has the same edition: what this TypeKV does not have
+ * of the reference, the project does not have either.
  *
  * @returns the dependency for its `package.json`
  */

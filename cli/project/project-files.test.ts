@@ -14,5 +14,8 @@ test('a project has the versions of TypeKV of what both need, so npm installs it
   const files = await projectFiles('my-kv', 'file:.typekv/typekv.tgz');
   const { devDependencies } = JSON.parse(files.get('package.json')!) as Dependencies;
   const { dependencies } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as Dependencies;
-  expect(devDependencies).toMatchObject({ '@swc/core': dependencies['@swc/core'], '@types/node': dependencies['@types/node'] });
+  expect(devDependencies).toMatchObject({
+    '@swc/core': dependencies['@swc/core'],
+    '@types/node': dependencies['@types/node'],
+  });
 });

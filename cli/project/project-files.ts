@@ -5,7 +5,10 @@ import { stubTexts } from '#cli/pack/stub-texts';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
-/** Files that are the same in every project, by their names in `template/`. npm does not pack names that begin with a point as they are. */
+/**
+ * Files that are the same in every project, by their names in `template/`. npm does not pack names that begin with a
+ * point as they are.
+ */
 const COPIED: Readonly<Record<string, string>> = {
   'README.md': 'cli/project/template/README.md',
   '.gitignore': 'cli/project/template/gitignore',
@@ -45,10 +48,16 @@ function json(value: object): string {
   return `${JSON.stringify(value, null, 2)}\n`;
 }
 
-/** For the student's own tests and scripts. A program that only uses the database does not need them, so they are no dependencies of TypeKV. */
+/**
+ * For the student's own tests and scripts. A program that only uses the database does not need them, so they are no
+ * dependencies of TypeKV.
+ */
 const TOOLS = ['@swc/jest', '@types/jest', 'jest', 'ts-node'];
 
-/** The tools need them, too, in any version. With the versions of TypeKV, npm installs each only once: another copy of the compiler has 13 MB. */
+/**
+ * The tools need them, too, in any version. With the versions of TypeKV, npm installs each only once: another copy of
+ * the compiler has 13 MB.
+ */
 const SHARED_WITH_TOOLS = ['@swc/core', '@types/node', 'typescript'];
 
 /** Packages that have a script for their installation. None needs it: they come compiled for all usual systems. */
@@ -79,12 +88,18 @@ function packageFile(name: string, dependency: string): object {
 /** Settings of the compiler that are about the folders of TypeKV itself. */
 const OF_TYPEKV = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
 
-/** The paths of all packages except TypeKV, which has TypeScript files. pnpm puts it into `node_modules/.pnpm/…/node_modules/typekv/`. */
+/**
+ * The paths of all packages except TypeKV, which has TypeScript files. pnpm puts it into
+ * `node_modules/.pnpm/…/node_modules/typekv/`.
+ */
 const OTHER_PACKAGES = '(?:^|/)node_modules/(?!\\.pnpm/|typekv/)';
 
 /** The compiler is as strict as in a grade. */
 function compilerSettings(): object {
-  const { compilerOptions, 'ts-node': tsNode } = JSON.parse(textOf('tsconfig.json')) as { compilerOptions: object; 'ts-node': object };
+  const { compilerOptions, 'ts-node': tsNode } = JSON.parse(textOf('tsconfig.json')) as {
+    compilerOptions: object;
+    'ts-node': object;
+  };
   return {
     compilerOptions: Object.fromEntries(Object.entries(compilerOptions).filter(([name]) => !OF_TYPEKV.includes(name))),
     include: ['labs', 'scripts'],
@@ -101,7 +116,8 @@ function debuggerSettings(): object {
   const text = textOf('.vscode/launch.json').replaceAll('}/typekv"', '}/node_modules/typekv/typekv"');
   const launch = JSON.parse(text) as LaunchFile;
   // A project has only one kind of tests.
-  const argsOf = (args: readonly string[]): readonly string[] => args.filter((word) => !['--selectProjects', 'unit'].includes(word));
+  const argsOf = (args: readonly string[]): readonly string[] =>
+    args.filter((word) => !['--selectProjects', 'unit'].includes(word));
   return { ...launch, configurations: launch.configurations.map((each) => ({ ...each, args: argsOf(each.args) })) };
 }
 

@@ -10,14 +10,18 @@ export const OWN_FOLDER = '.typekv';
 
 const NAME = 'given-files.json';
 
-/** Saves the files of a project as TypeKV gave them, so that a later version can tell its own changes from the student's. */
+/**
+ * Saves the files of a project as TypeKV gave them, so that a later version can tell its own changes from the
+ * student's.
+ */
 export function saveBase(project: string, files: ReadonlyMap<string, string>): void {
   makeFolder(join(project, OWN_FOLDER));
   writeFileSync(join(project, OWN_FOLDER, NAME), `${JSON.stringify(Object.fromEntries(files), null, 1)}\n`);
 }
 
 /**
- * The files to save after an update. A new file that the student declined counts as not given, so the next update offers it again.
+ * The files to save after an update. A new file that the student declined counts as not given, so the next update
+ * offers it again.
  *
  * @param before the files as they were given before the update
  */
@@ -34,6 +38,8 @@ export function withoutDeclined(
 export function readBase(project: string): ReadonlyMap<string, string> {
   const file = join(project, OWN_FOLDER, NAME);
   if (!existsSync(file))
-    throw new UsageError(`This folder has no ${OWN_FOLDER}/${NAME}. Run update in the folder of a project that npx typekv init made.`);
+    throw new UsageError(
+      `This folder has no ${OWN_FOLDER}/${NAME}. Run update in the folder of a project that npx typekv init made.`,
+    );
   return new Map(Object.entries(JSON.parse(decodeText(readFileSync(file))) as Record<string, string>));
 }

@@ -4,10 +4,15 @@ test('the summary of an update names each place that was not changed, also if th
   const conflicts = ['rawGet', 'the comment above rawPut'].map((name) => ({ name, before: '', now: '' }));
   const files = [
     { path: 'labs/lab1/raw-api.ts', places: placesIn(conflicts), beside: undefined },
-    { path: 'tsconfig.json', places: placesIn([{ name: undefined, before: '', now: '' }]), beside: 'tsconfig.json.new' },
+    {
+      path: 'tsconfig.json',
+      places: placesIn([{ name: undefined, before: '', now: '' }]),
+      beside: 'tsconfig.json.new',
+    },
   ];
   expect(summary(files).split('\n').slice(1)).toEqual([
-    '  labs/lab1/raw-api.ts: rawGet and the comment above rawPut. The new file was not written. To be asked again, run npx typekv update.',
+    '  labs/lab1/raw-api.ts: rawGet and the comment above rawPut. The new file was not written. ' +
+      'To be asked again, run npx typekv update.',
     '  tsconfig.json: the same lines. The new file is tsconfig.json.new.',
   ]);
 });

@@ -25,12 +25,16 @@ export function summary(files: readonly UnmergedFile[]): string {
       ? `  ${path}: ${places}. The new file was not written. To be asked again, run npx typekv update.`
       : `  ${path}: ${places}. The new file is ${beside}.`,
   );
-  return ['Your project has the files of this TypeKV, except these places, which were not changed:', ...lines].join('\n');
+  return ['Your project has the files of this TypeKV, except these places, which were not changed:', ...lines].join(
+    '\n',
+  );
 }
 
 /** @param isAbove a file with this name is in the folder above the project, where the first one was */
 export function noSuchFile(file: string, isAbove: boolean): string {
   const above = `npx typekv update ../${basename(file)}`;
-  const advice = isAbove ? `It is in the folder above. Type: ${above}` : `If the file is in the folder above your project, type: ${above}`;
+  const advice = isAbove
+    ? `It is in the folder above. Type: ${above}`
+    : `If the file is in the folder above your project, type: ${above}`;
   return `update ${file}: there is no such file. ${advice}`;
 }

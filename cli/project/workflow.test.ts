@@ -1,4 +1,7 @@
-/** Goal: on GitHub, students see their points. Method: run the step that grades as GitHub's runner does, with an `npx` that only prints. */
+/**
+ * Goal: on GitHub, students see their points. Method: run the step that grades as GitHub's runner does, with an `npx`
+ * that only prints.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,13 +18,19 @@ function step(output: string, code: number): { status: number | null; summary: s
   const summary = join(folder, 'summary.md');
   writeFileSync(summary, '');
   const env = { ...process.env, PATH: `${folder}:${process.env['PATH']}`, GITHUB_STEP_SUMMARY: summary, LABS: 'lab1' };
-  const { status } = spawnSync('bash', ['--noprofile', '--norc', '-eo', 'pipefail', '-c', indented], { cwd: folder, env });
+  const { status } = spawnSync('bash', ['--noprofile', '--norc', '-eo', 'pipefail', '-c', indented], {
+    cwd: folder,
+    env,
+  });
   return { status, summary: readFileSync(summary, 'utf8') };
 }
 
 test('the summary of a run begins with the points, and the run fails if points were lost', () => {
   const points = '3 of 100 points  (lab1 3/100) in 2 s';
-  expect(step(`✗ a test\n${points}`, 1)).toEqual({ status: 1, summary: `### ${points}\n~~~~~~text\n✗ a test\n${points}\n~~~~~~\n` });
+  expect(step(`✗ a test\n${points}`, 1)).toEqual({
+    status: 1,
+    summary: `### ${points}\n~~~~~~text\n✗ a test\n${points}\n~~~~~~\n`,
+  });
   expect(step(points, 0).status).toBe(0);
   expect(step('', 3)).toMatchObject({ status: 3, summary: expect.stringMatching(/^### No result\n/) as string });
 });

@@ -9,7 +9,9 @@ const seedsOf = ({ firstSeed, seeds }: PlannedTest): number[] => Array.from({ le
 
 test('a full round of a soak has ten times the seeds of a grade, and at least 100 per test', () => {
   const full = roundOf(tests, 1_000, 3);
-  expect(full.map(({ test, seeds }) => [test.id, seeds])).toEqual(seeded.map(({ test, seeds }) => [test.id, Math.max(100, 10 * seeds)]));
+  expect(full.map(({ test, seeds }) => [test.id, seeds])).toEqual(
+    seeded.map(({ test, seeds }) => [test.id, Math.max(100, 10 * seeds)]),
+  );
 });
 
 test('the rounds of a soak run consecutive seeds, each seed once', () => {

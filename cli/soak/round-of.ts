@@ -10,7 +10,8 @@ const ROUND_SEEDS_MIN = 100;
 const FIRST_SHARES = [1 / 8, 1 / 4, 1 / 2];
 
 /**
- * The tests of a round with their seeds: those after the seeds of the rounds before. Tests that do not depend on the seed run once.
+ * The tests of a round with their seeds: those after the seeds of the rounds before. Tests that do not depend on the
+ * seed run once.
  *
  * @param round 0 for the first one
  */
@@ -23,6 +24,9 @@ export function roundOf(tests: readonly PlannedTest[], seedBase: number, round: 
 function planRound(plan: PlannedTest, seedBase: number, round: number): PlannedTest {
   const full = Math.max(plan.seeds * GRADES_PER_ROUND, ROUND_SEEDS_MIN);
   const seedsOf = (which: number): number => Math.ceil(full * (FIRST_SHARES[which] ?? 1));
-  const before = Array.from({ length: round }, (_, earlier) => seedsOf(earlier)).reduce((total, seeds) => total + seeds, 0);
+  const before = Array.from({ length: round }, (_, earlier) => seedsOf(earlier)).reduce(
+    (total, seeds) => total + seeds,
+    0,
+  );
   return { ...plan, firstSeed: seedBase + before, seeds: seedsOf(round) };
 }

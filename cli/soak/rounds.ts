@@ -28,7 +28,11 @@ export class LocalRounds implements Rounds {
   constructor(
     private readonly folders: PartFolders,
     private readonly code: GradedCode,
-    private readonly options: { readonly workers?: number; readonly loadsLaterParts: boolean; readonly reportFolder: string },
+    private readonly options: {
+      readonly workers?: number;
+      readonly loadsLaterParts: boolean;
+      readonly reportFolder: string;
+    },
   ) {
     this.reports = new Reports(options.reportFolder, code);
     this.pool = makePool(options.workers);

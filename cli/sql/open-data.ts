@@ -90,7 +90,12 @@ async function find(flags: SqlFlags): Promise<ReachableCluster | undefined> {
 
 function transactionsOf(client: ClusterClient): TransactionClient {
   try {
-    return client.transactions({ keyPrefix: SQL_PREFIX, usesOnePhaseCommit: true, usesAsyncCommit: true, usesEarlyTimestamps: true });
+    return client.transactions({
+      keyPrefix: SQL_PREFIX,
+      usesOnePhaseCommit: true,
+      usesAsyncCommit: true,
+      usesEarlyTimestamps: true,
+    });
   } catch (error) {
     throw error instanceof NoTransactions ? new UsageError(`SQL needs transactions: ${error.message}.`) : error;
   }
@@ -99,7 +104,11 @@ function transactionsOf(client: ClusterClient): TransactionClient {
 const TRANSACTION_PARTS = ['lab4a', 'lab4b', 'lab4c'];
 
 /** Data in the memory of this process, with the transactions of a solution's lab4. */
-async function openMemory(folders: PartFolders, runtime: ProcessRuntime, coprocessor: Coprocessor): Promise<TransactionClient> {
+async function openMemory(
+  folders: PartFolders,
+  runtime: ProcessRuntime,
+  coprocessor: Coprocessor,
+): Promise<TransactionClient> {
   const parts = new Map(Object.entries(folders));
   const loader = new ModuleLoader({ root: PROJECT_ROOT, parts, requireShared: require });
   const { load } = loader.instance({ forbidden: () => undefined, output: (line) => runtime.log(line) });

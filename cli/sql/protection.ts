@@ -20,17 +20,25 @@ export interface Protection {
 }
 
 /**
- * On loopback, a server needs no protection, except the password if the cluster has one. From other machines, it needs a certificate and a password.
+ * On loopback, a server needs no protection, except the password if the cluster has one. From other machines, it needs
+ * a certificate and a password.
  * @param cluster the security of the cluster
  */
-export function protectionOf({ listen, ca, cert, key, tokenFile }: ProtectionFlags, cluster: Security | undefined): Protection {
-  const own = ca !== undefined && tokenFile !== undefined ? read({ ca, tokenFile, ...(cert && { cert }), ...(key && { key }) }) : undefined;
+export function protectionOf(
+  { listen, ca, cert, key, tokenFile }: ProtectionFlags,
+  cluster: Security | undefined,
+): Protection {
+  const own =
+    ca !== undefined && tokenFile !== undefined
+      ? read({ ca, tokenFile, ...(cert && { cert }), ...(key && { key }) })
+      : undefined;
   const password = own?.token ?? cluster?.token;
   if (isLoopback(listen)) return password === undefined ? {} : { password };
   const identity = own?.identity ?? cluster?.identity;
   if (password !== undefined && identity !== undefined) return { password, identity };
   throw new UsageError(
-    `A server that listens on ${listen} can be reached from other machines, so it needs TLS and a password: --ca, --cert, --key and --token-file.`,
+    `A server that listens on ${listen} can be reached from other machines, so it needs TLS and a password: ` +
+      '--ca, --cert, --key and --token-file.',
   );
 }
 

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Loaded by `node -r` before the program: sets a breakpoint at a line of a TypeScript file, as an editor does, and prints
- * what it finds there. `BREAKPOINT` is `FILE:LINE`; the line counts from 1.
+ * Loaded by `node -r` before the program: sets a breakpoint at a line of a TypeScript file, as an editor does, and
+ * prints what it finds there. `BREAKPOINT` is `FILE:LINE`; the line counts from 1.
  *
  * A thread does it, through the inspector: a thread that stops at a breakpoint cannot answer for itself.
  */
@@ -69,7 +69,9 @@ function generatedPosition(map) {
 }
 
 function report({ functionName, location }, maps) {
-  const { originalSource, originalLine } = maps.get(location.scriptId).findEntry(location.lineNumber, location.columnNumber);
+  const { originalSource, originalLine } = maps
+    .get(location.scriptId)
+    .findEntry(location.lineNumber, location.columnNumber);
   const place = `${originalSource}:${originalLine + 1}`;
   require('node:fs').writeSync(1, `paused in ${functionName} at ${place}\n`);
 }

@@ -1,4 +1,7 @@
-/** The edition for a class, installed outside of the checkout as a student installs it. For tests: each test file has a folder of its own. */
+/**
+ * The edition for a class, installed outside of the checkout as a student installs it. For tests: each test file has a
+ * folder of its own.
+ */
 import { cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -32,7 +35,10 @@ export async function installManager(version: string): Promise<string> {
   return join(folder.path, 'node_modules', '.bin');
 }
 
-/** The second solution was written from the pages alone, and chooses differently from the reference wherever they allow it. */
+/**
+ * The second solution was written from the pages alone, and chooses differently from the reference wherever they allow
+ * it.
+ */
 export function copySolution(): void {
   cpSync(join(PROJECT_ROOT, 'grader', 'checks', 'second-solution'), join(project.path, 'labs'), { recursive: true });
 }
@@ -42,7 +48,8 @@ export async function removeEdition(): Promise<void> {
   const installations = join((await student.output('npm config get cache')).trim(), '_npx');
   for (const name of existsSync(installations) ? readdirSync(installations) : []) {
     const file = join(installations, name, 'package.json');
-    if (existsSync(file) && decodeText(readFileSync(file)).includes(basename(student.path))) rmSync(dirname(file), { recursive: true });
+    if (existsSync(file) && decodeText(readFileSync(file)).includes(basename(student.path)))
+      rmSync(dirname(file), { recursive: true });
   }
   rmSync(student.path, { recursive: true });
 }

@@ -22,7 +22,9 @@ export function startTypekv(...words: string[]): ChildProcess {
 export function runTypekvWithProbe(breakpoint: string, ...words: string[]): Promise<Ended> {
   const probe = join(__dirname, 'breakpoint-probe.js');
   const env = { ...withoutNpm(), BREAKPOINT: breakpoint };
-  return ended(spawn(process.execPath, ['-r', probe, join(PROJECT_ROOT, 'typekv'), ...words], { cwd: PROJECT_ROOT, env }));
+  return ended(
+    spawn(process.execPath, ['-r', probe, join(PROJECT_ROOT, 'typekv'), ...words], { cwd: PROJECT_ROOT, env }),
+  );
 }
 
 /** Runs `npm run …` in the folder of the project, as a user types it. */

@@ -24,7 +24,9 @@ export class UserFolder {
   run(command: string): Promise<Ended> {
     mkdirSync(this.path, { recursive: true });
     // The tests may run under npm, which puts the tools of the checkout into PATH.
-    const ofSystem = process.env['PATH']!.split(delimiter).filter((folder) => !folder.endsWith(join('node_modules', '.bin')));
+    const ofSystem = process.env['PATH']!.split(delimiter).filter(
+      (folder) => !folder.endsWith(join('node_modules', '.bin')),
+    );
     const env = { ...withoutNpm(), PATH: [...this.programs, ...ofSystem].join(delimiter) };
     return ended(spawn(command, { cwd: this.path, env, shell: true }));
   }

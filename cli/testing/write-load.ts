@@ -27,7 +27,9 @@ export class WriteLoad {
 
   /** Completes when `count` more puts have been acknowledged. */
   more(count: number): Promise<void> {
-    return new Promise((reached) => (this.waiting = { acknowledged: this.outcomes.acknowledged.size + count, reached }));
+    return new Promise(
+      (reached) => (this.waiting = { acknowledged: this.outcomes.acknowledged.size + count, reached }),
+    );
   }
 
   async stop(): Promise<void> {
@@ -42,7 +44,8 @@ export class WriteLoad {
       const key = `client ${client}, put ${i}`;
       const { kind } = await kv.put({ key: bytesOf(key), value: bytesOf(key) });
       this.outcomes[kind === 'answered' ? 'acknowledged' : kind].add(key);
-      if (this.waiting !== undefined && this.outcomes.acknowledged.size >= this.waiting.acknowledged) this.waiting.reached();
+      if (this.waiting !== undefined && this.outcomes.acknowledged.size >= this.waiting.acknowledged)
+        this.waiting.reached();
     }
   }
 }

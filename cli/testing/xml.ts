@@ -15,7 +15,10 @@ const DECLARATION = '<?xml version="1.0" encoding="UTF-8"?>\n';
 export function elementsOf(document: string): readonly XmlElement[] {
   assert(document.startsWith(DECLARATION), 'the document begins with the XML declaration');
   // eslint-disable-next-line no-control-regex
-  assert(!/[\u0000-\u0008\u000b\u000c\u000e-\u001f]/.test(document), 'the document has no characters that are not allowed in XML');
+  assert(
+    !/[\u0000-\u0008\u000b\u000c\u000e-\u001f]/.test(document),
+    'the document has no characters that are not allowed in XML',
+  );
   const elements: XmlElement[] = [];
   const open: string[] = [];
   for (let at = DECLARATION.length; at < document.length;) {
@@ -30,7 +33,11 @@ export function elementsOf(document: string): readonly XmlElement[] {
   return elements;
 }
 
-function takeTag([, closing, name, attributes, selfClosing]: RegExpExecArray, elements: XmlElement[], open: string[]): void {
+function takeTag(
+  [, closing, name, attributes, selfClosing]: RegExpExecArray,
+  elements: XmlElement[],
+  open: string[],
+): void {
   if (closing !== '') return assert(open.pop() === name, `</${name}> closes another element`);
   elements.push({ name: name!, attributes: attributesOf(attributes!) });
   if (selfClosing === '') open.push(name!);

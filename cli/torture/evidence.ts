@@ -13,13 +13,25 @@ export class Evidence {
     appendFileSync(join(this.directory, 'torture.log'), `${line}\n`);
   }
 
-  writeHistories({ newKeys, registers, transfers }: { newKeys: NewKeys; registers: Registers; transfers: Transfers }): void {
+  writeHistories({
+    newKeys,
+    registers,
+    transfers,
+  }: {
+    newKeys: NewKeys;
+    registers: Registers;
+    transfers: Transfers;
+  }): void {
     const write = (name: string, content: string): void => writeFileSync(join(this.directory, name), `${content}\n`);
     write('new-keys.txt', [...newKeys.outcomes].map(([key, outcome]) => `${key}\t${outcome}`).join('\n'));
     write('registers.txt', registers.history.print());
     write(
       'transactions.json',
-      JSON.stringify(transfers.transactions, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value), 1),
+      JSON.stringify(
+        transfers.transactions,
+        (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value),
+        1,
+      ),
     );
   }
 }

@@ -22,7 +22,10 @@ export interface FaultInjectorOptions {
   readonly now: () => number;
 }
 
-/** The delay of a slow link, in milliseconds. A heartbeat is sent every 100 ms, and an election timeout is at least 500 ms. */
+/**
+ * The delay of a slow link, in milliseconds. A heartbeat is sent every 100 ms, and an election timeout is at least 500
+ * ms.
+ */
 const SLOW_MS = 100;
 
 /** Executes the faults of a plan, and records what they did. */
@@ -56,8 +59,11 @@ export class FaultInjector {
 
   /** A process has ended by itself. */
   ended(storeId: number, { failure, code, signal }: StoreEnd): void {
-    if (this.full.has(storeId)) return this.options.report(`store ${storeId} stopped: ${failure?.message ?? `exit code ${code}`}`);
-    this.options.findings.add(`store ${storeId} stopped: ${failure?.stack ?? failure?.message ?? signal ?? `exit code ${code}`}`);
+    if (this.full.has(storeId))
+      return this.options.report(`store ${storeId} stopped: ${failure?.message ?? `exit code ${code}`}`);
+    this.options.findings.add(
+      `store ${storeId} stopped: ${failure?.stack ?? failure?.message ?? signal ?? `exit code ${code}`}`,
+    );
     void this.restart([storeId]);
   }
 

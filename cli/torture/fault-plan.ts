@@ -29,12 +29,18 @@ const KILLS: readonly FaultKind[] = ['kill', 'scheduler', 'two', 'all'];
 
 /** The shortest and the longest duration of a fault, in milliseconds. */
 const FAULT_MS = { min: 500, max: 3_000 };
-/** The same for a killed store. The start of its process takes a second or more in addition, and for so long the store is away, too. */
+/**
+ * The same for a killed store. The start of its process takes a second or more in addition, and for so long the store
+ * is away, too.
+ */
 const KILLED_MS = { min: 0, max: 1_500 };
 
 export interface Fault {
   readonly kind: FaultKind;
-  /** The stores that it concerns. A fault of the scheduler concerns the store that is the scheduler then, and this one if there is none. */
+  /**
+   * The stores that it concerns. A fault of the scheduler concerns the store that is the scheduler then, and this one
+   * if there is none.
+   */
   readonly stores: readonly number[];
   /** For a cut: the direction in which messages are lost, as seen from the stores. */
   readonly direction: 'both' | 'from' | 'to';
@@ -95,6 +101,9 @@ export class FaultPlan {
 
   private stores(number: number, size: number): number[] {
     const left = Array.from({ length: this.options.stores }, (_, i) => i + 1);
-    return Array.from({ length: size }, (_, i) => left.splice(this.choices.choose(STORE, i, number, left.length), 1)[0]!);
+    return Array.from(
+      { length: size },
+      (_, i) => left.splice(this.choices.choose(STORE, i, number, left.length), 1)[0]!,
+    );
   }
 }

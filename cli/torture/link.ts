@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { formatListenAddress, parseListenAddress } from '#server/grpc/listen-address';
 
 /**
- * The network between one store and another: a proxy in front of the other's address. Every connection through it can be cut and slowed down. As in TCP,
- * bytes are late while the link is cut, but never lost.
+ * The network between one store and another: a proxy in front of the other's address. Every connection through it can
+ * be cut and slowed down. As in TCP, bytes are late while the link is cut, but never lost.
  */
 export class Link {
   /** The time that each piece of data takes, in milliseconds. */

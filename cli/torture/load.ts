@@ -75,7 +75,8 @@ export class Load {
 
   private async untilRead(what: string, read: () => Promise<boolean>): Promise<void> {
     const deadline = performance.now() + LAST_READ_MS;
-    while (!(await read())) if (performance.now() > deadline) return this.findings.add(`${what} cannot be read, and all stores run`);
+    while (!(await read()))
+      if (performance.now() > deadline) return this.findings.add(`${what} cannot be read, and all stores run`);
   }
 
   private repeat(client: number, pauseMs: number, operation: (client: number) => Promise<unknown>): void {

@@ -17,7 +17,9 @@ export class Network {
   ) {}
 
   static async open(addresses: StoreAddresses): Promise<Network> {
-    const pairs = [...addresses.keys()].flatMap((from) => [...addresses.keys()].filter((to) => to !== from).map((to) => ({ from, to })));
+    const pairs = [...addresses.keys()].flatMap((from) =>
+      [...addresses.keys()].filter((to) => to !== from).map((to) => ({ from, to })),
+    );
     const links = pairs.map(async ({ from, to }) => {
       const link = new Link(addresses.get(to)!);
       return { from, to, link, address: await link.open() };
@@ -28,7 +30,9 @@ export class Network {
   /** The addresses at which a store reaches the others, and its own. */
   addressesFrom(storeId: number): StoreAddresses {
     const links = this.links.filter(({ from }) => from === storeId);
-    return new Map([...this.addresses].map(([to, address]) => [to, links.find((link) => link.to === to)?.address ?? address]));
+    return new Map(
+      [...this.addresses].map(([to, address]) => [to, links.find((link) => link.to === to)?.address ?? address]),
+    );
   }
 
   /** Cuts the links between `stores` and the others, in one direction or in both. */

@@ -11,8 +11,8 @@ const SCAN_LIMIT = 50;
 type Outcome = 'in flight' | 'answered' | 'refused' | 'unknown';
 
 /**
- * Puts new keys, each once, and scans them. So it is known of each key whether it must exist: a put that was acknowledged is never lost, one that was
- * refused is never applied.
+ * Puts new keys, each once, and scans them. So it is known of each key whether it must exist: a put that was
+ * acknowledged is never lost, one that was refused is never applied.
  */
 export class NewKeys {
   /** The outcome of each put, by its key. */
@@ -44,9 +44,14 @@ export class NewKeys {
   }
 
   private async check(from: string, limit: number): Promise<boolean> {
-    const before = new Set([...this.outcomes].filter(([key, outcome]) => outcome === 'answered' && key >= from).map(([key]) => key));
+    const before = new Set(
+      [...this.outcomes].filter(([key, outcome]) => outcome === 'answered' && key >= from).map(([key]) => key),
+    );
     // Other keys are in the same range, too.
-    const result = await this.kv.scan({ startKey: bytesOf(from), limit: limit === Infinity ? this.outcomes.size + SCAN_LIMIT : limit });
+    const result = await this.kv.scan({
+      startKey: bytesOf(from),
+      limit: limit === Infinity ? this.outcomes.size + SCAN_LIMIT : limit,
+    });
     if (result.kind !== 'answered') return false;
     const found = result.response.map(({ key, value }) => ({ key: text(key), value: text(value) }));
     const end = found.length < limit ? undefined : found.at(-1)?.key;
@@ -57,11 +62,13 @@ export class NewKeys {
   /** @param end the last key that was read; undefined if there were no more */
   private compare(expected: ReadonlySet<string>, found: ReadonlyMap<string, string>, end: string | undefined): void {
     for (const key of expected)
-      if ((end === undefined || key <= end) && !found.has(key)) this.findings.add(`the put of ${key} was acknowledged, and is lost`);
+      if ((end === undefined || key <= end) && !found.has(key))
+        this.findings.add(`the put of ${key} was acknowledged, and is lost`);
     for (const [key, value] of found) {
       if (!key.includes('/new/')) continue;
       if (this.outcomes.get(key) === 'refused') this.findings.add(`the put of ${key} was refused, and was applied`);
-      if (value !== key + PADDING) this.findings.add(`${key} has the value "${value.slice(0, 60)}", which nobody has put`);
+      if (value !== key + PADDING)
+        this.findings.add(`${key} has the value "${value.slice(0, 60)}", which nobody has put`);
     }
   }
 }

@@ -16,6 +16,7 @@ export function possibleFaults(wanted: readonly FaultKind[], system: System = TH
   const answers = wanted.map((kind) => ({ kind, reason: NEEDS[kind] && system.whyNot(NEEDS[kind]) }));
   const kinds = answers.filter(({ reason }) => reason === undefined).map(({ kind }) => kind);
   const leftOut = answers.filter(({ reason }) => reason !== undefined).map(({ kind, reason }) => `${kind}: ${reason}`);
-  if (kinds.length === 0) throw new UsageError(`--faults: this machine cannot inject them (${leftOut.join('; ')}). Choose other faults.`);
+  if (kinds.length === 0)
+    throw new UsageError(`--faults: this machine cannot inject them (${leftOut.join('; ')}). Choose other faults.`);
   return { kinds, leftOut };
 }

@@ -31,7 +31,10 @@ export class Probes {
     await this.running;
   }
 
-  /** Completes when each probe has an answer to a request that it sent after the call. @returns false if that takes longer than `timeoutMs` */
+  /**
+   * Completes when each probe has an answer to a request that it sent after the call.
+   * @returns false if that takes longer than `timeoutMs`
+   */
   async allAnswer(timeoutMs: number): Promise<boolean> {
     const from = this.now();
     while (this.now() < from + timeoutMs) {

@@ -1,6 +1,7 @@
 import { type Answer, percentile, recoveries } from './recovery';
 
-const answers = (...times: [number, number][]): Answer[] => times.map(([calledAt, answeredAt]) => ({ calledAt, answeredAt }));
+const answers = (...times: [number, number][]): Answer[] =>
+  times.map(([calledAt, answeredAt]) => ({ calledAt, answeredAt }));
 
 test('the recovery from a kill ends when the slowest probe has an answer to a request that it sent afterwards', () => {
   const probes = [answers([0, 5], [90, 130], [140, 150]), answers([0, 5], [105, 900])];

@@ -53,7 +53,11 @@ function firstAfter(answers: readonly Answer[], time: number): number {
 function absentAtOnce(absences: readonly Absence[], from: number, until: number): number {
   const during = absences.filter((absence) => absence.from <= until && absence.until >= from);
   const moments = [from, ...during.map((absence) => absence.from).filter((time) => time > from)];
-  return Math.max(...moments.map((time) => new Set(during.filter((a) => a.from <= time && a.until >= time).map((a) => a.storeId)).size));
+  return Math.max(
+    ...moments.map(
+      (time) => new Set(during.filter((a) => a.from <= time && a.until >= time).map((a) => a.storeId)).size,
+    ),
+  );
 }
 
 /** The value at a share of the sorted list, from 0 to 1. */

@@ -1,5 +1,9 @@
 import type { KvClient } from '#cluster/client/kv-client';
-import { type KeyValueInput, keyValueModel, type KeyValueOutput } from '#harness/checkers/linearizability/models/key-value';
+import {
+  type KeyValueInput,
+  keyValueModel,
+  type KeyValueOutput,
+} from '#harness/checkers/linearizability/models/key-value';
 import { checkLinearizable } from '#harness/scenario/check-linearizable';
 import { History } from '#harness/scenario/history';
 import { bytesOf } from '#kit/bytes';

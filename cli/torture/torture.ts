@@ -54,7 +54,10 @@ export interface TortureResult {
 /** Small, so that regions split and move all the time. */
 const REGION_MAX_BYTES = 50_000;
 const WATCH_MS = 1_000;
-/** If some key has no answer for so long while all stores run, the cluster does not recover. Long enough for a busy machine. */
+/**
+ * If some key has no answer for so long while all stores run, the cluster does not recover. Long enough for a busy
+ * machine.
+ */
 const RECOVERY_MS_MAX = 60_000;
 
 export class Torture {
@@ -75,7 +78,9 @@ export class Torture {
   async run(): Promise<TortureResult> {
     const { seconds, seed, stores, replicas, kinds, program } = this.options;
     const basePort = await freePorts(stores);
-    const network = await Network.open(new Map(Array.from({ length: stores }, (_, i) => [i + 1, `127.0.0.1:${basePort + i}`])));
+    const network = await Network.open(
+      new Map(Array.from({ length: stores }, (_, i) => [i + 1, `127.0.0.1:${basePort + i}`])),
+    );
     this.closing.push(() => network.close());
     const cluster: LocalCluster = new LocalCluster({
       directory: this.directory,
@@ -94,10 +99,15 @@ export class Torture {
     });
     const { findings } = this;
     const now = (): number => this.now();
-    const members = [...cluster.addresses].map(([storeId, address]) => ({ storeId, access: new SchedulerAccess([address], ONE_TRY) }));
+    const members = [...cluster.addresses].map(([storeId, address]) => ({
+      storeId,
+      access: new SchedulerAccess([address], ONE_TRY),
+    }));
     this.closing.push(() => members.forEach(({ access }) => access.close()));
     const scheduler = (): Promise<number | undefined> =>
-      Promise.any(members.map(({ storeId, access }) => access.client.timestamp().then(() => storeId))).catch(() => undefined);
+      Promise.any(members.map(({ storeId, access }) => access.client.timestamp().then(() => storeId))).catch(
+        () => undefined,
+      );
     const injector = new FaultInjector({
       cluster,
       network,
@@ -168,14 +178,19 @@ export class Torture {
 
   private async recovers(probes: Probes): Promise<void> {
     if (await probes.allAnswer(RECOVERY_MS_MAX)) this.log('all keys have answers');
-    else this.findings.add(`${this.time()}: some keys have no answer for ${RECOVERY_MS_MAX / 1000} s, and all stores run`);
+    else
+      this.findings.add(`${this.time()}: some keys have no answer for ${RECOVERY_MS_MAX / 1000} s, and all stores run`);
   }
 
   private async watch(cluster: LocalCluster, { scheduler }: ClusterClient): Promise<void> {
     while (!this.isOver) {
-      const used = [...cluster.addresses.keys()].map((storeId) => (THIS_SYSTEM.peakBytes(cluster.pid(storeId)) ?? 0) / 2 ** 20);
+      const used = [...cluster.addresses.keys()].map(
+        (storeId) => (THIS_SYSTEM.peakBytes(cluster.pid(storeId)) ?? 0) / 2 ** 20,
+      );
       this.memory = Math.max(this.memory ?? 0, ...used) || undefined;
-      const known = await scheduler!.client.scanRegions({ startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, limit: 10_000 }).catch(() => []);
+      const known = await scheduler!.client
+        .scanRegions({ startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, limit: 10_000 })
+        .catch(() => []);
       this.changes.see(known.map(({ region }) => region));
       await sleep(WATCH_MS);
     }

@@ -16,8 +16,8 @@ const PADDING = '.'.repeat(300);
 const STEPS = 20_000_000;
 
 /**
- * Clients that transfer money between accounts in different regions. Money neither appears nor disappears, and all transactions together have
- * snapshot isolation.
+ * Clients that transfer money between accounts in different regions. Money neither appears nor disappears, and all
+ * transactions together have snapshot isolation.
  */
 export class Transfers {
   readonly transactions: Transaction[] = [];
@@ -71,11 +71,16 @@ export class Transfers {
   /** Adds a finding if the transactions do not have snapshot isolation. */
   check(): void {
     const result = checkTimestamps(this.transactions, { maxSteps: STEPS });
-    if (result.verdict === 'violation') this.findings.add(`no snapshot isolation: ${result.anomaly}. ${result.message}`);
-    if (result.verdict === 'unknown') this.findings.add(`the checker of snapshot isolation found no answer in ${STEPS} steps`);
+    if (result.verdict === 'violation')
+      this.findings.add(`no snapshot isolation: ${result.anomaly}. ${result.message}`);
+    if (result.verdict === 'unknown')
+      this.findings.add(`the checker of snapshot isolation found no answer in ${STEPS} steps`);
   }
 
-  private async run(client: number, body: (transaction: RecordedTransaction) => Promise<void>): Promise<CommitOutcome['kind']> {
+  private async run(
+    client: number,
+    body: (transaction: RecordedTransaction) => Promise<void>,
+  ): Promise<CommitOutcome['kind']> {
     const beganAt = ++this.positions;
     let transaction: ClientTransaction | undefined;
     let recorded: RecordedTransaction | undefined;

@@ -28,7 +28,8 @@ export function rebaseZoo(mutants: readonly Mutant[], { base = 'HEAD', renames, 
   const errors = typeCheck.errorsOfReference();
   if (errors.length > 0)
     throw new UsageError(
-      `The reference does not type-check. Correct it first, then rebase the mutants.\n${errors.map((error) => `  ${error}`).join('\n')}`,
+      'The reference does not type-check. Correct it first, then rebase the mutants.\n' +
+        `${errors.map((error) => `  ${error}`).join('\n')}`,
     );
   try {
     const edit = { root: PROJECT_ROOT, history: new ReferenceHistory(PROJECT_ROOT, base), renames: new Map(renames) };
@@ -39,7 +40,11 @@ export function rebaseZoo(mutants: readonly Mutant[], { base = 'HEAD', renames, 
   }
 }
 
-function carryAll(mutants: readonly Mutant[], edit: ReferenceEdit, typeCheck: MutantTypeCheck): readonly RebaseReport[] {
+function carryAll(
+  mutants: readonly Mutant[],
+  edit: ReferenceEdit,
+  typeCheck: MutantTypeCheck,
+): readonly RebaseReport[] {
   const reports: RebaseReport[] = [];
   for (const rebased of rebaseMutants(mutants, edit, typeCheck)) {
     reports.push(rebased);
@@ -50,7 +55,9 @@ function carryAll(mutants: readonly Mutant[], edit: ReferenceEdit, typeCheck: Mu
 
 function only(mutants: readonly Mutant[]): Mutant {
   if (mutants.length === 1) return mutants[0]!;
-  throw new UsageError(`--resolved takes one mutant. Name it with --bug:\n${mutants.map(({ id }) => `  ${id}`).join('\n')}`);
+  throw new UsageError(
+    `--resolved takes one mutant. Name it with --bug:\n${mutants.map(({ id }) => `  ${id}`).join('\n')}`,
+  );
 }
 
 function report(reports: readonly RebaseReport[]): ExitCode {
@@ -58,12 +65,18 @@ function report(reports: readonly RebaseReport[]): ExitCode {
   for (const { mutant, isCarried, problems, toEdit } of failed) {
     const state = isCarried ? 'carried, but has problems:' : 'the patch was not changed:';
     process.stdout.write(
-      [`\n${mutant.id}: ${state}`, ...problems.map((problem) => `  ${problem}`), ...instructions(mutant, toEdit), ''].join('\n'),
+      [
+        `\n${mutant.id}: ${state}`,
+        ...problems.map((problem) => `  ${problem}`),
+        ...instructions(mutant, toEdit),
+        '',
+      ].join('\n'),
     );
   }
   const carried = reports.filter(({ isCarried }) => isCarried).length;
   process.stdout.write(
-    `\n${reports.length} mutants: ${carried} carried, ${reports.length - carried} not rewritten; ${failed.length} with problems\n`,
+    `\n${reports.length} mutants: ${carried} carried, ${reports.length - carried} not rewritten; ` +
+      `${failed.length} with problems\n`,
   );
   return failed.length > 0 ? EXIT.internalError : EXIT.pass;
 }

@@ -1,7 +1,11 @@
 import type { StoreCalls } from '#cluster/services/store-methods';
 import type { Store } from '#cluster/store/store';
 import { ReadBarrier } from '#cluster/transactions/read-barrier';
-import { type TransactionServiceOptions, type TransactionCalls, transactionCalls } from '#cluster/transactions/transaction-service';
+import {
+  type TransactionServiceOptions,
+  type TransactionCalls,
+  transactionCalls,
+} from '#cluster/transactions/transaction-service';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
@@ -18,7 +22,10 @@ import { RegionFeeds } from './region-feeds';
 
 export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
 
-/** The requests of transactions, and those of change feeds. Both must know the prewrites that are choosing a commit timestamp. */
+/**
+ * The requests of transactions, and those of change feeds. Both must know the prewrites that are choosing a commit
+ * timestamp.
+ */
 export function callsWithChanges(
   store: Store,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,
@@ -53,7 +60,11 @@ async function changes({ feeds, regions, rawEnd }: Environment, request: Changes
   try {
     const range = intersection(rangeOf(request), { start: rawEnd ?? EMPTY_BYTES });
     const page = await feeds.session(name, { header, range, from, skipsCopies }).next(from);
-    return ChangesResponse.create({ changes: page.changes.map(encodeChange), hasMore: page.hasMore, resolvedVersion: page.resolved });
+    return ChangesResponse.create({
+      changes: page.changes.map(encodeChange),
+      hasMore: page.hasMore,
+      resolvedVersion: page.resolved,
+    });
   } catch (error) {
     feeds.forget(name);
     if (error instanceof RegionRefusal) return ChangesResponse.create({ regionError: error.regionError });
@@ -67,5 +78,11 @@ function rangeOf({ startKey, endKey }: ChangesRequest): KeyRange {
 
 function encodeChange({ key, value, startTimestamp, commitTimestamp }: Change): ChangedKey {
   const deleted = value === undefined;
-  return ChangedKey.create({ key, value: value ?? EMPTY_BYTES, deleted, startVersion: startTimestamp, commitVersion: commitTimestamp });
+  return ChangedKey.create({
+    key,
+    value: value ?? EMPTY_BYTES,
+    deleted,
+    startVersion: startTimestamp,
+    commitVersion: commitTimestamp,
+  });
 }

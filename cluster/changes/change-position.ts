@@ -13,7 +13,10 @@ export function afterTimestamp(timestamp: bigint): ChangePosition {
   return { timestamp: timestamp + 1n, key: EMPTY_BYTES };
 }
 
-export function afterChange({ commitTimestamp: timestamp, key }: Pick<Change, 'key' | 'commitTimestamp'>): ChangePosition {
+export function afterChange({
+  commitTimestamp: timestamp,
+  key,
+}: Pick<Change, 'key' | 'commitTimestamp'>): ChangePosition {
   return { timestamp, key: nextUserKey(key) };
 }
 

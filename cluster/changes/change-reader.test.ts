@@ -1,4 +1,7 @@
-/** Goal: a reader gets every change, however it was committed, and is not held up forever. Method: a cluster in memory, with a virtual clock. */
+/**
+ * Goal: a reader gets every change, however it was committed, and is not held up forever. Method: a cluster in memory,
+ * with a virtual clock.
+ */
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { GarbageCollector } from '#cluster/client/transactions/garbage-collector';
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
@@ -28,7 +31,9 @@ function readerOf(cluster: MemoryCluster, options: Partial<ChangeReaderOptions> 
 }
 
 function keysIn(transactions: readonly ChangedTransaction[]): string[] {
-  return transactions.map(({ changes }) => textOf(changes.map(({ key, value }) => ({ key, value: value ?? new Uint8Array(0) }))));
+  return transactions.map(({ changes }) =>
+    textOf(changes.map(({ key, value }) => ({ key, value: value ?? new Uint8Array(0) }))),
+  );
 }
 
 const PROTOCOLS: readonly Partial<TransactionOptions>[] = [{}, { usesAsyncCommit: true }, { usesOnePhaseCommit: true }];
@@ -39,7 +44,11 @@ test.each(PROTOCOLS)('copies are left out, however they were committed: %j', asy
   await write({ cluster, client: cluster.client({ ...protocol, origin: 1 }) }, 'ab', 'copied');
   await write({ cluster, client: cluster.client({ ...protocol, origin: 1 }) }, 'xz', 'copied');
   const [all, own] = [readerOf(cluster), readerOf(cluster, { feedId: 2, skipsCopies: true })];
-  expect(keysIn((await cluster.clock.run(all.next())).transactions)).toEqual(['a=own n=own', 'a=copied b=copied', 'x=copied z=copied']);
+  expect(keysIn((await cluster.clock.run(all.next())).transactions)).toEqual([
+    'a=own n=own',
+    'a=copied b=copied',
+    'x=copied z=copied',
+  ]);
   expect(keysIn((await cluster.clock.run(own.next())).transactions)).toEqual(['a=own n=own']);
 });
 
@@ -49,7 +58,9 @@ test('the mark of a copy stays if another client finishes the transaction of a c
   put(copier, 'ax');
   // The commit of the secondary key gets lost.
   cluster.fault = ({ method, request }) =>
-    method === 'kvCommit' && 'keys' in request && request.keys[0]![0] === 'x'.charCodeAt(0) ? 'request lost' : undefined;
+    method === 'kvCommit' && 'keys' in request && request.keys[0]![0] === 'x'.charCodeAt(0)
+      ? 'request lost'
+      : undefined;
   await cluster.clock.run(copier.commit());
   await cluster.clock.run(cluster.clock.sleep(60_000));
   cluster.fault = () => undefined;
@@ -116,15 +127,21 @@ test('a feed that begins before the safe point of garbage collection says that c
   await expect(cluster.clock.run(reader.next())).rejects.toThrow('may be missing');
 });
 
-test('a feed ends if garbage collection has deleted versions since its last call, and does not take them for deleted keys', async () => {
-  const cluster = await MemoryCluster.started();
-  const client = cluster.client();
-  let safePoint = 0n;
-  const reader = readerOf(cluster, { safePoint: async () => safePoint });
-  await cluster.clock.run(reader.next());
-  await write({ cluster, client }, 'a', '1');
-  await write({ cluster, client }, 'a', '2');
-  const collector = new GarbageCollector(cluster.options({ lifetimeMs: 1_000 }), { updateGcSafePoint: async (next) => (safePoint = next) });
-  await cluster.clock.run(collector.collect());
-  await expect(cluster.clock.run(reader.next())).rejects.toThrow('may be missing');
-});
+test(
+  'a feed ends if garbage collection has deleted versions since its last call, and does not take them for ' +
+    'deleted keys',
+  async () => {
+    const cluster = await MemoryCluster.started();
+    const client = cluster.client();
+    let safePoint = 0n;
+    const reader = readerOf(cluster, { safePoint: async () => safePoint });
+    await cluster.clock.run(reader.next());
+    await write({ cluster, client }, 'a', '1');
+    await write({ cluster, client }, 'a', '2');
+    const collector = new GarbageCollector(cluster.options({ lifetimeMs: 1_000 }), {
+      updateGcSafePoint: async (next) => (safePoint = next),
+    });
+    await cluster.clock.run(collector.collect());
+    await expect(cluster.clock.run(reader.next())).rejects.toThrow('may be missing');
+  },
+);

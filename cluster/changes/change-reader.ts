@@ -25,7 +25,9 @@ export class PositionTooOld extends Error {
     position: bigint,
     readonly safePoint: bigint,
   ) {
-    super(`some changes after the timestamp ${position} may be missing, because garbage collection deletes old versions`);
+    super(
+      `some changes after the timestamp ${position} may be missing, because garbage collection deletes old versions`,
+    );
   }
 }
 

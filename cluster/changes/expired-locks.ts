@@ -31,7 +31,10 @@ export class ExpiredLocks {
   /** @returns where the next region begins; `undefined` after the last one */
   private async endFrom(startKey: Uint8Array, endKey: Uint8Array, maxVersion: bigint): Promise<Uint8Array | undefined> {
     const fields = { startKey, endKey, maxVersion, limit: LOCKS_MAX };
-    const reply = await this.options.requests.send('kvScanLock', lockKey(startKey), (context) => ({ context, ...fields }));
+    const reply = await this.options.requests.send('kvScanLock', lockKey(startKey), (context) => ({
+      context,
+      ...fields,
+    }));
     if (reply.kind !== 'answered') throw new Unavailable('a region does not answer kvScanLock');
     if (reply.response.locks.length > 0) await this.resolver.endExpired(reply.response.locks);
     const end = reply.region.endKey;

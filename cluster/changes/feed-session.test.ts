@@ -13,7 +13,10 @@ function change(key: string, commitTimestamp: bigint, bytes = 1): Change {
 
 function sessionOf(...found: readonly RegionChanges[]): FeedSession {
   const answers = [...found];
-  return new FeedSession({ next: async () => answers.shift() ?? { changes: [], resolved: 1_000n } }, afterTimestamp(0n));
+  return new FeedSession(
+    { next: async () => answers.shift() ?? { changes: [], resolved: 1_000n } },
+    afterTimestamp(0n),
+  );
 }
 
 test('the same request gets the same changes again, until a later one confirms them', async () => {

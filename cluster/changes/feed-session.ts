@@ -16,8 +16,8 @@ export interface ChangesPage {
 const PAGE_BYTES = 4 * 1024 * 1024;
 
 /**
- * The feed of one region for one reader. It keeps the changes that the reader has not confirmed: if an answer is lost, the same request comes again. A request
- * confirms all changes before its position.
+ * The feed of one region for one reader. It keeps the changes that the reader has not confirmed: if an answer is lost,
+ * the same request comes again. A request confirms all changes before its position.
  */
 export class FeedSession {
   /** Up to `resolved`, in their order. */
@@ -49,7 +49,8 @@ export class FeedSession {
   }
 
   private async page(from: ChangePosition): Promise<ChangesPage> {
-    if (!this.canContinue(from)) throw new Unavailable('a later request has confirmed the changes that this one asks for');
+    if (!this.canContinue(from))
+      throw new Unavailable('a later request has confirmed the changes that this one asks for');
     this.confirmed = from;
     const first = this.complete.findIndex((change) => !isBefore(change, from));
     this.complete = first < 0 ? [] : this.complete.slice(first);
@@ -75,6 +76,8 @@ export class FeedSession {
 
 function endOfPage(changes: readonly Change[]): number {
   let bytes = 0;
-  const end = changes.findIndex(({ key, value }, i) => (bytes += key.length + (value?.length ?? 0)) > PAGE_BYTES && i > 0);
+  const end = changes.findIndex(
+    ({ key, value }, i) => (bytes += key.length + (value?.length ?? 0)) > PAGE_BYTES && i > 0,
+  );
   return end < 0 ? changes.length : end;
 }

@@ -49,11 +49,17 @@ export class RegionChanges {
   }
 
   private async readFrom(start: Uint8Array, end: Uint8Array | undefined): Promise<void> {
-    for (let next: Uint8Array | undefined = start; next !== undefined && (end === undefined || compareBytes(next, end) < 0);)
+    for (
+      let next: Uint8Array | undefined = start;
+      next !== undefined && (end === undefined || compareBytes(next, end) < 0);
+    )
       next = await this.readRegion(next);
   }
 
-  /** Reads the region of a key from there on. @returns its end; `undefined` if it does not answer, or if no keys follow */
+  /**
+   * Reads the region of a key from there on.
+   * @returns its end; `undefined` if it does not answer, or if no keys follow
+   */
   private async readRegion(start: Uint8Array): Promise<Uint8Array | undefined> {
     let range: BoundedRange | undefined;
     let from = afterTimestamp(0n);
@@ -65,7 +71,14 @@ export class RegionChanges {
           [range, from, changes] = [current, afterTimestamp(this.merger.resolvedIn(current)), []];
         const { feedId, skipsCopies: skipCopies } = this.options;
         const keys = { startKey: current.start, endKey: current.end ?? EMPTY_BYTES };
-        return ChangesRequest.create({ context, feedId, ...keys, fromVersion: from.timestamp, fromKey: from.key, skipCopies });
+        return ChangesRequest.create({
+          context,
+          feedId,
+          ...keys,
+          fromVersion: from.timestamp,
+          fromKey: from.key,
+          skipCopies,
+        });
       });
       if (reply.kind !== 'answered') return undefined;
       const { response } = reply;

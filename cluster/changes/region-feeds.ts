@@ -32,7 +32,10 @@ interface OpenFeed {
   readonly follower: () => WriteFollower | undefined;
 }
 
-/** The feeds of the regions on a store, by their readers. A feed that was not asked for a minute is forgotten: its reader gets a new one. */
+/**
+ * The feeds of the regions on a store, by their readers. A feed that was not asked for a minute is forgotten: its
+ * reader gets a new one.
+ */
 export class RegionFeeds {
   private readonly regions: RegionAccess;
   private readonly open = new Map<string, OpenFeed>();

@@ -5,8 +5,8 @@ const RETRY_DELAY_MS_MIN = 10;
 const RETRY_DELAY_MS_MAX = 500;
 
 /**
- * Exponential backoff with jitter between the retries of a client. Half of each delay is random, so that clients that failed
- * together do not retry together.
+ * Exponential backoff with jitter between the retries of a client. Half of each delay is random, so that clients that
+ * failed together do not retry together.
  */
 export class Backoff {
   private limitMs = RETRY_DELAY_MS_MIN;

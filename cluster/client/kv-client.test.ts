@@ -22,11 +22,14 @@ test('it follows the peer that names the leader, and asks the leader first from 
   expect(cluster.asked).toEqual([1, 3, 3]);
 });
 
-test.each(['put', 'get'] as const)('a %s is tried elsewhere where a peer knows no leader, or its store refuses', async (what) => {
-  const cluster = new ScriptedCluster([NO_LEADER, 'refused', DONE]);
-  expect(await cluster.client[what](KEY)).toMatchObject({ kind: 'answered' });
-  expect(cluster.asked).toEqual([1, 2, 3]);
-});
+test.each(['put', 'get'] as const)(
+  'a %s is tried elsewhere where a peer knows no leader, or its store refuses',
+  async (what) => {
+    const cluster = new ScriptedCluster([NO_LEADER, 'refused', DONE]);
+    expect(await cluster.client[what](KEY)).toMatchObject({ kind: 'answered' });
+    expect(cluster.asked).toEqual([1, 2, 3]);
+  },
+);
 
 test('a command that was lost to a change of leader is tried again there: that peer knows more than we', async () => {
   const cluster = new ScriptedCluster([STALE, DONE]);
@@ -36,7 +39,9 @@ test('a command that was lost to a change of leader is tried again there: that p
 
 test('if a store does not have the region, the client looks the region up again', async () => {
   let lookups = 0;
-  const cluster = new ScriptedCluster([{ regionError: regionNotFound(7) }, DONE], {}, () => sampleRegion({ id: ++lookups }));
+  const cluster = new ScriptedCluster([{ regionError: regionNotFound(7) }, DONE], {}, () =>
+    sampleRegion({ id: ++lookups }),
+  );
   expect(await cluster.client.put(KEY)).toMatchObject({ kind: 'answered' });
   expect(cluster.calls.map(({ regionId }) => regionId)).toEqual([1, 2]);
 });
@@ -62,17 +67,20 @@ test('between two tries it waits longer each time', async () => {
   expect(cluster.now).toBe(4 * cluster.callMs + 5 + 10 + 20);
 });
 
-test('a write that was refused until the deadline has changed nothing, and says so; of a read nothing is known', async () => {
-  for (const [what, kind] of [
-    ['put', 'refused'],
-    ['get', 'unknown'],
-  ] as const) {
-    const cluster = new ScriptedCluster([NO_LEADER], { timeoutMs: 2_000 });
-    expect(await cluster.client[what](KEY)).toEqual({ kind });
-    expect(cluster.now).toBeGreaterThanOrEqual(2_000);
-    expect(cluster.now).toBeLessThan(2_000 + 500);
-  }
-});
+test(
+  'a write that was refused until the deadline has changed nothing, and says so; ' + 'of a read nothing is known',
+  async () => {
+    for (const [what, kind] of [
+      ['put', 'refused'],
+      ['get', 'unknown'],
+    ] as const) {
+      const cluster = new ScriptedCluster([NO_LEADER], { timeoutMs: 2_000 });
+      expect(await cluster.client[what](KEY)).toEqual({ kind });
+      expect(cluster.now).toBeGreaterThanOrEqual(2_000);
+      expect(cluster.now).toBeLessThan(2_000 + 500);
+    }
+  },
+);
 
 test('no try takes longer than a try may, nor than is left of the call', async () => {
   const cluster = new ScriptedCluster(['unknown'], { timeoutMs: 700, tryTimeoutMs: 300 });
@@ -82,7 +90,10 @@ test('no try takes longer than a try may, nor than is left of the call', async (
 
 test('a wrong request is an error, and is not repeated', async () => {
   const cluster = new ScriptedCluster([{ error: 'KeyTooLarge: a key has 5000 bytes' }]);
-  await expect(cluster.client.put(KEY)).rejects.toMatchObject({ name: 'RequestRefused', message: 'KeyTooLarge: a key has 5000 bytes' });
+  await expect(cluster.client.put(KEY)).rejects.toMatchObject({
+    name: 'RequestRefused',
+    message: 'KeyTooLarge: a key has 5000 bytes',
+  });
   expect(cluster.calls.length).toBe(1);
 });
 
@@ -135,6 +146,8 @@ describe('scan', () => {
   });
 
   test('is all or nothing', async () => {
-    expect(await scan(new ScriptedCluster([{ keys: ['a'] }, 'unknown'], { timeoutMs: 500 }, regionOf), 9)).toEqual(['unknown']);
+    expect(await scan(new ScriptedCluster([{ keys: ['a'] }, 'unknown'], { timeoutMs: 500 }, regionOf), 9)).toEqual([
+      'unknown',
+    ]);
   });
 });

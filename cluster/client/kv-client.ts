@@ -22,8 +22,9 @@ export interface KvScan {
 }
 
 /**
- * A client of a cluster, for keys outside of transactions. It finds the leader of each key's region and retries as `RegionRequests` does:
- * a read without an answer is retried, a **write without an answer is not**. The call ends as `unknown`, and the caller decides.
+ * A client of a cluster, for keys outside of transactions. It finds the leader of each key's region and retries as
+ * `RegionRequests` does: a read without an answer is retried, a **write without an answer is not**. The call ends as
+ * `unknown`, and the caller decides.
  *
  * A call that ends as `refused` has changed nothing. An invalid request throws `RequestRefused`.
  */
@@ -53,10 +54,11 @@ export class KvClient {
   }
 
   /**
-   * The first `limit` entries from `startKey` on and before `endKey`, in ascending order. The scan is atomic within a region, but not across regions.
+   * The first `limit` entries from `startKey` on and before `endKey`, in ascending order. The scan is atomic within a
+   * region, but not across regions.
    *
-   * A store answers only if the region still has the version in the request, and so the range that is cached here. So the scan
-   * continues at the end of that range: a split in the middle of a scan neither loses nor repeats keys.
+   * A store answers only if the region still has the version in the request, and so the range that is cached here. So
+   * the scan continues at the end of that range: a split in the middle of a scan neither loses nor repeats keys.
    */
   async scan({ cf = '', startKey, endKey = this.end, limit }: KvScan): Promise<CallResult<KeyValue[]>> {
     const found: KeyValue[] = [];

@@ -1,4 +1,7 @@
-/** Goal: a client finds the leader of a region, wherever it is. Method: stores that answer by their place in a region that moves, in virtual time. */
+/**
+ * Goal: a client finds the leader of a region, wherever it is. Method: stores that answer by their place in a region
+ * that moves, in virtual time.
+ */
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { notLeader, staleCommand } from '#kit/store/region-errors';
@@ -46,7 +49,9 @@ class MovingRegion implements StoreConnection {
     await this.clock.sleep(storeId !== this.leader && elsewhere === 'unknown' ? timeoutMs : 1);
     const regionError = storeId === this.leader || typeof elsewhere === 'string' ? undefined : elsewhere;
     const response = { regionError, error: '', value: EMPTY_BYTES, notFound: false };
-    return (storeId === this.leader || regionError !== undefined ? { kind: 'answered', response } : { kind: elsewhere }) as never;
+    return (
+      storeId === this.leader || regionError !== undefined ? { kind: 'answered', response } : { kind: elsewhere }
+    ) as never;
   }
 
   /** The outcomes of calls that begin at the same time. */
@@ -64,18 +69,22 @@ const ELSEWHERE: Record<string, Elsewhere> = {
   'lose each command': staleCommand(),
 };
 
-test.each(Object.entries(ELSEWHERE))('a region that has moved to other stores is found, if the old ones %s', async (_, elsewhere) => {
-  for (const method of ['get', 'put'] as const) {
-    const cluster = new MovingRegion(elsewhere);
-    expect(await cluster.calls(method)).toEqual(['answered']);
-    Object.assign(cluster, { leader: 4, region: MOVED });
-    const startMs = cluster.clock.now();
-    // A put without an answer is not repeated, so the next one continues.
-    while ((await cluster.calls(method))[0] !== 'answered') expect(cluster.clock.now() - startMs).toBeLessThan(10_000);
-    expect(cluster.clock.now() - startMs).toBeLessThan(10_000);
-    expect(cluster.lookups).toBe(2);
-  }
-});
+test.each(Object.entries(ELSEWHERE))(
+  'a region that has moved to other stores is found, if the old ones %s',
+  async (_, elsewhere) => {
+    for (const method of ['get', 'put'] as const) {
+      const cluster = new MovingRegion(elsewhere);
+      expect(await cluster.calls(method)).toEqual(['answered']);
+      Object.assign(cluster, { leader: 4, region: MOVED });
+      const startMs = cluster.clock.now();
+      // A put without an answer is not repeated, so the next one continues.
+      while ((await cluster.calls(method))[0] !== 'answered')
+        expect(cluster.clock.now() - startMs).toBeLessThan(10_000);
+      expect(cluster.clock.now() - startMs).toBeLessThan(10_000);
+      expect(cluster.lookups).toBe(2);
+    }
+  },
+);
 
 test('the scheduler has little work while a region has no leader, however many requests fail', async () => {
   const cluster = new MovingRegion(notLeader(7, undefined));
@@ -86,21 +95,24 @@ test('the scheduler has little work while a region has no leader, however many r
   expect(cluster.lookups).toBeLessThanOrEqual(1 + 3);
 });
 
-test('the old peers are still asked while the scheduler does not answer, or has not heard of the newest change', async () => {
-  for (const region of [
-    new Unavailable('the scheduler is down'),
-    { ...OLD, regionEpoch: { confVer: 0, version: 1 }, peers: MOVED.peers },
-  ]) {
-    const cluster = new MovingRegion('refused');
-    await cluster.calls('get');
-    Object.assign(cluster, { leader: 0, region });
-    const call = cluster.calls('get');
-    await cluster.clock.run(cluster.clock.sleep(8_000));
-    cluster.leader = 3;
-    expect(await call).toEqual(['answered']);
-    expect(cluster.lookups).toBeGreaterThan(1);
-  }
-});
+test(
+  'the old peers are still asked while the scheduler does not answer, or has not heard of the ' + 'newest change',
+  async () => {
+    for (const region of [
+      new Unavailable('the scheduler is down'),
+      { ...OLD, regionEpoch: { confVer: 0, version: 1 }, peers: MOVED.peers },
+    ]) {
+      const cluster = new MovingRegion('refused');
+      await cluster.calls('get');
+      Object.assign(cluster, { leader: 0, region });
+      const call = cluster.calls('get');
+      await cluster.clock.run(cluster.clock.sleep(8_000));
+      cluster.leader = 3;
+      expect(await call).toEqual(['answered']);
+      expect(cluster.lookups).toBeGreaterThan(1);
+    }
+  },
+);
 
 test('an error of the scheduler itself reaches a caller', async () => {
   const cluster = new MovingRegion('refused');

@@ -9,8 +9,8 @@ import type { Peer, Region } from '#kit/wire/meta';
 export type RegionSource = (key: Uint8Array) => Promise<Region>;
 
 /**
- * A region is looked up again when no peer has served a request for this long, in milliseconds. An election usually takes less: so the death of a leader puts no load
- * on the scheduler.
+ * A region is looked up again when no peer has served a request for this long, in milliseconds. An election usually
+ * takes less: so the death of a leader puts no load on the scheduler.
  */
 const DOUBT_AFTER_MS = 3_000;
 
@@ -27,7 +27,10 @@ export class CachedRegion {
     return this.region.peers[this.next % this.region.peers.length]!;
   }
 
-  /** Whether a leader that was named can be a peer of this region. A peer that was added later cannot: the region is outdated. */
+  /**
+   * Whether a leader that was named can be a peer of this region. A peer that was added later cannot: the region is
+   * outdated.
+   */
   hasPeer(leader: Peer | undefined): boolean {
     return leader === undefined || this.positionOf(leader) >= 0;
   }
@@ -43,7 +46,9 @@ export class CachedRegion {
     return this.region.peers.findIndex((peer) => peer.id === id);
   }
 
-  /** Asks the next peer from now on. Does nothing if another request has found out before that `asked` does not lead. */
+  /**
+   * Asks the next peer from now on. Does nothing if another request has found out before that `asked` does not lead.
+   */
   tryNext(asked: Peer): void {
     if (this.target.id === asked.id) this.next++;
   }
@@ -53,8 +58,8 @@ export class CachedRegion {
   }
 
   /**
-   * An attempt has failed, for any reason. If attempts keep failing, all peers in this cache may have been removed from the region. A peer that was
-   * removed while it was down does not know this: it names no leader, or an old one.
+   * An attempt has failed, for any reason. If attempts keep failing, all peers in this cache may have been removed from
+   * the region. A peer that was removed while it was down does not know this: it names no leader, or an old one.
    * @returns whether to look the region up again
    */
   failed(nowMs: number): boolean {
@@ -87,7 +92,10 @@ export class RegionCache {
     return added;
   }
 
-  /** Looks a region up again. The old one stays until there is a newer one: the source can be slow or down, or may not have heard of a change yet. */
+  /**
+   * Looks a region up again. The old one stays until there is a newer one: the source can be slow or down, or may not
+   * have heard of a change yet.
+   */
   async refresh(doubtful: CachedRegion, key: Uint8Array): Promise<void> {
     if (!this.isCurrent(doubtful)) return;
     try {
@@ -114,8 +122,8 @@ export class RegionCache {
   }
 
   /**
-   * The region is outdated: its leader named these regions in its place. A leader that has not applied all entries yet can know older
-   * regions than this cache; those are not added.
+   * The region is outdated: its leader named these regions in its place. A leader that has not applied all entries yet
+   * can know older regions than this cache; those are not added.
    */
   replace(outdated: CachedRegion, current: readonly Region[]): void {
     this.forget(outdated);
@@ -132,7 +140,9 @@ function isOlder(region: Region, known: Region): boolean {
   return versionOf(region) < versionOf(known) || confVerOf(region) < confVerOf(known);
 }
 
-/** Looks up regions at the scheduler. Rejects with `Unavailable` as its client does, and if it does not know the region. */
+/**
+ * Looks up regions at the scheduler. Rejects with `Unavailable` as its client does, and if it does not know the region.
+ */
 export function regionsOf(scheduler: Pick<SchedulerClient, 'getRegion'>): RegionSource {
   return async (key) => {
     const found = await scheduler.getRegion(key);

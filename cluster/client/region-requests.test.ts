@@ -27,26 +27,37 @@ test('a response after an attempt without an answer says so: the first attempt m
     [['refused', NO_LEADER, DONE], false],
     [['unknown', NO_LEADER, DONE], true],
   ] as const) {
-    expect(await new ScriptedCluster(answers).requests.send('kvCommit', KEY, commit)).toMatchObject({ kind: 'answered', hasLostAttempt });
+    expect(await new ScriptedCluster(answers).requests.send('kvCommit', KEY, commit)).toMatchObject({
+      kind: 'answered',
+      hasLostAttempt,
+    });
   }
 });
 
-test('a request that a store finds invalid is an error, but not if an earlier attempt may have taken effect', async () => {
-  const invalid: ScriptedAnswer = new RequestRefused('InvalidArgument: no');
-  await expect(new ScriptedCluster([NO_LEADER, invalid]).requests.send('kvCommit', KEY, commit)).rejects.toThrow(RequestRefused);
-  const cluster = new ScriptedCluster(['unknown', invalid]);
-  expect(await cluster.requests.send('kvCommit', KEY, commit)).toEqual({ kind: 'unknown' });
-  expect(cluster.calls).toHaveLength(2);
-});
+test(
+  'a request that a store finds invalid is an error, but not if an earlier attempt may have ' + 'taken effect',
+  async () => {
+    const invalid: ScriptedAnswer = new RequestRefused('InvalidArgument: no');
+    await expect(new ScriptedCluster([NO_LEADER, invalid]).requests.send('kvCommit', KEY, commit)).rejects.toThrow(
+      RequestRefused,
+    );
+    const cluster = new ScriptedCluster(['unknown', invalid]);
+    expect(await cluster.requests.send('kvCommit', KEY, commit)).toEqual({ kind: 'unknown' });
+    expect(cluster.calls).toHaveLength(2);
+  },
+);
 
-test('the sender can end a request whose region has changed, and learns whether an attempt may have taken effect', async () => {
-  const once = () => {
-    let attempts = 0;
-    return (context: Context) => (++attempts > 1 ? undefined : commit(context));
-  };
-  expect(await new ScriptedCluster([NO_LEADER]).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'refused' });
-  expect(await new ScriptedCluster(['unknown']).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'unknown' });
-});
+test(
+  'the sender can end a request whose region has changed, and learns whether an attempt may have ' + 'taken effect',
+  async () => {
+    const once = () => {
+      let attempts = 0;
+      return (context: Context) => (++attempts > 1 ? undefined : commit(context));
+    };
+    expect(await new ScriptedCluster([NO_LEADER]).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'refused' });
+    expect(await new ScriptedCluster(['unknown']).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'unknown' });
+  },
+);
 
 test.each<['refused' | 'unknown', string, ScriptedAnswer[]]>([
   ['refused', 'all attempts were refused', [NO_LEADER]],
@@ -62,9 +73,15 @@ test('each attempt is for the region that has the key then, and the reply names 
   const whole = sampleRegion({ id: 1 });
   const half = sampleRegion({ id: 2, endKey: bytesOf('m') });
   let lookups = 0;
-  const cluster = new ScriptedCluster([{ regionError: regionNotFound(1) }, DONE], {}, () => (lookups++ === 0 ? whole : half));
+  const cluster = new ScriptedCluster([{ regionError: regionNotFound(1) }, DONE], {}, () =>
+    lookups++ === 0 ? whole : half,
+  );
   const asked: number[] = [];
-  const reply = await cluster.requests.send('kvCommit', KEY, (context, region) => (asked.push(region.id), commit(context)));
+  const reply = await cluster.requests.send(
+    'kvCommit',
+    KEY,
+    (context, region) => (asked.push(region.id), commit(context)),
+  );
   expect(asked).toEqual([1, 2]);
   expect(reply).toMatchObject({ kind: 'answered', region: half });
   expect(await cluster.requests.regionOf(KEY)).toBe(half);

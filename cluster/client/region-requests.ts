@@ -17,9 +17,15 @@ export interface RegionRequestsOptions {
   readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>;
   /** The timeout of one attempt, in milliseconds. Default 1,000. */
   readonly tryTimeoutMs?: number;
-  /** The timeout of one attempt grows up to this time if the cluster is slow (`TryTimeout`), in milliseconds. Default: `tryTimeoutMs`, so it is fixed. */
+  /**
+   * The timeout of one attempt grows up to this time if the cluster is slow (`TryTimeout`), in milliseconds. Default:
+   * `tryTimeoutMs`, so it is fixed.
+   */
   readonly tryTimeoutMsMax?: number;
-  /** The timeout of a request with all its retries, in milliseconds. The delays between them are in `backoff.ts`. Default 10,000. */
+  /**
+   * The timeout of a request with all its retries, in milliseconds. The delays between them are in `backoff.ts`.
+   * Default 10,000.
+   */
   readonly timeoutMs?: number;
   /** The longest delay between two attempts, in milliseconds. Default 500. */
   readonly retryDelayMaxMs?: number;
@@ -37,7 +43,10 @@ export type RegionReply<Response> =
       readonly response: Response;
       /** The region that gave the response. It can differ from the region that was asked first. */
       readonly region: Region;
-      /** Whether an earlier attempt had no answer. Then that attempt may have taken effect, or may still do so, with any response. */
+      /**
+       * Whether an earlier attempt had no answer. Then that attempt may have taken effect, or may still do so, with any
+       * response.
+       */
       readonly hasLostAttempt: boolean;
     };
 
@@ -47,10 +56,11 @@ export type RegionReply<Response> =
  * - After a region error (`NotLeader`, `StaleCommand` and others) nothing has happened: it retries on another peer.
  * - If no peer helps, whatever the errors are, it looks the region up again: the region may have moved.
  * - A request without an answer is retried if a second one has no further effect; `STORE_METHODS` says which.
- * - Any other request without an answer is not retried: it may have taken effect, and a retry could apply it again after another
- *   client's write. It ends as `unknown`, and the caller decides.
+ * - Any other request without an answer is not retried: it may have taken effect, and a retry could apply it again
+ *   after another client's write. It ends as `unknown`, and the caller decides.
  *
- * A request that ends as `refused` has changed nothing. If one attempt had no answer, no later refusal says that of the request: it ends as `unknown`.
+ * A request that ends as `refused` has changed nothing. If one attempt had no answer, no later refusal says that of the
+ * request: it ends as `unknown`.
  */
 export class RegionRequests {
   private readonly options: Omit<Required<RegionRequestsOptions>, 'tryTimeoutMsMax'>;
@@ -66,9 +76,10 @@ export class RegionRequests {
 
   /**
    * @param key in the key space of the regions
-   * @param request makes the request for one attempt. The region can be another one in each attempt, so a request with several keys takes only
-   *   those that `region` contains. A store answers only if its region still has the range of `region`. So after the answer, the caller
-   *   knows from the region in the reply which keys are left. `undefined` if the request is not for this region: then there are no more attempts
+   * @param request makes the request for one attempt. The region can be another one in each attempt, so a request with
+   *   several keys takes only those that `region` contains. A store answers only if its region still has the range of
+   *   `region`. So after the answer, the caller knows from the region in the reply which keys are left. `undefined` if
+   *   the request is not for this region: then there are no more attempts
    * @throws RequestRefused if the request is invalid; nothing was changed
    */
   async send<Method extends keyof StoreMethods>(
@@ -90,7 +101,12 @@ export class RegionRequests {
         const calledAt = runtime.now();
         let result: CallResult<StoreMethods[Method]['response']>;
         try {
-          result = await connection.call(target.storeId, method, message, Math.min(this.tryTimeout.next(lostAttempts), left));
+          result = await connection.call(
+            target.storeId,
+            method,
+            message,
+            Math.min(this.tryTimeout.next(lostAttempts), left),
+          );
         } catch (error) {
           // An invalid request changes nothing. But after an attempt without an answer, that is not known.
           if (lostAttempts > 0 && error instanceof RequestRefused && !READS.includes(method)) break;
@@ -130,7 +146,8 @@ export class RegionRequests {
     if (regionError === undefined) return false;
     const { notLeader } = regionError;
     if (notLeader !== undefined && region.hasPeer(notLeader.leader)) region.leaderIs(notLeader.leader, asked);
-    else if (regionError.epochNotMatch !== undefined) this.cache.replace(region, regionError.epochNotMatch.currentRegions);
+    else if (regionError.epochNotMatch !== undefined)
+      this.cache.replace(region, regionError.epochNotMatch.currentRegions);
     else if (regionError.staleCommand === undefined) this.cache.forget(region);
     return true;
   }

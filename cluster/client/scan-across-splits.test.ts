@@ -1,4 +1,7 @@
-/** Goal: a scan sees each key once, whatever is split meanwhile. Method: a client on real stores; the test splits before or during a call. */
+/**
+ * Goal: a scan sees each key once, whatever is split meanwhile. Method: a client on real stores; the test splits before
+ * or during a call.
+ */
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { KvService } from '#cluster/store/service/kv-service';
 import { StoreCluster, putOf, splitOf } from '#cluster/store/testing/store-cluster';
@@ -11,16 +14,29 @@ import type { CallResult, StoreConnection } from './store-connection';
 
 const KEYS = ['a', 'f', 'm', 'p', 't', 'z'];
 
-/** A client of a cluster with `KEYS` in one region. `beforeCall` runs before call number 1, 2, … and `whileCall` while it is executed. */
-async function started(beforeCall: (cluster: StoreCluster, call: number) => unknown, duringCall: typeof beforeCall = () => undefined) {
+/**
+ * A client of a cluster with `KEYS` in one region. `beforeCall` runs before call number 1, 2, … and `whileCall` while
+ * it is executed.
+ */
+async function started(
+  beforeCall: (cluster: StoreCluster, call: number) => unknown,
+  duringCall: typeof beforeCall = () => undefined,
+) {
   const cluster = await StoreCluster.started(3);
   await cluster.elect(1);
   for (const key of KEYS) await cluster.put(7, key, key);
   let calls = 0;
   const connection: StoreConnection = {
-    async call<Method extends keyof StoreMethods>(storeId: number, method: Method, request: StoreMethods[Method]['request']) {
+    async call<Method extends keyof StoreMethods>(
+      storeId: number,
+      method: Method,
+      request: StoreMethods[Method]['request'],
+    ) {
       await beforeCall(cluster, ++calls);
-      const handler = new KvService(cluster.store(storeId)) as unknown as Record<Method, (some: typeof request) => Promise<never>>;
+      const handler = new KvService(cluster.store(storeId)) as unknown as Record<
+        Method,
+        (some: typeof request) => Promise<never>
+      >;
       let isAnswered = false;
       const answer = handler[method](request).finally(() => (isAnswered = true));
       duringCall(cluster, calls);
@@ -68,7 +84,8 @@ test('a split that is applied together with the read', async () => {
       .store(1)
       .execute(command)
       .then(({ response }) => (splits += response.adminResponse === undefined ? 0 : 1));
-  // While the store writes the put, the read and the split wait, so they are in one append and are applied in one batch.
+  // While the store writes the put, the read and the split wait, so they are in one append and are applied in one
+  // batch.
   const { client } = await started(
     (cluster, call) => (call === 1 ? execute(cluster, putOf(cluster.leader(7)!.region, 'a', '2')) : undefined),
     (cluster, call) => (call === 1 ? execute(cluster, splitOf(cluster.leader(7)!.region, 'm', 8)) : undefined),
@@ -81,6 +98,7 @@ test('a write goes to the half that has the key, without another look-up where t
   const { cluster, client } = await started(() => undefined);
   await scan(client);
   await cluster.split(7, 'm', 8);
-  for (const key of ['b', 'x']) expect(await client.put({ key: bytesOf(key), value: bytesOf(key) })).toEqual({ kind: 'answered' });
+  for (const key of ['b', 'x'])
+    expect(await client.put({ key: bytesOf(key), value: bytesOf(key) })).toEqual({ kind: 'answered' });
   expect(await scan(client)).toEqual([...KEYS, 'b', 'x'].sort());
 });

@@ -1,4 +1,7 @@
-/** Goal: a cluster that is slower than the timeout of an attempt is still usable. Method: a store that always takes 1.5 s, in virtual time. */
+/**
+ * Goal: a cluster that is slower than the timeout of an attempt is still usable. Method: a store that always takes 1.5
+ * s, in virtual time.
+ */
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 
@@ -15,11 +18,19 @@ async function outcomes(tryTimeoutMsMax: number | undefined): Promise<{ gets: st
     async call(_, __, ___, timeoutMs) {
       await clock.sleep(Math.min(timeoutMs, ANSWER_MS));
       if (timeoutMs < ANSWER_MS) return { kind: 'unknown' };
-      return { kind: 'answered', response: { regionError: undefined, error: '', value: EMPTY_BYTES, notFound: false } as never };
+      return {
+        kind: 'answered',
+        response: { regionError: undefined, error: '', value: EMPTY_BYTES, notFound: false } as never,
+      };
     },
   };
   const regions = () => Promise.resolve(sampleRegion());
-  const kv = new KvClient({ connection, regions, runtime: clock, ...(tryTimeoutMsMax !== undefined && { tryTimeoutMsMax }) });
+  const kv = new KvClient({
+    connection,
+    regions,
+    runtime: clock,
+    ...(tryTimeoutMsMax !== undefined && { tryTimeoutMsMax }),
+  });
   const entry = { key: bytesOf('k'), value: EMPTY_BYTES };
   const [gets, puts]: string[][] = [[], []];
   for (let i = 0; i < 3; i++) gets!.push((await clock.run(kv.get(entry))).kind);

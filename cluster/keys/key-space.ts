@@ -4,7 +4,10 @@ import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
 import { checkKeyLength } from '#kit/mvcc/keys';
 import { contains, rangeOfPrefix } from '#kit/store/key-range';
 
-/** Translates between the keys of a program and those on the stores, which have a prefix. See `TransactionOptions.keyPrefix`. */
+/**
+ * Translates between the keys of a program and those on the stores, which have a prefix. See
+ * `TransactionOptions.keyPrefix`.
+ */
 export class KeySpace {
   /** The end of all keys with the prefix; `undefined`: there is none. */
   readonly end: Uint8Array | undefined;

@@ -29,7 +29,9 @@ test('it finds the same regions as a search of all', () => {
     key,
     key,
     (bounds, gone, some, other) => {
-      const keys = [...new Set(['', ...bounds.map(String)])].map((text) => Uint8Array.from(text === '' ? [] : text.split(',').map(Number)));
+      const keys = [...new Set(['', ...bounds.map(String)])].map((text) =>
+        Uint8Array.from(text === '' ? [] : text.split(',').map(Number)),
+      );
       keys.sort((left, right) => Buffer.compare(left, right));
       const all = keys.map((startKey, i) => sampleRegion({ id: i + 1, startKey, endKey: keys[i + 1] ?? bytesOf('') }));
       const index = new RegionIndex();

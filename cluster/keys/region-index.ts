@@ -29,7 +29,9 @@ export class RegionIndex {
   /** The region that contains `key`. */
   find(key: Uint8Array): Region | undefined {
     const position = this.positionOf(key);
-    return [this.ordered[position], this.ordered[position - 1]].find((region) => region !== undefined && contains(rangeOf(region), key));
+    return [this.ordered[position], this.ordered[position - 1]].find(
+      (region) => region !== undefined && contains(rangeOf(region), key),
+    );
   }
 
   /** The regions that have a key of the range, in ascending order. */

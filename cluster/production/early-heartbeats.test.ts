@@ -23,7 +23,10 @@ function stall(cluster: StoreCluster, ...stores: readonly number[]): () => void 
   return finish;
 }
 
-/** The leader is on store 1. The disks are slow for the time of a few elections. @returns whether the term is still the same */
+/**
+ * The leader is on store 1. The disks are slow for the time of a few elections.
+ * @returns whether the term is still the same
+ */
 async function isSteady(slowTicks: number, ...slow: readonly number[]): Promise<boolean> {
   const cluster = await StoreCluster.started(3, { profile: 'production' });
   await cluster.elect(1);

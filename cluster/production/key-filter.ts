@@ -2,13 +2,17 @@
 const BITS = 2 ** 25;
 const BITS_PER_KEY = 7;
 
-/** A Bloom filter: remembers in little memory which keys were added. Of others it may say the same, and the caller must look. */
+/**
+ * A Bloom filter: remembers in little memory which keys were added. Of others it may say the same, and the caller must
+ * look.
+ */
 export class KeyFilter {
   private readonly bits = new Uint32Array(BITS / 32);
 
   add(name: string): void {
     const { first, step } = hashOf(name);
-    for (let i = 0, at = first; i < BITS_PER_KEY; i++, at = (at + step) >>> 0) this.bits[(at % BITS) >>> 5]! |= 1 << (at & 31);
+    for (let i = 0, at = first; i < BITS_PER_KEY; i++, at = (at + step) >>> 0)
+      this.bits[(at % BITS) >>> 5]! |= 1 << (at & 31);
   }
 
   /** `false`: the key was never added. */

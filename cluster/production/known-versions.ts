@@ -85,9 +85,15 @@ export class KnownVersions {
     this.limit();
   }
 
-  /** A batch with these operations is being written. @returns a function that must be called at its end: whether the batch is written */
+  /**
+   * A batch with these operations is being written.
+   * @returns a function that must be called at its end: whether the batch is written
+   */
   change(operations: readonly WriteOperation[]): (isWritten: boolean) => void {
-    const changed = operations.map((operation) => ({ operation: copyOf(operation), known: this.beginWrite(nameOf(operation.key)) }));
+    const changed = operations.map((operation) => ({
+      operation: copyOf(operation),
+      known: this.beginWrite(nameOf(operation.key)),
+    }));
     return (isWritten) => {
       this.time++;
       for (const { operation, known } of changed) {

@@ -14,11 +14,16 @@ beforeEach(() => {
   timers = [];
 });
 
-/** Commands of these sizes that arrive together. @returns which are in progress at first, and after each of them ends */
+/**
+ * Commands of these sizes that arrive together.
+ * @returns which are in progress at first, and after each of them ends
+ */
 async function progressOf(maxBytes: number, ...sizes: readonly number[]): Promise<number[][]> {
   const commands = new LargeCommands(maxBytes, runtime);
   const ends = new Map<number, () => void>();
-  const running = sizes.map((bytes, i) => commands.run(bytes, () => new Promise<void>((resolve) => ends.set(i, resolve))));
+  const running = sizes.map((bytes, i) =>
+    commands.run(bytes, () => new Promise<void>((resolve) => ends.set(i, resolve))),
+  );
   const seen: number[][] = [];
   for (const i of sizes.keys()) {
     await settle();
@@ -32,9 +37,12 @@ async function progressOf(maxBytes: number, ...sizes: readonly number[]): Promis
   return seen;
 }
 
-test('large commands begin in their order, as far as there is room; one that is too large for it is alone', async () => {
-  expect(await progressOf(10, 4, 6, 1, 20, 3)).toEqual([[0, 1], [1, 2], [2], [3], [4]]);
-});
+test(
+  'large commands begin in their order, as far as there is room; ' + 'one that is too large for it is alone',
+  async () => {
+    expect(await progressOf(10, 4, 6, 1, 20, 3)).toEqual([[0, 1], [1, 2], [2], [3], [4]]);
+  },
+);
 
 test('a command that fails makes room', async () => {
   const commands = new LargeCommands(10, runtime);

@@ -1,12 +1,16 @@
 import { cover } from '#cluster/coverage';
 import type { Runtime } from '#kit/runtime';
 
-/** After this time, a command does not count any more: it may wait for a majority that does not come back. In milliseconds. */
+/**
+ * After this time, a command does not count any more: it may wait for a majority that does not come back. In
+ * milliseconds.
+ */
 const PROGRESS_MS_MAX = 2_000;
 
 /**
- * Lets only some large commands in at the same time. A store encodes, copies and sends all commands that arrive together in one turn of its event loop. With many
- * megabytes, that takes longer than an election timeout, and no heartbeat leaves meanwhile: the other stores would elect another leader.
+ * Lets only some large commands in at the same time. A store encodes, copies and sends all commands that arrive
+ * together in one turn of its event loop. With many megabytes, that takes longer than an election timeout, and no
+ * heartbeat leaves meanwhile: the other stores would elect another leader.
  */
 export class LargeCommands {
   private bytes = 0;
@@ -20,7 +24,8 @@ export class LargeCommands {
 
   /** Runs `execute` when there is room for it. The commands begin in their order. */
   async run<Result>(bytes: number, execute: () => Promise<Result>): Promise<Result> {
-    if (this.waiting.length > 0 || !this.hasRoomFor(bytes)) await new Promise<void>((start) => this.waiting.push({ bytes, start }));
+    if (this.waiting.length > 0 || !this.hasRoomFor(bytes))
+      await new Promise<void>((start) => this.waiting.push({ bytes, start }));
     else this.bytes += bytes;
     let isOver = false;
     const end = (): void => {

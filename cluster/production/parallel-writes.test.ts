@@ -36,22 +36,26 @@ test('for a put, each store syncs once', async () => {
   expect(await cluster.data(3)).toEqual(['default/a=1', 'default/b=2']);
 });
 
-test('followers write an entry while the leader does, and the client gets its answer when the leader has written it, too', async () => {
-  const cluster = await started();
-  const last = (storeId: number): number => cluster.peer(storeId, REGION)!.raftState.lastIndex;
-  const before = last(2);
-  let finish = (): void => undefined;
-  const finished = new Promise<void>((resolve) => (finish = resolve));
-  watch(cluster, 1, () => finished);
-  let isAnswered = false;
-  const answer = cluster.store(1).execute(putOf(cluster.peer(1, REGION)!.region, 'b', '2'));
-  void answer.then(() => (isAnswered = true));
-  await cluster.settle();
-  expect([last(2), last(3), isAnswered]).toEqual([before + 1, before + 1, false]);
-  finish();
-  await cluster.settle();
-  expect(isAnswered).toBe(true);
-});
+test(
+  'followers write an entry while the leader does, and the client gets its answer when the leader has ' +
+    'written it, too',
+  async () => {
+    const cluster = await started();
+    const last = (storeId: number): number => cluster.peer(storeId, REGION)!.raftState.lastIndex;
+    const before = last(2);
+    let finish = (): void => undefined;
+    const finished = new Promise<void>((resolve) => (finish = resolve));
+    watch(cluster, 1, () => finished);
+    let isAnswered = false;
+    const answer = cluster.store(1).execute(putOf(cluster.peer(1, REGION)!.region, 'b', '2'));
+    void answer.then(() => (isAnswered = true));
+    await cluster.settle();
+    expect([last(2), last(3), isAnswered]).toEqual([before + 1, before + 1, false]);
+    finish();
+    await cluster.settle();
+    expect(isAnswered).toBe(true);
+  },
+);
 
 test('proposals that arrive together are written in one round, and leave in one append per follower', async () => {
   const cluster = await started();
@@ -75,7 +79,11 @@ function leaderWith(messages: Message[], stable: number): RaftState {
 }
 
 function append(index: number, bytes: number, commit = 0): Message {
-  return makeMessage(MessageType.MsgAppend, 2, { index, commit, entries: [makeEntry(2, index + 1, new Uint8Array(bytes))] });
+  return makeMessage(MessageType.MsgAppend, 2, {
+    index,
+    commit,
+    entries: [makeEntry(2, index + 1, new Uint8Array(bytes))],
+  });
 }
 
 test('an early append says of no entry that it is committed before the leader has written it', () => {
@@ -83,16 +91,22 @@ test('an early append says of no entry that it is committed before the leader ha
   expect(appends.map(({ commit }) => commit)).toEqual([3]);
 });
 
-test('appends with a gap between them, and those that are too large together, stay apart; other messages stay where they are', () => {
-  const heartbeat = makeMessage(MessageType.MsgHeartbeat, 2);
-  const { appends, others } = earlyAppends(leaderWith([append(1, 4), append(2, 4), heartbeat, append(3, 4), append(8, 1)], 3));
-  expect(appends.map(({ index, entries }) => [index, entries.length])).toEqual([
-    [1, 2],
-    [3, 1],
-    [8, 1],
-  ]);
-  expect(others).toEqual([heartbeat]);
-});
+test(
+  'appends with a gap between them, and those that are too large together, stay apart; ' +
+    'other messages stay where they are',
+  () => {
+    const heartbeat = makeMessage(MessageType.MsgHeartbeat, 2);
+    const { appends, others } = earlyAppends(
+      leaderWith([append(1, 4), append(2, 4), heartbeat, append(3, 4), append(8, 1)], 3),
+    );
+    expect(appends.map(({ index, entries }) => [index, entries.length])).toEqual([
+      [1, 2],
+      [3, 1],
+      [8, 1],
+    ]);
+    expect(others).toEqual([heartbeat]);
+  },
+);
 
 test('a leader whose term is not durable yet sends nothing early', () => {
   const state = { ...leaderWith([append(1, 1)], 3), term: 3 };

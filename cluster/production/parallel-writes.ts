@@ -1,6 +1,7 @@
 /**
- * Fewer waits for the disk, and fewer messages. A leader sends its appends before it writes their entries, so the followers write them at the same time
- * (Raft thesis, section 10.2.1). And a round whose only news is a commit index needs no sync: after a restart, a node learns it from its leader.
+ * Fewer waits for the disk, and fewer messages. A leader sends its appends before it writes their entries, so the
+ * followers write them at the same time (Raft thesis, section 10.2.1). And a round whose only news is a commit index
+ * needs no sync: after a restart, a node learns it from its leader.
  */
 import type { Engine, WriteBatch, WriteOperation } from '#kit/engine';
 import type { RaftState } from '#kit/raft/state';
@@ -14,8 +15,8 @@ export function mustSync({ log, pendingSnapshot, persisted, term, vote }: Readon
 }
 
 /**
- * Calls `process` with an engine that syncs no write. A write of commit indexes waits for the next write, with the entries that they commit: each write costs
- * a round trip to another thread.
+ * Calls `process` with an engine that syncs no write. A write of commit indexes waits for the next write, with the
+ * entries that they commit: each write costs a round trip to another thread.
  */
 export async function withoutSyncs(engine: Engine, process: (engine: Engine) => Promise<void>): Promise<void> {
   let waiting: WriteBatch = [];
@@ -33,8 +34,9 @@ function isRaftState({ cf, key }: WriteOperation): boolean {
 }
 
 /**
- * Divides the messages of a node between two rounds into appends that may leave now, and others. The leader has counted its own copies of the last entries
- * already, but they are not durable. So the commit index of these appends is limited.
+ * Divides the messages of a node between two rounds into appends that may leave now, and others. The leader has counted
+ * its own copies of the last entries already, but they are not durable. So the commit index of these appends is
+ * limited.
  */
 export function earlyAppends(state: Readonly<RaftState>): { readonly appends: Message[]; readonly others: Message[] } {
   const { role, term, persisted, messages, log, config } = state;

@@ -32,7 +32,14 @@ test('every get and every iterator returns what the reader below returns', async
     stored.map(([cf, key, value]) => ({ type: 'put', cf, key, value })),
     { sync: false },
   );
-  const read = fc.record({ cf: families, key: keys, start: bound, end: bound, isDescending: fc.boolean(), max: fc.nat({ max: 300 }) });
+  const read = fc.record({
+    cf: families,
+    key: keys,
+    start: bound,
+    end: bound,
+    isDescending: fc.boolean(),
+    max: fc.nat({ max: 300 }),
+  });
   const bounds = fc.record({ start: bound, end: bound }, { requiredKeys: [] });
   const property = fc.asyncProperty(fc.array(read, { maxLength: 9 }), bounds, async (reads, needed) => {
     const [plain, ahead] = [engine.snapshot(), new ReadAhead(engine.snapshot(), needed)];
@@ -57,7 +64,9 @@ async function snapshotWith(batch: WriteBatch): Promise<EngineSnapshot> {
 test('reads at the same time get their own entries, also of more data than a reader keeps', async () => {
   const names = Array.from({ length: 300 }, (_, i) => bytesOf(`key ${(i * 77) % 300}`));
   const valueOf = (i: number): Uint8Array => new Uint8Array(40_000).fill(i);
-  const ahead = new ReadAhead(await snapshotWith(names.map((key, i) => ({ type: 'put', cf: 'lock', key, value: valueOf(i) }))));
+  const ahead = new ReadAhead(
+    await snapshotWith(names.map((key, i) => ({ type: 'put', cf: 'lock', key, value: valueOf(i) }))),
+  );
   const values = await Promise.all([...names, ...names].map((key) => ahead.get('lock', key)));
   expect(values.map((value) => value?.[0])).toEqual([...names, ...names].map((_, i) => (i % 300) % 256));
 });
@@ -70,7 +79,12 @@ async function fetchedByScan(versions: number, isDescending: boolean): Promise<n
     const [key, startTimestamp] = [bytesOf(`row ${i % ROWS}`), BigInt(2 * i + 1)];
     return [
       { type: 'put', cf: 'default', key: versionKey(key, startTimestamp), value: bytesOf('value') },
-      { type: 'put', cf: 'write', key: versionKey(key, startTimestamp + 1n), value: encodeWrite({ kind: WriteKind.Put, startTimestamp }) },
+      {
+        type: 'put',
+        cf: 'write',
+        key: versionKey(key, startTimestamp + 1n),
+        value: encodeWrite({ kind: WriteKind.Put, startTimestamp }),
+      },
     ];
   });
   const plain = await snapshotWith(batch.flat());

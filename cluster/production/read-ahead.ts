@@ -6,15 +6,16 @@ import { contains, intersection } from '#kit/store/key-range';
 import { ReadWindows } from './read-windows';
 
 /**
- * A snapshot for a request that reads many keys in ascending or descending order, each with iterators and gets of its own. On a disk, every iterator takes a
- * round trip to another thread. This reader fetches the following entries, too, and answers from memory as long as it can. These answers wait for nothing.
+ * A snapshot for a request that reads many keys in ascending or descending order, each with iterators and gets of its
+ * own. On a disk, every iterator takes a round trip to another thread. This reader fetches the following entries, too,
+ * and answers from memory as long as it can. These answers wait for nothing.
  */
 export class ReadAhead implements EngineSnapshot {
   private readonly families = new Map<string, ReadWindows>();
 
   /**
-   * @param bounds of the keys that the request needs. Other keys are not fetched, and there can be many more of them: LevelDB also passes the entries that
-   *   were deleted a short time ago. Default: all keys
+   * @param bounds of the keys that the request needs. Other keys are not fetched, and there can be many more of them:
+   *   LevelDB also passes the entries that were deleted a short time ago. Default: all keys
    */
   constructor(
     private readonly reader: EngineSnapshot,
@@ -38,9 +39,12 @@ export class ReadAhead implements EngineSnapshot {
     return {
       next: async () => {
         if (isOver) return undefined;
-        const next = isDescending ? windows.lastBefore(last?.key ?? end) : windows.firstFrom(last ? nextKey(last.key) : start);
+        const next = isDescending
+          ? windows.lastBefore(last?.key ?? end)
+          : windows.firstFrom(last ? nextKey(last.key) : start);
         last = next instanceof Promise ? await next : next;
-        if (last !== undefined && contains(range, last.key)) return { key: copyBytes(last.key), value: copyBytes(last.value) };
+        if (last !== undefined && contains(range, last.key))
+          return { key: copyBytes(last.key), value: copyBytes(last.value) };
         isOver = true;
         return undefined;
       },

@@ -8,8 +8,8 @@ const WINDOW_ENTRIES_MAX = 128;
 const WINDOW_BYTES = 64 * 1024;
 
 /**
- * A round trip to LevelDB's threads costs as much as so many entries. So a window is worth this number of entries for each one that is used. The others are
- * mostly old versions, and a key can have thousands of them.
+ * A round trip to LevelDB's threads costs as much as so many entries. So a window is worth this number of entries for
+ * each one that is used. The others are mostly old versions, and a key can have thousands of them.
  */
 const ENTRIES_PER_USE = 16;
 
@@ -113,7 +113,9 @@ function sizeOf({ key, value }: KeyValue): number {
   return key.length + value.length;
 }
 
-/** The position of the first item that fulfills `condition`, which all later ones do, too; the length if there is none. */
+/**
+ * The position of the first item that fulfills `condition`, which all later ones do, too; the length if there is none.
+ */
 function firstPosition<Item>(items: readonly Item[], condition: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];
   while (low < high) {

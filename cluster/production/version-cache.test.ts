@@ -1,4 +1,7 @@
-/** Goal: the cache changes no result. Method: compare it with the engine below, for snapshots before, during and after random writes. */
+/**
+ * Goal: the cache changes no result. Method: compare it with the engine below, for snapshots before, during and after
+ * random writes.
+ */
 import * as fc from 'fast-check';
 
 import { toHex } from '#kit/bytes';
@@ -78,14 +81,20 @@ test('every snapshot has the versions of the engine below, also if the cache has
 
 test('a request reads no versions of a key that the cache knows, or that was never written', async () => {
   const [old, added] = [Uint8Array.of(1), Uint8Array.of(2)];
-  const put = (key: Uint8Array, at: bigint): WriteOperation => ({ type: 'put', cf: 'write', key: versionKey(key, at), value: key });
+  const put = (key: Uint8Array, at: bigint): WriteOperation => ({
+    type: 'put',
+    cf: 'write',
+    key: versionKey(key, at),
+    value: key,
+  });
   const engine = new FilledEngine([put(old, 3n)]);
   const cache = new VersionCache(engine, Uint8Array.of());
   await cache.open();
   // The keys that are stored are read in the background.
   await new Promise((resolve) => setImmediate(resolve));
   const opened = jest.spyOn(CheckedSnapshot.prototype, 'iterator');
-  const count = async (key: Uint8Array): Promise<number> => (await versionsOf(cache.snapshot(), versionRange(key, {}))).length;
+  const count = async (key: Uint8Array): Promise<number> =>
+    (await versionsOf(cache.snapshot(), versionRange(key, {}))).length;
   expect([await count(old), await count(old), await count(added)]).toEqual([1, 1, 0]);
   await cache.write([put(old, 5n), put(added, 5n)], { sync: true });
   expect([await count(old), await count(added)]).toEqual([2, 1]);

@@ -20,8 +20,8 @@ const STORED_MAX = 5_000_000;
 const FETCHED = 1_000;
 
 /**
- * An engine that remembers the newest versions of the keys of transactions. Each read and each write of a key looks at them with an iterator, and on a disk that
- * is a round trip to another thread.
+ * An engine that remembers the newest versions of the keys of transactions. Each read and each write of a key looks at
+ * them with an iterator, and on a disk that is a round trip to another thread.
  */
 export class VersionCache implements Engine {
   /** @param start the first key of transactions: keys before it can be of any form, and are not remembered */
@@ -108,7 +108,14 @@ class SnapshotWithVersions implements EngineSnapshot {
 
   iterator(cf: string, range: IteratorRange = {}): EngineIterator {
     const { start, end } = range;
-    if (cf !== 'write' || !start || !end || range.isDescending || !isOfOneKey(start, end) || compareBytes(start, this.start) < 0)
+    if (
+      cf !== 'write' ||
+      !start ||
+      !end ||
+      range.isDescending ||
+      !isOfOneKey(start, end) ||
+      compareBytes(start, this.start) < 0
+    )
       return this.snapshot.iterator(cf, range);
     return this.versionsIn({ start, end });
   }

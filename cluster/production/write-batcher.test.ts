@@ -16,14 +16,19 @@ async function started(): Promise<StoreCluster> {
   return cluster;
 }
 
-/** Executes commands that arrive together on store 1. @returns for each of them the reason of its refusal, its error, or `ok` */
+/**
+ * Executes commands that arrive together on store 1.
+ * @returns for each of them the reason of its refusal, its error, or `ok`
+ */
 async function outcomes(cluster: StoreCluster, ...commands: readonly RaftCmdRequest[]): Promise<string[]> {
   const answers = commands.map((command) =>
     cluster
       .store(1)
       .execute(command)
       .then(
-        ({ response }) => Object.entries(response.header!.error ?? {}).find(([name, reason]) => name !== 'message' && reason)?.[0] ?? 'ok',
+        ({ response }) =>
+          Object.entries(response.header!.error ?? {}).find(([name, reason]) => name !== 'message' && reason)?.[0] ??
+          'ok',
       )
       .catch((error) => error.code ?? error.name),
   );
@@ -41,11 +46,13 @@ test('writes that arrive together have one entry in the log, and each gets its a
     { type: 'put', cf: 'default', key: bytesOf('c'), value: bytesOf('3') },
     { type: 'delete', cf: 'default', key: bytesOf('a') },
   ];
-  const answers = [putOf(region, 'b', '2'), writeCommand(headerOf(region), two), putOf(region, 'd', '4')].map((command) =>
-    cluster.store(1).execute(command),
+  const answers = [putOf(region, 'b', '2'), writeCommand(headerOf(region), two), putOf(region, 'd', '4')].map(
+    (command) => cluster.store(1).execute(command),
   );
   await cluster.settle();
-  const responses = (await Promise.all(answers)).map(({ response }) => response.responses.map(({ put }) => (put ? 'put' : 'delete')));
+  const responses = (await Promise.all(answers)).map(({ response }) =>
+    response.responses.map(({ put }) => (put ? 'put' : 'delete')),
+  );
   expect(responses).toEqual([['put'], ['put', 'delete'], ['put']]);
   expect(entriesOf(cluster)).toBe(before + 1);
   expect(await cluster.data(1)).toEqual(['default/b=2', 'default/c=3', 'default/d=4']);
@@ -61,7 +68,11 @@ test('a write that is refused does not affect those that arrived with it', async
     'keyNotInRegion',
     'ok',
   ]);
-  expect(await outcomes(cluster, putOf(region, 'd', '4'), unknown, putOf(region, 'e', '5'))).toEqual(['ok', 'UnknownColumnFamily', 'ok']);
+  expect(await outcomes(cluster, putOf(region, 'd', '4'), unknown, putOf(region, 'e', '5'))).toEqual([
+    'ok',
+    'UnknownColumnFamily',
+    'ok',
+  ]);
   expect(await cluster.data(1)).toEqual(['a=1', 'b=2', 'c=3', 'd=4', 'e=5'].map((entry) => `default/${entry}`));
 });
 
@@ -108,7 +119,11 @@ test('an entry has at most 64 KiB of small writes, and larger writes have their 
     const put = { type: 'put' as const, cf: 'default', key: bytesOf('k'), value: new Uint8Array(bytes - 1) };
     return joined.run(writeCommand({ regionId: REGION, term: 0 }, [put]), bytes);
   };
-  const answers = [write(5_000), ...Array.from({ length: 20 }, () => write(4_096)), ...Array.from({ length: 300 }, () => write(1))];
+  const answers = [
+    write(5_000),
+    ...Array.from({ length: 20 }, () => write(4_096)),
+    ...Array.from({ length: 300 }, () => write(1)),
+  ];
   expect(sizes).toEqual([1]);
   joined.start();
   await Promise.all(answers);

@@ -24,8 +24,8 @@ interface Group {
 }
 
 /**
- * Makes one command, and so one entry in the log, of small writes to a region that arrive together. Every replica needs most of its time for the entries,
- * however little they write.
+ * Makes one command, and so one entry in the log, of small writes to a region that arrive together. Every replica needs
+ * most of its time for the entries, however little they write.
  */
 export class JoinedWrites {
   private groups: Group[] = [];
@@ -47,7 +47,8 @@ export class JoinedWrites {
 
   private groupFor(header: RaftRequestHeader, bytes: number): Group {
     const last = this.last.get(header.regionId);
-    const hasRoom = last !== undefined && last.writes.length < JOINED_WRITES_MAX && last.bytes + bytes <= JOINED_BYTES_MAX;
+    const hasRoom =
+      last !== undefined && last.writes.length < JOINED_WRITES_MAX && last.bytes + bytes <= JOINED_BYTES_MAX;
     if (hasRoom && isSame(last.writes[0]!.command.header!, header)) return last;
     const group: Group = { writes: [], bytes: 0 };
     this.groups.push(group);
@@ -70,7 +71,10 @@ export class JoinedWrites {
     for (const { command, answer, fail } of writes) this.execute(command).then(answer, fail);
   }
 
-  /** @returns whether the writes are answered. Otherwise none of them has taken effect: at least one is refused, and perhaps only that one */
+  /**
+   * @returns whether the writes are answered. Otherwise none of them has taken effect: at least one is refused, and
+   *   perhaps only that one
+   */
   private async executeJoined(writes: readonly Write[]): Promise<boolean> {
     const { header } = writes[0]!.command;
     try {
@@ -95,7 +99,10 @@ function isWrite({ header, requests, adminRequest }: RaftCmdRequest): boolean {
   return requests.every(({ cmdType }) => cmdType === CmdType.Put || cmdType === CmdType.Delete);
 }
 
-/** Whether a store treats commands with these headers in the same way. Writes do not depend on the members (`checkEpoch`). */
+/**
+ * Whether a store treats commands with these headers in the same way. Writes do not depend on the members
+ * (`checkEpoch`).
+ */
 function isSame(one: RaftRequestHeader, other: RaftRequestHeader): boolean {
   return (
     one.term === other.term &&

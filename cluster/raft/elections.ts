@@ -11,7 +11,10 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { quorumOf } from './quorum';
 
 /** Part 5a gives these messages their terms: a pre-vote is about a later term than that of its sender. */
-export const PRE_VOTE_MESSAGES: ReadonlySet<MessageType> = new Set([MessageType.MsgPreVote, MessageType.MsgPreVoteResp]);
+export const PRE_VOTE_MESSAGES: ReadonlySet<MessageType> = new Set([
+  MessageType.MsgPreVote,
+  MessageType.MsgPreVoteResp,
+]);
 
 /** Advances time by one tick. */
 export function tick(state: RaftState): void {
@@ -30,8 +33,8 @@ export function tickLeader(state: RaftState): void {
 }
 
 /**
- * One tick of a node that starts no election. If the node forgets its leader, its round of pre-votes ends: the round began before the node heard from
- * that leader, and so its answers must not count any more.
+ * One tick of a node that starts no election. If the node forgets its leader, its round of pre-votes ends: the round
+ * began before the node heard from that leader, and so its answers must not count any more.
  */
 export function tickFollower(state: RaftState): void {
   const { leader } = state;
@@ -52,7 +55,8 @@ export function startElection(state: RaftState): void {
 export function isIgnored(state: RaftState, message: Message): boolean {
   const { lease, preVote, changesMembers } = state.config;
   if (lease !== null && ignoresForPromise(state, message)) return true;
-  // Also protects against removed members. But it lets the target of a transfer through, of whose addition this node may not know.
+  // Also protects against removed members. But it lets the target of a transfer through, of whose addition this node
+  // may not know.
   if (preVote !== 'none') return ignoresCampaign(state, message);
   if (changesMembers && ignoresVoteRequest(state, message)) return true;
   return PRE_VOTE_MESSAGES.has(message.msgType);

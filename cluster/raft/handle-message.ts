@@ -1,10 +1,20 @@
 /** Passes each message to the part that owns its type. */
-import { handleHeartbeat, handleHeartbeatResponse, handleRequestVote, handleRequestVoteResponse } from '#labs/lab2a/election';
+import {
+  handleHeartbeat,
+  handleHeartbeatResponse,
+  handleRequestVote,
+  handleRequestVoteResponse,
+} from '#labs/lab2a/election';
 import { handleAppend, handleAppendResponse, resumeAppends } from '#labs/lab2a/replication';
 import { continueTransfer, handleTimeoutNow, transferLeader } from '#labs/lab3a/leader-transfer';
 import { campaignForTransfer, handlePreVote, handlePreVoteResponse } from '#labs/lab5a/pre-vote';
 import { giveUpLease } from '#labs/lab5b/lease';
-import { countResponse, handleHeartbeatWithContext, handleReadIndex, handleReadIndexResponse } from '#labs/lab5b/read-index';
+import {
+  countResponse,
+  handleHeartbeatWithContext,
+  handleReadIndex,
+  handleReadIndexResponse,
+} from '#labs/lab5b/read-index';
 import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -21,8 +31,9 @@ const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set([
 /**
  * Handles a message of the current term.
  *
- * Without replication (part 2aa), only votes and heartbeats have an effect. A leader that also led an earlier term can receive rejections of its delayed
- * heartbeats of that term, stamped with the current term like all messages. They are append responses, and must not reach part 2ab.
+ * Without replication (part 2aa), only votes and heartbeats have an effect. A leader that also led an earlier term can
+ * receive rejections of its delayed heartbeats of that term, stamped with the current term like all messages. They are
+ * append responses, and must not reach part 2ab.
  */
 export function handleMessage(state: RaftState, message: Message): void {
   const { replicates, readsWithoutLog } = state.config;

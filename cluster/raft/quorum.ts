@@ -17,7 +17,10 @@ import {
   tellingCommitted,
 } from './joint/joint-consensus';
 
-/** Who decides what a majority is. `RaftNode` calls each of these functions at its point of an event. The actions call the parts. */
+/**
+ * Who decides what a majority is. `RaftNode` calls each of these functions at its point of an event. The actions call
+ * the parts.
+ */
 export interface Quorum {
   /** Whether the node may start an election. Without membership changes, `campaign` itself checks all that matters. */
   mayCampaign(state: RaftState): boolean;

@@ -4,8 +4,9 @@ import type { Engine, EngineIterator, EngineSnapshot, IteratorRange, WriteBatch 
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 /**
- * The replicated state of the scheduler as an engine. Every read and write goes through the log of the group, and belongs to one term: if another
- * leader was elected, it is refused. So an old scheduler changes nothing, and never reads an old state.
+ * The replicated state of the scheduler as an engine. Every read and write goes through the log of the group, and
+ * belongs to one term: if another leader was elected, it is refused. So an old scheduler changes nothing, and never
+ * reads an old state.
  *
  * All methods throw what `RegionAccess` throws.
  */

@@ -4,18 +4,21 @@ import type { Runtime } from '#kit/runtime';
 const LEASE_MS = 400;
 
 /**
- * How much longer a successor waits than the lease of its predecessor lasts: the clock of one may run 1 % faster than the clock of the other.
+ * How much longer a successor waits than the lease of its predecessor lasts: the clock of one may run 1 % faster than
+ * the clock of the other.
  */
 const DRIFT_FACTOR = 1.03;
 
 /**
- * Tells the leader of a group whether it may answer with its own knowledge. A deposed leader may not know that it was deposed: its answers would be
- * older than those of its successor.
+ * Tells the leader of a group whether it may answer with its own knowledge. A deposed leader may not know that it was
+ * deposed: its answers would be older than those of its successor.
  *
- * - A leader reads through the log, and may then answer for the duration of the lease, counted from before the read. No other leader was elected before that read.
+ * - A leader reads through the log, and may then answer for the duration of the lease, counted from before the read. No
+ *   other leader was elected before that read.
  * - A new leader answers only when the lease of its predecessor must be over.
  *
- * So the leases of two leaders never overlap, whatever the network does, as long as the clocks run at about the same speed.
+ * So the leases of two leaders never overlap, whatever the network does, as long as the clocks run at about the same
+ * speed.
  */
 export class Lease {
   private confirmedAt = -Infinity;
@@ -42,8 +45,8 @@ export class Lease {
   async hold(): Promise<void> {
     const early = this.startsAt - this.runtime.now();
     if (early > 0) await this.runtime.sleep(early);
-    // A confirmation in flight may have begun before the request. The next one begins after it, so it is enough for this request, even if it takes longer than
-    // the lease lasts.
+    // A confirmation in flight may have begun before the request. The next one begins after it, so it is enough for
+    // this request, even if it takes longer than the lease lasts.
     if (this.remaining() <= 0) await this.renewing;
     if (this.remaining() <= 0) await this.renew();
     // Renewed ahead of time, so that requests seldom wait. If it fails, the next request that waits reports the error.

@@ -1,4 +1,7 @@
-/** Goal: the scheduler's group ends on stores that work, whatever happens to stores. Method: follow the orders until there is none. */
+/**
+ * Goal: the scheduler's group ends on stores that work, whatever happens to stores. Method: follow the orders until
+ * there is none.
+ */
 import { StoreTable } from '#cluster/scheduler/store-table';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { isJoint, isLearner, withChangedRoles } from '#kit/store/roles';
@@ -22,7 +25,11 @@ interface End {
 }
 
 /** @param founders the first of them leads */
-async function follow(founders: readonly number[], states: Readonly<Record<number, StoreState>>, hasLearners = false): Promise<End> {
+async function follow(
+  founders: readonly number[],
+  states: Readonly<Record<number, StoreState>>,
+  hasLearners = false,
+): Promise<End> {
   const region = groupRegion(founders);
   let info: RegionInfo = { region, leader: region.peers[0]!, term: 1, pendingPeers: [], approximateSize: 1 };
   const sizes = [founders.length];
@@ -53,18 +60,36 @@ test.each([
   ['nothing happened', [1, 2, 3], { 1: Up, 2: Up, 3: Up, 4: Up }, [1, 2, 3], [3]],
   ['the cluster is new, and not all stores have registered', [1, 2, 3], { 2: Up }, [1, 2, 3], [3]],
   ['the leader is on a store that leaves', [1, 2, 3], { 1: Offline, 2: Up, 3: Up, 4: Up }, [2, 3, 4], [3, 4, 3]],
-  ['a store was lost, and another one replaces it', [1, 2, 3], { 1: Up, 2: Tombstone, 3: Up, 4: Up }, [1, 3, 4], [3, 2, 3]],
+  [
+    'a store was lost, and another one replaces it',
+    [1, 2, 3],
+    { 1: Up, 2: Tombstone, 3: Up, 4: Up },
+    [1, 3, 4],
+    [3, 2, 3],
+  ],
   ['a store leaves, and there is none to replace it', [1, 2, 3], { 1: Up, 2: Up, 3: Offline }, [1, 2], [3, 2]],
   ['a cluster of one store grows', [1], { 1: Up, 2: Up, 3: Up }, [1, 2, 3], [1, 2, 3]],
   ['a cluster has five stores', [1, 2, 3], { 1: Up, 2: Up, 3: Up, 4: Up, 5: Up }, [1, 2, 3, 4, 5], [3, 4, 5]],
-  ['all founders were replaced', [1, 2, 3], { 1: Offline, 2: Offline, 3: Offline, 4: Up, 5: Up, 6: Up }, [4, 5, 6], [3, 4, 3, 4, 3, 4, 3]],
+  [
+    'all founders were replaced',
+    [1, 2, 3],
+    { 1: Offline, 2: Offline, 3: Offline, 4: Up, 5: Up, 6: Up },
+    [4, 5, 6],
+    [3, 4, 3, 4, 3, 4, 3],
+  ],
 ])('%s', async (_, founders, states, expected, sizes) => {
   expect(await follow(founders, states)).toEqual({ stores: expected, sizes });
 });
 
 test.each([
   ['the leader is on a store that leaves', [1, 2, 3], { 1: Offline, 2: Up, 3: Up, 4: Up }, [2, 3, 4], [3, 3, 3, 3]],
-  ['a store was lost, and another one replaces it', [1, 2, 3], { 1: Up, 2: Tombstone, 3: Up, 4: Up }, [1, 3, 4], [3, 2, 2, 3]],
+  [
+    'a store was lost, and another one replaces it',
+    [1, 2, 3],
+    { 1: Up, 2: Tombstone, 3: Up, 4: Up },
+    [1, 3, 4],
+    [3, 2, 2, 3],
+  ],
   ['a cluster of one store grows', [1], { 1: Up, 2: Up, 3: Up }, [1, 2, 3], [1, 1, 2, 2, 3]],
   ['the only member is on a store that leaves', [1], { 1: Offline, 2: Up }, [2], [1, 1, 2, 1]],
 ])(
@@ -77,7 +102,10 @@ test.each([
 test('a new member gets its data before anything else changes', async () => {
   const region = groupRegion([1, 2, 3, 4]);
   const info = { region, leader: region.peers[0]!, term: 1, pendingPeers: [region.peers[3]!], approximateSize: 1 };
-  const order = (states: Readonly<Record<number, StoreState>>) => memberOrder(info, tableOf(states), () => Promise.resolve(9));
+  const order = (states: Readonly<Record<number, StoreState>>) =>
+    memberOrder(info, tableOf(states), () => Promise.resolve(9));
   expect(await order({ 1: Up, 2: Offline, 3: Up, 4: Up })).toEqual({});
-  expect(await order({ 1: Up, 2: Offline, 3: Up, 4: Tombstone, 5: Up })).toMatchObject({ changePeer: { peer: { storeId: 4 } } });
+  expect(await order({ 1: Up, 2: Offline, 3: Up, 4: Tombstone, 5: Up })).toMatchObject({
+    changePeer: { peer: { storeId: 4 } },
+  });
 });

@@ -9,17 +9,25 @@ import { isJoint } from '#kit/store/roles';
 import { groupSize } from './group-region';
 
 /**
- * The next change of the group that replicates the scheduler, so that its members are on stores that work. The rules are those of every region
- * (`checkReplicas`). The order depends on the present state alone, so a new scheduler continues where its predecessor was.
+ * The next change of the group that replicates the scheduler, so that its members are on stores that work. The rules
+ * are those of every region (`checkReplicas`). The order depends on the present state alone, so a new scheduler
+ * continues where its predecessor was.
  *
  * @param info the group's region
  * @param nextId allocates the id of a new member
- * @returns an empty order if there is nothing to change, if a new member is still receiving its data, or if the store of a member has not registered
- *   yet: the cluster is new
+ * @returns an empty order if there is nothing to change, if a new member is still receiving its data, or if the store
+ *   of a member has not registered yet: the cluster is new
  */
-export async function memberOrder(info: RegionInfo, stores: StoreTable, nextId: () => Promise<number>): Promise<RegionOrder> {
+export async function memberOrder(
+  info: RegionInfo,
+  stores: StoreTable,
+  nextId: () => Promise<number>,
+): Promise<RegionOrder> {
   const { peers } = info.region;
-  if (peers.some(({ id, storeId }) => stores.get(storeId) === undefined || (isPending(info, id) && stores.isUp(storeId)))) return {};
+  if (
+    peers.some(({ id, storeId }) => stores.get(storeId) === undefined || (isPending(info, id) && stores.isUp(storeId)))
+  )
+    return {};
   if (isJoint(info.region)) return {};
   const view = viewOf(stores);
   const size = groupSize(view.ids.filter((id) => stores.isUp(id)).length);

@@ -37,7 +37,10 @@ export interface SchedulerGroupCode {
   readonly Scheduler: typeof Scheduler;
 }
 
-export interface SchedulerGroupEnvironment extends Pick<StoreEnvironment, 'engine' | 'runtime' | 'transport' | 'failed' | 'observer'> {
+export interface SchedulerGroupEnvironment extends Pick<
+  StoreEnvironment,
+  'engine' | 'runtime' | 'transport' | 'failed' | 'observer'
+> {
   /** The time in milliseconds since 1970, for timestamps. */
   readonly wallClock: () => number;
   /** This member has become the scheduler. The function that it returns is called when it is the scheduler no more. */
@@ -62,8 +65,9 @@ interface Office {
 }
 
 /**
- * One member of the group that replicates the scheduler. The members elect a leader as every region does, and the leader is the scheduler. Its state is
- * the data of the group's only region, so it survives the death of any process, as long as a majority of the members runs.
+ * One member of the group that replicates the scheduler. The members elect a leader as every region does, and the
+ * leader is the scheduler. Its state is the data of the group's only region, so it survives the death of any process,
+ * as long as a majority of the members runs.
  */
 export class SchedulerGroup {
   /** The methods of the scheduler. Each is `Unavailable` on a member that is not the scheduler. */
@@ -93,10 +97,18 @@ export class SchedulerGroup {
         ...productionConfig(options.raft),
         hibernateTicks: 0,
       },
-      { engine, runtime, transport, failed, observer: environment.observer ? observers(environment.observer, observer) : observer },
+      {
+        engine,
+        runtime,
+        transport,
+        failed,
+        observer: environment.observer ? observers(environment.observer, observer) : observer,
+      },
     );
     const names = methodNames(SCHEDULER_METHODS);
-    this.calls = Object.fromEntries(names.map((name) => [name, (request: never) => this.call(name, request)])) as unknown as SchedulerCalls;
+    this.calls = Object.fromEntries(
+      names.map((name) => [name, (request: never) => this.call(name, request)]),
+    ) as unknown as SchedulerCalls;
   }
 
   /** See `Store`. */
@@ -119,8 +131,12 @@ export class SchedulerGroup {
     return this.store.peer(GROUP_REGION_ID);
   }
 
-  /** The stores of the cluster, and those that replicate the scheduler. `undefined` if this member is not the scheduler. */
-  async inspect(): Promise<{ readonly stores: readonly StoreRecord[]; readonly members: readonly number[] } | undefined> {
+  /**
+   * The stores of the cluster, and those that replicate the scheduler. `undefined` if this member is not the scheduler.
+   */
+  async inspect(): Promise<
+    { readonly stores: readonly StoreRecord[]; readonly members: readonly number[] } | undefined
+  > {
     const { clusterId } = this.options.scheduler;
     const members = this.store.peer(GROUP_REGION_ID)?.region.peers.map(({ storeId }) => storeId) ?? [];
     const request = { header: { clusterId }, excludeTombstoneStores: false };
@@ -220,17 +236,23 @@ export class SchedulerGroup {
     if (office === undefined) throw new Unavailable('this store is not the scheduler');
     try {
       const scheduler = await office.scheduler;
-      // Only timestamps must be newer than all answers before. Everything else is written through the log, or carries an epoch.
+      // Only timestamps must be newer than all answers before. Everything else is written through the log, or carries
+      // an epoch.
       if (method === 'tso') await office.lease.hold();
       if (this.office !== office) throw new Unavailable('this store is the scheduler no more');
       return await (scheduler[method] as (request: never) => Promise<unknown>)(request);
     } catch (error) {
-      throw isAboutTheTerm(error) ? new Unavailable(`this store is the scheduler no more: ${(error as Error).message}`) : error;
+      throw isAboutTheTerm(error)
+        ? new Unavailable(`this store is the scheduler no more: ${(error as Error).message}`)
+        : error;
     }
   }
 }
 
-/** Another leader was elected, or this one cannot reach a majority. The name is compared because a solution has classes of its own. */
+/**
+ * Another leader was elected, or this one cannot reach a majority. The name is compared because a solution has classes
+ * of its own.
+ */
 function isAboutTheTerm(error: unknown): boolean {
   return error instanceof Unavailable || (error instanceof Error && error.name === 'RegionRefusal');
 }

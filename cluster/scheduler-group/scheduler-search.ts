@@ -25,8 +25,8 @@ export interface SchedulerSearchOptions {
 const PAUSE_MS = 20;
 
 /**
- * Calls the scheduler, whichever store it is. A store that is not the scheduler says so, and the next one is asked. A call may be sent more than
- * once: unused timestamps and ids do no harm, and the other methods are idempotent.
+ * Calls the scheduler, whichever store it is. A store that is not the scheduler says so, and the next one is asked. A
+ * call may be sent more than once: unused timestamps and ids do no harm, and the other methods are idempotent.
  */
 export class SchedulerSearch<Store extends Candidate> {
   readonly calls: SchedulerCalls;
@@ -70,7 +70,8 @@ export class SchedulerSearch<Store extends Candidate> {
         if (runtime.now() - calledAt >= timeoutMs) lostAttempts++;
         if (!(error instanceof Unavailable) || this.isClosed || runtime.now() >= deadline) throw error;
         // A concurrent call may have chosen the next store already.
-        if (this.current === current) this.current = this.stores[(this.stores.indexOf(current) + 1) % this.stores.length]!;
+        if (this.current === current)
+          this.current = this.stores[(this.stores.indexOf(current) + 1) % this.stores.length]!;
         // Usually one of the other stores is the scheduler, so there is no pause within a round.
         if (attempts % this.stores.length === 0) await runtime.sleep(runtime.random(2 * PAUSE_MS));
       }

@@ -45,19 +45,22 @@ test.each(CRASHES)('no id is allocated twice after a crash at any write: %j', as
   expect(new Set(allocated).size).toBe(allocated.length);
 });
 
-test.each(CRASHES)('timestamps only grow across a crash at any write, even if the clock is set back: %j', async (crash) => {
-  const engine = (await CrashingEngine.opened()).restarted(crash);
-  const allocated: bigint[] = [];
-  let now = 1_000;
-  void (async () => {
-    const oracle = await oracleOn(engine, () => (now += 4));
+test.each(CRASHES)(
+  'timestamps only grow across a crash at any write, even if the clock is set back: %j',
+  async (crash) => {
+    const engine = (await CrashingEngine.opened()).restarted(crash);
+    const allocated: bigint[] = [];
+    let now = 1_000;
+    void (async () => {
+      const oracle = await oracleOn(engine, () => (now += 4));
+      for (let i = 0; i < 12; i++) allocated.push(composeTimestamp(await oracle.allocate()));
+    })();
+    await settle();
+    const oracle = await oracleOn(engine.restarted(), () => 5);
     for (let i = 0; i < 12; i++) allocated.push(composeTimestamp(await oracle.allocate()));
-  })();
-  await settle();
-  const oracle = await oracleOn(engine.restarted(), () => 5);
-  for (let i = 0; i < 12; i++) allocated.push(composeTimestamp(await oracle.allocate()));
-  expect(allocated).toEqual([...new Set(allocated)].sort((left, right) => (left < right ? -1 : 1)));
-});
+    expect(allocated).toEqual([...new Set(allocated)].sort((left, right) => (left < right ? -1 : 1)));
+  },
+);
 
 test('concurrent calls get timestamps in the order in which they asked', async () => {
   const oracle = await oracleOn(await CrashingEngine.opened(), () => 7);
@@ -83,5 +86,7 @@ test('a write that failed does not stop the allocation forever', async () => {
 test('the disk of another cluster is refused', async () => {
   const engine = await CrashingEngine.opened();
   await new SchedulerDisk(engine).load(CLUSTER);
-  await expect(new SchedulerDisk(engine).load({ id: 2, maxPeerCount: 3 })).rejects.toMatchObject({ code: 'InvalidArgument' });
+  await expect(new SchedulerDisk(engine).load({ id: 2, maxPeerCount: 3 })).rejects.toMatchObject({
+    code: 'InvalidArgument',
+  });
 });

@@ -4,11 +4,11 @@ import type { Peer } from '#kit/wire/meta';
 import type { Plan, StoreView } from './plan';
 
 /**
- * Chooses a transfer of a region's leadership, from the store with the most leaders to a store with fewer, as PD's balance-leader
- * scheduler does. No data moves.
+ * Chooses a transfer of a region's leadership, from the store with the most leaders to a store with fewer, as PD's
+ * balance-leader scheduler does. No data moves.
  *
- * The target is the store with the fewest leaders that is up and has a peer of the region that is not pending. It must have at least
- * two leaders less than the source. So no transfer is ever undone.
+ * The target is the store with the fewest leaders that is up and has a peer of the region that is not pending. It must
+ * have at least two leaders less than the source. So no transfer is ever undone.
  *
  * @param regions the regions that may be changed
  * @returns `undefined` if no transfer is possible
@@ -28,6 +28,8 @@ export function balanceLeader(regions: readonly RegionInfo[], stores: StoreView)
 }
 
 function bestFollower(info: RegionInfo, stores: StoreView): Peer | undefined {
-  const possible = info.region.peers.filter(({ id, storeId }) => id !== info.leader.id && stores.isUp(storeId) && !isPending(info, id));
+  const possible = info.region.peers.filter(
+    ({ id, storeId }) => id !== info.leader.id && stores.isUp(storeId) && !isPending(info, id),
+  );
   return possible.sort((left, right) => stores.leadersOn(left.storeId) - stores.leadersOn(right.storeId))[0];
 }

@@ -16,10 +16,21 @@ interface Case {
   readonly givenUp?: boolean;
 }
 
-/** What happens to a learner in a region that should have three replicas. The ids of peers are in the order of their stores. Store 1 is the fullest. */
-function planOf({ region, learner = 4, down = [], leaving = [], givenUp = false }: Case): Omit<Plan, 'regionId'> | undefined {
+/**
+ * What happens to a learner in a region that should have three replicas. The ids of peers are in the order of their
+ * stores. Store 1 is the fullest.
+ */
+function planOf({
+  region,
+  learner = 4,
+  down = [],
+  leaving = [],
+  givenUp = false,
+}: Case): Omit<Plan, 'regionId'> | undefined {
   const info = sampleInfo(region);
-  const peers = info.region.peers.map((each) => withRole(each, each.storeId === learner ? PeerRole.Learner : PeerRole.Voter));
+  const peers = info.region.peers.map((each) =>
+    withRole(each, each.storeId === learner ? PeerRole.Learner : PeerRole.Voter),
+  );
   const stores = {
     ids: [1, 2, 3, 4, 5],
     isUp: (storeId: number) => !down.includes(storeId) && !leaving.includes(storeId),
@@ -44,16 +55,36 @@ const MOVE = { stores: [1, 2, 3, 4] };
 test.each<[string, Case, ReturnType<typeof planOf>]>([
   ['no learner: nothing', { region: { stores: [1, 2, 3] }, learner: 5 }, undefined],
   ['an interrupted move continues', { region: MOVE }, { purpose: 'balance region', added: peer(4), remove: peer(1) }],
-  ['away from a store that leaves', { region: MOVE, leaving: [2] }, { purpose: 'leave store', added: peer(4), remove: peer(2) }],
-  ['a peer that is left of a finished exchange is removed', { region: MOVE, learner: 3 }, { purpose: 'remove replica', remove: peer(3) }],
+  [
+    'away from a store that leaves',
+    { region: MOVE, leaving: [2] },
+    { purpose: 'leave store', added: peer(4), remove: peer(2) },
+  ],
+  [
+    'a peer that is left of a finished exchange is removed',
+    { region: MOVE, learner: 3 },
+    { purpose: 'remove replica', remove: peer(3) },
+  ],
   [
     'but if the new peer is lost, it votes again',
     { region: MOVE, learner: 3, down: [4] },
     { purpose: 'replace down store', added: peer(3), remove: peer(4) },
   ],
-  ['a region with too few voters gets one', { region: { stores: [1, 2, 4] } }, { purpose: 'add replica', added: peer(4) }],
-  ['a learner on a store that is down is removed', { region: MOVE, down: [4] }, { purpose: 'remove replica', remove: peer(4) }],
-  ['a learner on a store that leaves, too', { region: MOVE, leaving: [4] }, { purpose: 'remove replica', remove: peer(4) }],
+  [
+    'a region with too few voters gets one',
+    { region: { stores: [1, 2, 4] } },
+    { purpose: 'add replica', added: peer(4) },
+  ],
+  [
+    'a learner on a store that is down is removed',
+    { region: MOVE, down: [4] },
+    { purpose: 'remove replica', remove: peer(4) },
+  ],
+  [
+    'a learner on a store that leaves, too',
+    { region: MOVE, leaving: [4] },
+    { purpose: 'remove replica', remove: peer(4) },
+  ],
   ['and one that made no progress', { region: MOVE, givenUp: true }, { purpose: 'remove replica', remove: peer(4) }],
 ])('%s', (_, given, expected) => {
   expect(planOf(given)).toEqual(expected);

@@ -5,8 +5,8 @@ import type { Plan, StoreView } from './plan';
 import { leastUseful } from './replica-checker';
 
 /**
- * Decides about a learner without an operator: the scheduler has restarted, the operator was given up, or the region was split in the meantime. No peer
- * stays a learner. It becomes a voter if the region needs it:
+ * Decides about a learner without an operator: the scheduler has restarted, the operator was given up, or the region
+ * was split in the meantime. No peer stays a learner. It becomes a voter if the region needs it:
  *
  * - the region has too few voters;
  * - the learner is new, so that a move was interrupted, and would have to send all data again;

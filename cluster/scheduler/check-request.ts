@@ -26,7 +26,16 @@ export function requestedInfo(request: RegionHeartbeatRequest, minRegionSize: nu
   const region = requestedRegion(request.region);
   const { leader, pendingPeers, snapshotKilobytes, term, approximateSize } = request;
   const isPeer = (peer: Peer) => region.peers.some(({ id }) => id === peer.id);
-  if (leader === undefined || !isPeer(leader)) throw invalidRequest(`the leader of region ${region.id} is not one of its peers`);
-  if (!pendingPeers.every(isPeer)) throw invalidRequest(`a pending peer of region ${region.id} is not one of its peers`);
-  return { region, leader, pendingPeers, snapshotKilobytes, term, approximateSize: Math.max(approximateSize, minRegionSize) };
+  if (leader === undefined || !isPeer(leader))
+    throw invalidRequest(`the leader of region ${region.id} is not one of its peers`);
+  if (!pendingPeers.every(isPeer))
+    throw invalidRequest(`a pending peer of region ${region.id} is not one of its peers`);
+  return {
+    region,
+    leader,
+    pendingPeers,
+    snapshotKilobytes,
+    term,
+    approximateSize: Math.max(approximateSize, minRegionSize),
+  };
 }

@@ -17,8 +17,8 @@ import type { SchedulerConfig } from './scheduler-config';
 import type { StoreTable } from './store-table';
 
 /**
- * Decides what the regions should do (in PD: the coordinator). It has no timer: everything happens when a region reports, because
- * only the response to a heartbeat can carry an order.
+ * Decides what the regions should do (in PD: the coordinator). It has no timer: everything happens when a region
+ * reports, because only the response to a heartbeat can carry an order.
  */
 export class Coordinator {
   readonly cluster = new ClusterInfo();
@@ -38,7 +38,10 @@ export class Coordinator {
     this.maxReplicas = config.maxReplicas;
   }
 
-  /** The order for a region whose heartbeat was accepted. The same order is sent with every heartbeat until the region follows it. */
+  /**
+   * The order for a region whose heartbeat was accepted. The same order is sent with every heartbeat until the region
+   * follows it.
+   */
   orderFor(info: RegionInfo): RegionOrder {
     if (this.stores.unregistered(info.region) !== undefined) return {};
     this.operators.advance(info);
@@ -82,8 +85,8 @@ export class Coordinator {
   /**
    * The next move of a region, or else of a leadership. It can be of another region than the one that reported.
    *
-   * There is none as long as the regions of some keys are not known: after a restart, stores whose regions have not reported yet
-   * would look empty.
+   * There is none as long as the regions of some keys are not known: after a restart, stores whose regions have not
+   * reported yet would look empty.
    */
   private balance(): Plan | undefined {
     const { maxReplicas } = this;
@@ -103,7 +106,8 @@ export class Coordinator {
 
   private mayBalance({ region }: RegionInfo): boolean {
     const { operators, stores } = this;
-    if (operators.get(region.id) !== undefined || stores.unregistered(region) !== undefined || !areVoters(region.peers)) return false;
+    if (operators.get(region.id) !== undefined || stores.unregistered(region) !== undefined || !areVoters(region.peers))
+      return false;
     return !region.peers.some(({ storeId }) => stores.isDown(storeId));
   }
 
@@ -125,8 +129,10 @@ export class Coordinator {
       isUp: (storeId) => stores.isUp(storeId),
       isDown: (storeId) => stores.isDown(storeId),
       isLeaving: (storeId) => stores.isLeaving(storeId),
-      sizeOf: (storeId) => countersOf(cluster, storeId).regionSize + operators.influenceOn(storeId, cluster.regions).size,
-      leadersOn: (storeId) => countersOf(cluster, storeId).leaderCount + operators.influenceOn(storeId, cluster.regions).leaders,
+      sizeOf: (storeId) =>
+        countersOf(cluster, storeId).regionSize + operators.influenceOn(storeId, cluster.regions).size,
+      leadersOn: (storeId) =>
+        countersOf(cluster, storeId).leaderCount + operators.influenceOn(storeId, cluster.regions).leaders,
     };
   }
 }

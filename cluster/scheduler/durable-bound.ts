@@ -1,6 +1,6 @@
 /**
- * A number on disk that only grows. Everything below it may be allocated. After a restart, allocation continues at the bound: some
- * numbers are skipped, and none is allocated twice.
+ * A number on disk that only grows. Everything below it may be allocated. After a restart, allocation continues at the
+ * bound: some numbers are skipped, and none is allocated twice.
  */
 export class DurableBound<Value extends number | bigint = number> {
   private writing: Promise<void> | undefined;
@@ -18,7 +18,10 @@ export class DurableBound<Value extends number | bigint = number> {
     return this.value;
   }
 
-  /** Raises the bound to at least `bound`. Writes one after the other, so that the disk never has an older bound than `current`. */
+  /**
+   * Raises the bound to at least `bound`. Writes one after the other, so that the disk never has an older bound than
+   * `current`.
+   */
   async raiseTo(bound: Value): Promise<void> {
     while (this.value < bound) {
       this.writing ??= this.writeBound(bound);

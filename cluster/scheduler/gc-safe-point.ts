@@ -2,8 +2,9 @@ import { DurableBound } from './durable-bound';
 import type { SchedulerDisk } from './scheduler-disk';
 
 /**
- * The safe point of garbage collection: no transaction reads at a timestamp below it any more. It is on the disk, and never decreases.
- * It is read from the disk at its first use, so that a cluster without transactions does not wait for it at the start.
+ * The safe point of garbage collection: no transaction reads at a timestamp below it any more. It is on the disk, and
+ * never decreases. It is read from the disk at its first use, so that a cluster without transactions does not wait for
+ * it at the start.
  */
 export class GcSafePoint {
   private loaded: DurableBound<bigint> | undefined;

@@ -24,8 +24,8 @@ const STEP_MS = 100;
 export const DOWN_AFTER_MS = 5_000;
 
 /**
- * A cluster without Raft that follows the orders of a coordinator: in each step one region reports and executes the order that it
- * gets. A new peer is pending until the region's next report. The graded tests of lab3c use it.
+ * A cluster without Raft that follows the orders of a coordinator: in each step one region reports and executes the
+ * order that it gets. A new peer is pending until the region's next report. The graded tests of lab3c use it.
  */
 export class ModelCluster {
   coordinator: Coordinator;
@@ -55,10 +55,17 @@ export class ModelCluster {
     private readonly hasLearners = false,
   ) {
     this.storeIds = [...storeIds];
-    this.infos = regions.map(({ size, stores }, i) => sampleInfo({ id: i + 1, range: rangeOf(i, regions.length), size, stores }));
+    this.infos = regions.map(({ size, stores }, i) =>
+      sampleInfo({ id: i + 1, range: rangeOf(i, regions.length), size, stores }),
+    );
     const stores = storeIds.map((id) => this.recordOf(id));
     this.table = new StoreTable(stores, DOWN_AFTER_MS, () => this.now);
-    this.config = schedulerConfigWithDefaults({ clusterId: 1, storeDownAfterMs: DOWN_AFTER_MS, balanceIntervalMs: STEP_MS, ...config });
+    this.config = schedulerConfigWithDefaults({
+      clusterId: 1,
+      storeDownAfterMs: DOWN_AFTER_MS,
+      balanceIntervalMs: STEP_MS,
+      ...config,
+    });
     this.coordinator = this.newCoordinator();
   }
 
@@ -143,7 +150,10 @@ export class ModelCluster {
 
   /** The sum of the sizes of the regions with a peer on the store. */
   sizeOn(storeId: number): number {
-    return this.infos.reduce((sum, { region, approximateSize }) => sum + (hasPeerOn(region.peers, storeId) ? approximateSize : 0), 0);
+    return this.infos.reduce(
+      (sum, { region, approximateSize }) => sum + (hasPeerOn(region.peers, storeId) ? approximateSize : 0),
+      0,
+    );
   }
 
   leadersOn(storeId: number): number {
@@ -192,11 +202,16 @@ export class ModelCluster {
 
 /** The leader has left the joint configuration since the last report. */
 function withoutJoint(info: RegionInfo | undefined): RegionInfo | undefined {
-  return info === undefined || !isJoint(info.region) ? info : { ...info, region: withChangedRoles(info.region, { changes: [] }) };
+  return info === undefined || !isJoint(info.region)
+    ? info
+    : { ...info, region: withChangedRoles(info.region, { changes: [] }) };
 }
 
 function added(info: RegionInfo, peer: Peer): RegionInfo {
-  assert(!hasPeerOn(info.region.peers, peer.storeId), `store ${peer.storeId} would have two peers of region ${info.region.id}`);
+  assert(
+    !hasPeerOn(info.region.peers, peer.storeId),
+    `store ${peer.storeId} would have two peers of region ${info.region.id}`,
+  );
   return { ...withPeers(info, [...info.region.peers, peer]), pendingPeers: [...info.pendingPeers, peer] };
 }
 

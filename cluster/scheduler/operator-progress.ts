@@ -3,8 +3,9 @@ import type { RegionInfo } from '#kit/scheduler/region-info';
 import { type Operator, Step, nextStep } from './operator';
 
 /**
- * How far an operator has come, as the heartbeats of its region show. An operator is given up if it makes no progress for long, and not if it takes
- * long: the new peer of a large region would be removed again shortly before its snapshot is complete, and so would the next one.
+ * How far an operator has come, as the heartbeats of its region show. An operator is given up if it makes no progress
+ * for long, and not if it takes long: the new peer of a large region would be removed again shortly before its snapshot
+ * is complete, and so would the next one.
  */
 export class OperatorProgress {
   private step = -1;

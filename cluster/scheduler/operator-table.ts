@@ -69,7 +69,10 @@ export class OperatorTable {
     return undefined;
   }
 
-  /** Gives up the operators that make no progress, and those whose new peer or new leader is on a store that is not up any more. */
+  /**
+   * Gives up the operators that make no progress, and those whose new peer or new leader is on a store that is not up
+   * any more.
+   */
   giveUp(isUp: (storeId: number) => boolean): void {
     for (const operator of [...this.operators.values()]) {
       const { regionId, add, transferTo } = operator;
@@ -104,7 +107,8 @@ export class OperatorTable {
       // A learner cannot lead: another voter does.
       const newLeader = transferTo ?? (removesLeader && usesLearners !== true ? add : undefined);
       if (newLeader?.storeId === storeId) leaders++;
-      if ((newLeader !== undefined || (removesLeader && add !== undefined)) && info.leader.storeId === storeId) leaders--;
+      if ((newLeader !== undefined || (removesLeader && add !== undefined)) && info.leader.storeId === storeId)
+        leaders--;
     }
     return { size, leaders };
   }

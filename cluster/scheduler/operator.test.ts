@@ -19,24 +19,34 @@ const MOVE: Operator = {
   add: NEW,
   remove: OLD,
 };
-const TRANSFER: Operator = { ...MOVE, purpose: 'balance leader', add: undefined, remove: undefined, transferTo: { id: 102, storeId: 2 } };
+const TRANSFER: Operator = {
+  ...MOVE,
+  purpose: 'balance leader',
+  add: undefined,
+  remove: undefined,
+  transferTo: { id: 102, storeId: 2 },
+};
 const everyone = () => true;
 
-test('a move adds the new peer, waits until it has caught up, transfers the leadership to it, and removes the old peer', () => {
-  const orders = [
-    START,
-    sampleInfo({ stores: [1, 2, 3, 4], confVer: 2, pending: [4] }),
-    sampleInfo({ stores: [1, 2, 3, 4], confVer: 2 }),
-    sampleInfo({ stores: [4, 1, 2, 3], confVer: 2 }),
-  ].map((info) => nextOrder(MOVE, info, everyone));
-  expect(orders).toEqual([
-    { changePeer: { peer: NEW, changeType: ConfChangeType.AddNode } },
-    {},
-    { transferLeader: { peer: NEW } },
-    { changePeer: { peer: OLD, changeType: ConfChangeType.RemoveNode } },
-  ]);
-  expect(isDone(MOVE, sampleInfo({ stores: [4, 2, 3], confVer: 3 }))).toBe(true);
-});
+test(
+  'a move adds the new peer, waits until it has caught up, transfers the leadership to it, and removes ' +
+    'the old peer',
+  () => {
+    const orders = [
+      START,
+      sampleInfo({ stores: [1, 2, 3, 4], confVer: 2, pending: [4] }),
+      sampleInfo({ stores: [1, 2, 3, 4], confVer: 2 }),
+      sampleInfo({ stores: [4, 1, 2, 3], confVer: 2 }),
+    ].map((info) => nextOrder(MOVE, info, everyone));
+    expect(orders).toEqual([
+      { changePeer: { peer: NEW, changeType: ConfChangeType.AddNode } },
+      {},
+      { transferLeader: { peer: NEW } },
+      { changePeer: { peer: OLD, changeType: ConfChangeType.RemoveNode } },
+    ]);
+    expect(isDone(MOVE, sampleInfo({ stores: [4, 2, 3], confVer: 3 }))).toBe(true);
+  },
+);
 
 describe('with learners', () => {
   const withLearners: Operator = { ...MOVE, usesLearners: true };
@@ -54,7 +64,13 @@ describe('with learners', () => {
   const ledBy2 = sampleInfo({ stores: [2, 1, 3] });
 
   test('a new peer learns, and is exchanged for the old one in one change, which does not concern the leader', () => {
-    const infos = [START, after(START, add), after(ledBy2, add), after(ledBy2, add, exchange), after(ledBy2, add, exchange, [])];
+    const infos = [
+      START,
+      after(START, add),
+      after(ledBy2, add),
+      after(ledBy2, add, exchange),
+      after(ledBy2, add, exchange, []),
+    ];
     expect(infos.map((info) => nextOrder(withLearners, info, everyone))).toEqual([
       { changePeerV2: { changes: add } },
       { transferLeader: { peer: { id: 102, storeId: 2 } } },
@@ -62,7 +78,9 @@ describe('with learners', () => {
       {},
       { changePeer: { peer: OLD, changeType: ConfChangeType.RemoveNode } },
     ]);
-    expect(infos.map((info) => [isDone(withLearners, info), isOvertaken(withLearners, info)])).toEqual(infos.map(() => [false, false]));
+    expect(infos.map((info) => [isDone(withLearners, info), isOvertaken(withLearners, info)])).toEqual(
+      infos.map(() => [false, false]),
+    );
   });
 
   test('the only voter stays one until the new peer leads', () => {
@@ -84,7 +102,9 @@ describe('with learners', () => {
 
 test('if the old peer becomes the leader in the middle of a move, the leadership is transferred again', () => {
   const info = sampleInfo({ stores: [1, 2, 3, 4], confVer: 2, term: 9 });
-  expect(nextOrder(MOVE, info, ({ storeId }) => storeId === 3)).toEqual({ transferLeader: { peer: { id: 103, storeId: 3 } } });
+  expect(nextOrder(MOVE, info, ({ storeId }) => storeId === 3)).toEqual({
+    transferLeader: { peer: { id: 103, storeId: 3 } },
+  });
 });
 
 test('the leadership is not transferred to a pending peer', () => {

@@ -16,8 +16,8 @@ export type OperatorPurpose =
   | 'scatter region';
 
 /**
- * The change that the scheduler wants in one region: its goal, not its steps. The next order follows from the goal and the last
- * heartbeat, so lost orders, repeated orders and changes of the leader need no special case.
+ * The change that the scheduler wants in one region: its goal, not its steps. The next order follows from the goal and
+ * the last heartbeat, so lost orders, repeated orders and changes of the leader need no special case.
  */
 export interface Operator {
   readonly regionId: number;
@@ -31,8 +31,9 @@ export interface Operator {
   /** The peer to transfer the leadership to. */
   readonly transferTo?: Peer;
   /**
-   * Whether the new peer is a learner first. Then one change through a joint configuration makes it a voter and the peer to remove a learner: the region tolerates
-   * as many failures as before at any time. All its stores must be able to do it.
+   * Whether the new peer is a learner first. Then one change through a joint configuration makes it a voter and the
+   * peer to remove a learner: the region tolerates as many failures as before at any time. All its stores must be able
+   * to do it.
    */
   readonly usesLearners?: boolean;
 }
@@ -61,7 +62,8 @@ export function nextStep({ add, remove }: Operator, info: RegionInfo): Step {
   if (added !== undefined && isPending(info, added.id)) return Step.CatchUp;
   if (isJoint(info.region)) return Step.LeaveJoint;
   const removesLeader = remove?.id === info.leader.id;
-  if (added !== undefined && isLearner(added)) return removesLeader && !isOnlyVoter(peers, remove) ? Step.Transfer : Step.Promote;
+  if (added !== undefined && isLearner(added))
+    return removesLeader && !isOnlyVoter(peers, remove) ? Step.Transfer : Step.Promote;
   return remove !== undefined && !removesLeader ? Step.Remove : Step.Transfer;
 }
 
@@ -74,7 +76,8 @@ export function nextOrder(operator: Operator, info: RegionInfo, mayLead: (peer: 
   const { add, remove, transferTo, usesLearners } = operator;
   switch (nextStep(operator, info)) {
     case Step.Add:
-      if (usesLearners) return { changePeerV2: { changes: [{ peer: add, changeType: ConfChangeType.AddLearnerNode }] } };
+      if (usesLearners)
+        return { changePeerV2: { changes: [{ peer: add, changeType: ConfChangeType.AddLearnerNode }] } };
       return { changePeer: { peer: add, changeType: ConfChangeType.AddNode } };
     case Step.CatchUp:
     case Step.LeaveJoint:
@@ -98,16 +101,22 @@ function promotion({ add, remove }: Operator, { region: { peers } }: RegionInfo)
   return staysVoter ? [promoted] : [promoted, { peer: old, changeType: ConfChangeType.AddLearnerNode }];
 }
 
-/** The peers that can lead the region instead of the one to remove. The new peer is the first: the balance was computed with it. */
+/**
+ * The peers that can lead the region instead of the one to remove. The new peer is the first: the balance was computed
+ * with it.
+ */
 function successors({ add, remove }: Operator, info: RegionInfo): Peer[] {
-  const voters = info.region.peers.filter((peer) => peer.id !== remove?.id && !isPending(info, peer.id) && !isLearner(peer));
+  const voters = info.region.peers.filter(
+    (peer) => peer.id !== remove?.id && !isPending(info, peer.id) && !isLearner(peer),
+  );
   return [...voters.filter(({ id }) => id === add?.id), ...voters.filter(({ id }) => id !== add?.id)];
 }
 
 /** Whether the region is as the operator wants it. */
 export function isDone({ add, remove, transferTo }: Operator, info: RegionInfo): boolean {
   if (remove !== undefined) return !hasPeer(info.region, remove.id);
-  if (add !== undefined) return info.region.peers.some((peer) => peer.id === add.id && !isLearner(peer)) && !isPending(info, add.id);
+  if (add !== undefined)
+    return info.region.peers.some((peer) => peer.id === add.id && !isLearner(peer)) && !isPending(info, add.id);
   return info.leader.id === transferTo?.id;
 }
 

@@ -32,6 +32,8 @@ export interface StoreView {
 
 /** The emptiest store that is up and has no peer of the region. */
 export function emptiestStore(info: RegionInfo, stores: StoreView): number | undefined {
-  const possible = stores.ids.filter((storeId) => stores.isUp(storeId) && peerOnStore(info.region, storeId) === undefined);
+  const possible = stores.ids.filter(
+    (storeId) => stores.isUp(storeId) && peerOnStore(info.region, storeId) === undefined,
+  );
   return possible.sort((left, right) => stores.sizeOf(left) - stores.sizeOf(right))[0];
 }

@@ -12,7 +12,12 @@ interface SampleStores {
 }
 
 /** Stores 1 to 5. */
-function storesWith({ sizes = [50, 40, 30, 20, 10], leaders = [], down = [], leaving = [] }: SampleStores = {}): StoreView {
+function storesWith({
+  sizes = [50, 40, 30, 20, 10],
+  leaders = [],
+  down = [],
+  leaving = [],
+}: SampleStores = {}): StoreView {
   return {
     ids: [1, 2, 3, 4, 5],
     isUp: (storeId) => !down.includes(storeId) && !leaving.includes(storeId),
@@ -39,15 +44,19 @@ test('a region with too few peers gets one on the emptiest store that is up and 
   expect(planOf({ stores: [1, 5] }, { down: [4] })).toEqual({ regionId: 1, purpose: 'add replica', addOn: 3 });
 });
 
-test('of too many peers, one on a store that is down is removed first, then a pending one, then one on a leaving store, then the fullest', () => {
-  const removedStores = [
-    planOf({ stores: [1, 2, 3, 4], pending: [3] }, { down: [4], leaving: [2] }),
-    planOf({ stores: [1, 2, 3, 4], pending: [3] }, { leaving: [2] }),
-    planOf({ stores: [1, 2, 3, 4] }, { leaving: [2] }),
-    planOf({ stores: [2, 1, 3, 4] }),
-  ].map((plan) => plan?.remove?.storeId);
-  expect(removedStores).toEqual([4, 3, 2, 1]);
-});
+test(
+  'of too many peers, one on a store that is down is removed first, then a pending one, then one on a leaving ' +
+    'store, then the fullest',
+  () => {
+    const removedStores = [
+      planOf({ stores: [1, 2, 3, 4], pending: [3] }, { down: [4], leaving: [2] }),
+      planOf({ stores: [1, 2, 3, 4], pending: [3] }, { leaving: [2] }),
+      planOf({ stores: [1, 2, 3, 4] }, { leaving: [2] }),
+      planOf({ stores: [2, 1, 3, 4] }),
+    ].map((plan) => plan?.remove?.storeId);
+    expect(removedStores).toEqual([4, 3, 2, 1]);
+  },
+);
 
 test('a peer on a store that is down is removed, if another store can take one and the others have a majority', () => {
   const region = { stores: [1, 2, 3] };
@@ -61,13 +70,20 @@ test('the number of replicas is corrected before a store that is down is replace
 });
 
 test('a peer on a store that is leaving is replaced: the new one is added first', () => {
-  expect(planOf({ stores: [1, 2, 3] }, { leaving: [1] })).toEqual({ regionId: 1, purpose: 'leave store', addOn: 5, remove: peer(1) });
+  expect(planOf({ stores: [1, 2, 3] }, { leaving: [1] })).toEqual({
+    regionId: 1,
+    purpose: 'leave store',
+    addOn: 5,
+    remove: peer(1),
+  });
 });
 
 test('the leadership moves from the store with the most leaders to the follower on the store with the fewest', () => {
   const info = sampleInfo({ stores: [1, 2, 3] });
   expect(balanceLeader([info], storesWith({ leaders: [5, 3, 2, 0, 0] }))).toMatchObject({ transferTo: peer(3) });
-  expect(balanceLeader([info], storesWith({ leaders: [5, 3, 2, 0, 0], down: [3] }))).toMatchObject({ transferTo: peer(2) });
+  expect(balanceLeader([info], storesWith({ leaders: [5, 3, 2, 0, 0], down: [3] }))).toMatchObject({
+    transferTo: peer(2),
+  });
   const pending = sampleInfo({ stores: [1, 2, 3], pending: [3] });
   expect(balanceLeader([pending], storesWith({ leaders: [5, 3, 2, 0, 0] }))).toMatchObject({ transferTo: peer(2) });
 });

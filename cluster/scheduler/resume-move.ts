@@ -4,8 +4,9 @@ import type { Plan, StoreView } from './plan';
 import { leastUseful } from './replica-checker';
 
 /**
- * Continues a move without an operator: the scheduler has restarted, or the region was split in the meantime. Such a region has one peer too many,
- * and the newest one is pending. That one would be the first to remove, and its snapshot would be lost.
+ * Continues a move without an operator: the scheduler has restarted, or the region was split in the meantime. Such a
+ * region has one peer too many, and the newest one is pending. That one would be the first to remove, and its snapshot
+ * would be lost.
  *
  * @returns `undefined` if there is no such move, or if a store is down: its peer has to be removed first
  */
@@ -16,5 +17,10 @@ export function resumeMove(info: RegionInfo, stores: StoreView, maxReplicas: num
   if (!isMove || peers.some(({ storeId }) => stores.isDown(storeId))) return undefined;
   const others = peers.filter(({ id }) => id !== newest.id);
   const remove = leastUseful(info, others, stores);
-  return { regionId, purpose: stores.isLeaving(remove.storeId) ? 'leave store' : 'balance region', added: newest, remove };
+  return {
+    regionId,
+    purpose: stores.isLeaving(remove.storeId) ? 'leave store' : 'balance region',
+    added: newest,
+    remove,
+  };
 }

@@ -1,5 +1,12 @@
 import { TypeKVError } from '#kit/errors';
-import type { RegionAndLeader, RegionHeartbeat, RegionOrderHandler, RegionRange, SchedulerClient, SplitIds } from '#kit/scheduler-client';
+import type {
+  RegionAndLeader,
+  RegionHeartbeat,
+  RegionOrderHandler,
+  RegionRange,
+  SchedulerClient,
+  SplitIds,
+} from '#kit/scheduler-client';
 import type { TimestampParts } from '#kit/timestamp';
 import type { Peer, Region, Store } from '#kit/wire/meta';
 import { type GetRegionResponse, type ResponseHeader, SchedulerErrorType, type StoreStats } from '#kit/wire/scheduler';
@@ -57,12 +64,15 @@ export class SchedulerCallClient implements SchedulerClient {
   }
 
   async allStores(): Promise<Store[]> {
-    return (await this.call(() => this.calls.getAllStores({ header: this.header, excludeTombstoneStores: true }))).stores;
+    return (await this.call(() => this.calls.getAllStores({ header: this.header, excludeTombstoneStores: true })))
+      .stores;
   }
 
   sendRegionHeartbeat({ pendingPeers, ...heartbeat }: RegionHeartbeat): void {
     // A heartbeat that fails or is refused is like one that was lost.
-    this.call(() => this.calls.regionHeartbeat({ header: this.header, pendingPeers: [...pendingPeers], ...heartbeat })).then(
+    this.call(() =>
+      this.calls.regionHeartbeat({ header: this.header, pendingPeers: [...pendingPeers], ...heartbeat }),
+    ).then(
       (order) => this.orderHandler?.(order),
       () => {},
     );
@@ -108,7 +118,9 @@ export class SchedulerCallClient implements SchedulerClient {
   }
 
   /** Makes a call. @throws TypeKVError `InvalidArgument` if it is refused; `Stopped` */
-  private async call<Response extends { header?: ResponseHeader | undefined }>(send: () => Promise<Response>): Promise<Response> {
+  private async call<Response extends { header?: ResponseHeader | undefined }>(
+    send: () => Promise<Response>,
+  ): Promise<Response> {
     const response = await this.untilClosed(send);
     checkHeader(response.header);
     return response;
@@ -131,7 +143,8 @@ function stopped(): TypeKVError {
 
 function checkHeader(header: ResponseHeader | undefined): void {
   const error = header?.error;
-  if (error !== undefined && error.type !== SchedulerErrorType.OK) throw new TypeKVError('InvalidArgument', `scheduler: ${error.message}`);
+  if (error !== undefined && error.type !== SchedulerErrorType.OK)
+    throw new TypeKVError('InvalidArgument', `scheduler: ${error.message}`);
 }
 
 function regionAndLeader({ region, leader }: GetRegionResponse): RegionAndLeader | undefined {

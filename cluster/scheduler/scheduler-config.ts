@@ -5,7 +5,10 @@ export interface SchedulerConfig {
   readonly clusterId: number;
   /** The number of peers that a region should have. At least 1. Default 3. */
   readonly maxReplicas?: number;
-  /** A store is down if the scheduler has heard nothing from it for longer than this, in milliseconds. Default 30 minutes, as in PD. */
+  /**
+   * A store is down if the scheduler has heard nothing from it for longer than this, in milliseconds. Default 30
+   * minutes, as in PD.
+   */
   readonly storeDownAfterMs?: number;
   /** An operator that makes no progress for this time is given up, in milliseconds. Default 10 minutes, as in PD. */
   readonly operatorTimeoutMs?: number;
@@ -13,13 +16,19 @@ export interface SchedulerConfig {
   readonly balanceIntervalMs?: number;
   /** The maximum number of balance operators in progress. Default 4. */
   readonly balanceOperatorLimit?: number;
-  /** A smaller region counts as this many bytes, so that empty regions are balanced too. At least 1. Default 1 MiB, as in PD. */
+  /**
+   * A smaller region counts as this many bytes, so that empty regions are balanced too. At least 1. Default 1 MiB, as
+   * in PD.
+   */
   readonly minRegionSize?: number;
   /** The number of ids that one write to the disk reserves. Default 1,000, as in PD. */
   readonly idBatch?: number;
   /** The milliseconds of timestamps that one write to the disk reserves. Default 3,000, as in PD. */
   readonly timestampBatchMs?: number;
-  /** The first id that is allocated. The smaller ones belong to the regions and peers with which a cluster starts. Default 1. */
+  /**
+   * The first id that is allocated. The smaller ones belong to the regions and peers with which a cluster starts.
+   * Default 1.
+   */
   readonly firstId?: number;
 }
 
@@ -35,12 +44,18 @@ const DEFAULTS = {
   firstId: 1,
 };
 
-/** Fills in the defaults. @throws TypeKVError `InvalidArgument` if a value is not an integer of at least 1; the message names it */
+/**
+ * Fills in the defaults.
+ * @throws TypeKVError `InvalidArgument` if a value is not an integer of at least 1; the message names it
+ */
 export function schedulerConfigWithDefaults(config: SchedulerConfig): Required<SchedulerConfig> {
   const complete = { ...DEFAULTS, ...config };
   for (const [field, value] of Object.entries(complete)) {
     if (!Number.isSafeInteger(value) || value < 1)
-      throw new TypeKVError('InvalidArgument', `invalid scheduler configuration: ${field} must be an integer of at least 1, not ${value}`);
+      throw new TypeKVError(
+        'InvalidArgument',
+        `invalid scheduler configuration: ${field} must be an integer of at least 1, not ${value}`,
+      );
   }
   return complete;
 }

@@ -8,8 +8,9 @@
  *     0x05            the safe point of garbage collection, a timestamp
  *     0x06            the configured number of replicas that a client has replaced by the one in the record of the cluster
  *
- * The cluster is bootstrapped if it has a store: stores are never deleted, only marked as tombstones. Regions are not on the disk.
- * The disk would only have an old copy of them. Their leaders have the truth, and report it within one heartbeat interval.
+ * The cluster is bootstrapped if it has a store: stores are never deleted, only marked as tombstones. Regions are not
+ * on the disk. The disk would only have an old copy of them. Their leaders have the truth, and report it within one
+ * heartbeat interval.
  */
 import { UINT64_BYTES, decodeUint64, encodeIndex, encodeUint64, indexAt, putIndex } from '#kit/codec/uint64';
 import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
@@ -129,8 +130,12 @@ function storeKey(storeId: number): Uint8Array {
 
 async function storesIn(snapshot: EngineSnapshot): Promise<Store[]> {
   const stores: Store[] = [];
-  const iterator = snapshot.iterator(DEFAULT_COLUMN_FAMILY, { start: Uint8Array.of(STORE), end: Uint8Array.of(STORE + 1) });
-  for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next()) stores.push(Store.decode(entry.value));
+  const iterator = snapshot.iterator(DEFAULT_COLUMN_FAMILY, {
+    start: Uint8Array.of(STORE),
+    end: Uint8Array.of(STORE + 1),
+  });
+  for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next())
+    stores.push(Store.decode(entry.value));
   return stores;
 }
 
@@ -141,5 +146,8 @@ async function indexIn(snapshot: EngineSnapshot, key: Uint8Array): Promise<numbe
 
 function checkCluster(id: number, found: number): void {
   if (id === found) return;
-  throw new TypeKVError('InvalidArgument', `the disk belongs to the scheduler of cluster ${found}, not ${id}: use another directory`);
+  throw new TypeKVError(
+    'InvalidArgument',
+    `the disk belongs to the scheduler of cluster ${found}, not ${id}: use another directory`,
+  );
 }

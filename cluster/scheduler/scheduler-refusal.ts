@@ -18,7 +18,8 @@ export function invalidRequest(message: string): SchedulerRefusal {
 }
 
 /**
- * Answers a request of the cluster `clusterId`: with the fields that `handle` returns, or without them and with an error.
+ * Answers a request of the cluster `clusterId`: with the fields that `handle` returns, or without them and with an
+ * error.
  * @throws what `handle` throws, except for refusals
  */
 export async function answerOf<Fields extends object>(
@@ -32,6 +33,8 @@ export async function answerOf<Fields extends object>(
     return { ...(await handle()), header: { clusterId } };
   } catch (error) {
     if (!(error instanceof SchedulerRefusal)) throw error;
-    return { header: { clusterId, error: { type: error.type, message: error.message } } } as Partial<Fields> & { header: ResponseHeader };
+    return { header: { clusterId, error: { type: error.type, message: error.message } } } as Partial<Fields> & {
+      header: ResponseHeader;
+    };
   }
 }

@@ -13,7 +13,10 @@ import { encodedCalls } from './testing/encoded-calls';
 let now = 0;
 
 async function clientOn(engine: CrashingEngine): Promise<SchedulerCallClient> {
-  const scheduler = await Scheduler.start({ clusterId: 1, idBatch: 2, timestampBatchMs: 5 }, { engine, runtime: { now: () => now } });
+  const scheduler = await Scheduler.start(
+    { clusterId: 1, idBatch: 2, timestampBatchMs: 5 },
+    { engine, runtime: { now: () => now } },
+  );
   return new SchedulerCallClient(1, encodedCalls(scheduler));
 }
 
@@ -67,20 +70,24 @@ test('a store changes its address, and is not listed any more as a tombstone, wh
   expect(await client.getStore(9)).toBeUndefined();
 });
 
-test('a store that was told to leave still leaves after it has restarted, however often it registers, and also with another scheduler', async () => {
-  const engine = await CrashingEngine.opened();
-  const client = await clientOn(engine);
-  for (const id of [1, 2]) if (!(await client.bootstrap(store(id)))) await client.putStore(store(id));
-  await client.putStore(store(2, { state: StoreState.Offline }));
-  const restarted = store(2, { address: 'elsewhere' });
-  expect(await client.bootstrap(restarted)).toBe(false);
-  const successor = await clientOn(engine);
-  // An answer was lost, so the store registers again.
-  for (const scheduler of [client, client, successor]) {
-    await scheduler.putStore(restarted);
-    expect(await scheduler.getStore(2)).toEqual({ ...restarted, state: StoreState.Offline });
-  }
-});
+test(
+  'a store that was told to leave still leaves after it has restarted, however often it registers, and also with ' +
+    'another scheduler',
+  async () => {
+    const engine = await CrashingEngine.opened();
+    const client = await clientOn(engine);
+    for (const id of [1, 2]) if (!(await client.bootstrap(store(id)))) await client.putStore(store(id));
+    await client.putStore(store(2, { state: StoreState.Offline }));
+    const restarted = store(2, { address: 'elsewhere' });
+    expect(await client.bootstrap(restarted)).toBe(false);
+    const successor = await clientOn(engine);
+    // An answer was lost, so the store registers again.
+    for (const scheduler of [client, client, successor]) {
+      await scheduler.putStore(restarted);
+      expect(await scheduler.getStore(2)).toEqual({ ...restarted, state: StoreState.Offline });
+    }
+  },
+);
 
 test('a region is as large as before until its new leader has measured it', async () => {
   const client = await startedCluster();
@@ -91,7 +98,10 @@ test('a region is as large as before until its new leader has measured it', asyn
   await orderAfter(client, { ...large, term: 2, approximateSize: 0 });
   now += 1_000;
   // Only the small region can move: the large one would make the new store the fullest.
-  expect((await orderAfter(client, small))?.changePeer).toMatchObject({ peer: { storeId: 4 }, changeType: ConfChangeType.AddNode });
+  expect((await orderAfter(client, small))?.changePeer).toMatchObject({
+    peer: { storeId: 4 },
+    changeType: ConfChangeType.AddNode,
+  });
 });
 
 test('a region is found by key, by id and in a scan after its heartbeat', async () => {
@@ -107,16 +117,22 @@ test('a region is found by key, by id and in a scan after its heartbeat', async 
   expect(await client.scanRegions({ startKey: bytesOf('m'), endKey: EMPTY_BYTES, limit: 9 })).toEqual([expected[1]]);
 });
 
-test('a region with too few peers is ordered to add one, with the same id in every heartbeat until it has it', async () => {
-  const client = await startedCluster();
-  const info = sampleInfo({ stores: [1, 2] });
-  const order = await orderAfter(client, info);
-  expect(order).toMatchObject({ regionId: 1, regionEpoch: info.region.regionEpoch, targetPeer: info.leader });
-  expect(order?.changePeer).toEqual({ peer: { id: expect.any(Number) as number, storeId: 3 }, changeType: ConfChangeType.AddNode });
-  expect((await orderAfter(client, info))?.changePeer).toEqual(order?.changePeer);
-  const added = sampleInfo({ stores: [1, 2, 3], confVer: 2 });
-  expect(await orderAfter(client, added)).toMatchObject({ changePeer: undefined, transferLeader: undefined });
-});
+test(
+  'a region with too few peers is ordered to add one, with the same id in every heartbeat ' + 'until it has it',
+  async () => {
+    const client = await startedCluster();
+    const info = sampleInfo({ stores: [1, 2] });
+    const order = await orderAfter(client, info);
+    expect(order).toMatchObject({ regionId: 1, regionEpoch: info.region.regionEpoch, targetPeer: info.leader });
+    expect(order?.changePeer).toEqual({
+      peer: { id: expect.any(Number) as number, storeId: 3 },
+      changeType: ConfChangeType.AddNode,
+    });
+    expect((await orderAfter(client, info))?.changePeer).toEqual(order?.changePeer);
+    const added = sampleInfo({ stores: [1, 2, 3], confVer: 2 });
+    expect(await orderAfter(client, added)).toMatchObject({ changePeer: undefined, transferLeader: undefined });
+  },
+);
 
 test('heartbeats that arrive together get the same order', async () => {
   const client = await startedCluster();
@@ -136,20 +152,26 @@ test('a stale or invalid heartbeat gets no order', async () => {
   expect((await client.getRegionById(1))?.region.regionEpoch?.version).toBe(2);
 });
 
-test('a split gets an id for the new region and one for each peer, but not with an old epoch or for an unknown region', async () => {
-  const client = await startedCluster();
-  const { region } = sampleInfo({ version: 2 });
-  await expect(client.askSplit(region)).rejects.toMatchObject({ code: 'InvalidArgument' });
-  await orderAfter(client, sampleInfo({ version: 2 }));
-  const { newRegionId, newPeerIds } = await client.askSplit(region);
-  expect(new Set([newRegionId, ...newPeerIds]).size).toBe(4);
-  await expect(client.askSplit(sampleInfo({ version: 1 }).region)).rejects.toMatchObject({ code: 'InvalidArgument' });
-});
+test(
+  'a split gets an id for the new region and one for each peer, but not with an old epoch or for an ' +
+    'unknown region',
+  async () => {
+    const client = await startedCluster();
+    const { region } = sampleInfo({ version: 2 });
+    await expect(client.askSplit(region)).rejects.toMatchObject({ code: 'InvalidArgument' });
+    await orderAfter(client, sampleInfo({ version: 2 }));
+    const { newRegionId, newPeerIds } = await client.askSplit(region);
+    expect(new Set([newRegionId, ...newPeerIds]).size).toBe(4);
+    await expect(client.askSplit(sampleInfo({ version: 1 }).region)).rejects.toMatchObject({ code: 'InvalidArgument' });
+  },
+);
 
 test('a store that has not registered cannot send heartbeats', async () => {
   const client = await startedCluster();
   await client.sendStoreHeartbeat(StoreStats.create({ storeId: 2, capacity: 100 }));
-  await expect(client.sendStoreHeartbeat(StoreStats.create({ storeId: 9 }))).rejects.toMatchObject({ code: 'InvalidArgument' });
+  await expect(client.sendStoreHeartbeat(StoreStats.create({ storeId: 9 }))).rejects.toMatchObject({
+    code: 'InvalidArgument',
+  });
 });
 
 test('the safe point of garbage collection never decreases, also not by a restart or by concurrent calls', async () => {
@@ -160,10 +182,9 @@ test('the safe point of garbage collection never decreases, also not by a restar
   expect(await client.updateGcSafePoint(later)).toBe(later);
   expect(await client.updateGcSafePoint(later - 1n)).toBe(later);
   const restarted = await clientOn(engine.restarted());
-  expect(await Promise.all([later + 2n, later + 1n].map((safePoint) => restarted.updateGcSafePoint(safePoint)))).toEqual([
-    later + 2n,
-    later + 2n,
-  ]);
+  expect(
+    await Promise.all([later + 2n, later + 1n].map((safePoint) => restarted.updateGcSafePoint(safePoint))),
+  ).toEqual([later + 2n, later + 2n]);
   expect(await (await clientOn(engine.restarted())).gcSafePoint()).toBe(later + 2n);
 });
 
@@ -197,32 +218,37 @@ test('after close, every call is rejected with Stopped, also those in flight', a
   await expect(client.timestamp()).rejects.toMatchObject({ code: 'Stopped' });
 });
 
-const CRASHES = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((atWrite) => [true, false].map((isWritten) => ({ atWrite, isWritten })));
+const CRASHES = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((atWrite) =>
+  [true, false].map((isWritten) => ({ atWrite, isWritten })),
+);
 
-test.each(CRASHES)('a crash at any write loses nothing that was answered, and repeats no id or timestamp: %j', async (crash) => {
-  const engine = (await CrashingEngine.opened()).restarted(crash);
-  const ids: number[] = [];
-  const timestamps: bigint[] = [];
-  const stores: number[] = [];
-  const work = async (client: SchedulerCallClient) => {
-    for (let i = 0; i < 4; i++) {
-      now += 3;
-      const id = await client.allocateId();
-      ids.push(id);
-      timestamps.push(await client.timestamp());
-      if (!(await client.bootstrap(store(id)))) await client.putStore(store(id));
-      stores.push(id);
-    }
-  };
-  void clientOn(engine).then(work);
-  await settle();
-  // The writes before the first store: the cluster, ids, timestamps, the store itself.
-  expect(stores.length > 0).toBe(crash.atWrite > 4);
-  const client = await clientOn(engine.restarted());
-  const known = (await client.allStores()).map(({ id }) => id);
-  expect(known).toEqual(expect.arrayContaining(stores));
-  expect(await client.isBootstrapped()).toBe(known.length > 0);
-  await work(client);
-  expect(new Set(ids).size).toBe(ids.length);
-  expect(timestamps).toEqual([...new Set(timestamps)].sort((left, right) => (left < right ? -1 : 1)));
-});
+test.each(CRASHES)(
+  'a crash at any write loses nothing that was answered, and repeats no id or timestamp: %j',
+  async (crash) => {
+    const engine = (await CrashingEngine.opened()).restarted(crash);
+    const ids: number[] = [];
+    const timestamps: bigint[] = [];
+    const stores: number[] = [];
+    const work = async (client: SchedulerCallClient) => {
+      for (let i = 0; i < 4; i++) {
+        now += 3;
+        const id = await client.allocateId();
+        ids.push(id);
+        timestamps.push(await client.timestamp());
+        if (!(await client.bootstrap(store(id)))) await client.putStore(store(id));
+        stores.push(id);
+      }
+    };
+    void clientOn(engine).then(work);
+    await settle();
+    // The writes before the first store: the cluster, ids, timestamps, the store itself.
+    expect(stores.length > 0).toBe(crash.atWrite > 4);
+    const client = await clientOn(engine.restarted());
+    const known = (await client.allStores()).map(({ id }) => id);
+    expect(known).toEqual(expect.arrayContaining(stores));
+    expect(await client.isBootstrapped()).toBe(known.length > 0);
+    await work(client);
+    expect(new Set(ids).size).toBe(ids.length);
+    expect(timestamps).toEqual([...new Set(timestamps)].sort((left, right) => (left < right ? -1 : 1)));
+  },
+);

@@ -20,11 +20,11 @@ import { StoreTable } from './store-table';
 import { TimestampOracle } from './timestamp-oracle';
 
 /**
- * The scheduler of a cluster (in TiKV: PD). It allocates ids and timestamps, knows the stores and regions, and decides which regions
- * to move.
+ * The scheduler of a cluster (in TiKV: PD). It allocates ids and timestamps, knows the stores and regions, and decides
+ * which regions to move.
  *
- * Stores, ids, timestamps and the safe point are durable. Regions are known from heartbeats only: after a restart, the scheduler knows none until
- * their leaders report. It has no timer; all that it does is the answer to a call.
+ * Stores, ids, timestamps and the safe point are durable. Regions are known from heartbeats only: after a restart, the
+ * scheduler knows none until their leaders report. It has no timer; all that it does is the answer to a call.
  */
 export class Scheduler implements SchedulerCalls {
   private readonly ids: IdAllocator;
@@ -32,7 +32,10 @@ export class Scheduler implements SchedulerCalls {
   private readonly gcSafePoint: GcSafePoint;
   readonly stores: StoreTable;
   private readonly coordinator: Coordinator;
-  /** Completes when the last write of a store is done: they follow one another, so that memory and disk have the same order. */
+  /**
+   * Completes when the last write of a store is done: they follow one another, so that memory and disk have the same
+   * order.
+   */
   private storeWrites: Promise<unknown> = Promise.resolve();
 
   private constructor(
@@ -56,7 +59,10 @@ export class Scheduler implements SchedulerCalls {
    * @param environment.engine open. The caller closes it after the last call
    * @throws TypeKVError `InvalidArgument` for an invalid configuration or the disk of another cluster; `DiskError`
    */
-  static async start(config: SchedulerConfig, environment: { engine: Engine; runtime: Pick<Runtime, 'now'> }): Promise<Scheduler> {
+  static async start(
+    config: SchedulerConfig,
+    environment: { engine: Engine; runtime: Pick<Runtime, 'now'> },
+  ): Promise<Scheduler> {
     const complete = schedulerConfigWithDefaults(config);
     const disk = new SchedulerDisk(environment.engine);
     const state = await disk.load({ id: complete.clusterId, maxPeerCount: complete.maxReplicas });
@@ -65,7 +71,8 @@ export class Scheduler implements SchedulerCalls {
 
   async tso({ header, count }: wire.TsoRequest): Promise<wire.TsoResponse> {
     const fields = await this.answer(header, async () => {
-      if (count < 1 || count > LOGICAL_LIMIT) throw invalidRequest(`a request is for 1 to ${LOGICAL_LIMIT} timestamps, not ${count}`);
+      if (count < 1 || count > LOGICAL_LIMIT)
+        throw invalidRequest(`a request is for 1 to ${LOGICAL_LIMIT} timestamps, not ${count}`);
       const { physicalMs, logical } = await this.timestamps.allocate(count);
       return { count, timestamp: { physical: physicalMs, logical } };
     });
@@ -142,7 +149,9 @@ export class Scheduler implements SchedulerCalls {
   }
 
   async getPrevRegion({ header, regionKey }: wire.GetRegionRequest): Promise<wire.GetRegionResponse> {
-    const fields = await this.answer(header, () => regionFields(this.coordinator.cluster.regions.findPrevious(regionKey)));
+    const fields = await this.answer(header, () =>
+      regionFields(this.coordinator.cluster.regions.findPrevious(regionKey)),
+    );
     return wire.GetRegionResponse.create(fields);
   }
 
@@ -164,7 +173,8 @@ export class Scheduler implements SchedulerCalls {
     const fields = await this.answer(header, async () => {
       const known = this.checkKnown(requestedRegion(region));
       const missing = this.stores.unregistered(known);
-      if (missing !== undefined) throw invalidRequest(`region ${known.id} cannot split: store ${missing} has not registered`);
+      if (missing !== undefined)
+        throw invalidRequest(`region ${known.id} cannot split: store ${missing} has not registered`);
       const { peers } = known;
       const newRegionId = await this.ids.allocate();
       const newPeerIds: number[] = [];
@@ -207,7 +217,10 @@ export class Scheduler implements SchedulerCalls {
     const fields = await this.answer(header, () => {
       const record = this.coordinator.recordOf(regionId);
       if (record === undefined)
-        throw new SchedulerRefusal(wire.SchedulerErrorType.REGION_NOT_FOUND, `no operator has changed region ${regionId}`);
+        throw new SchedulerRefusal(
+          wire.SchedulerErrorType.REGION_NOT_FOUND,
+          `no operator has changed region ${regionId}`,
+        );
       const { purpose, transferTo } = record.operator;
       const kind = transferTo === undefined ? 'region' : 'leader';
       return { regionId, desc: bytesOf(purpose.replaceAll(' ', '-')), kind: bytesOf(kind), status: record.status };
@@ -220,12 +233,18 @@ export class Scheduler implements SchedulerCalls {
     return wire.GetGCSafePointResponse.create(fields);
   }
 
-  async updateGCSafePoint({ header, safePoint }: wire.UpdateGCSafePointRequest): Promise<wire.UpdateGCSafePointResponse> {
+  async updateGCSafePoint({
+    header,
+    safePoint,
+  }: wire.UpdateGCSafePointRequest): Promise<wire.UpdateGCSafePointResponse> {
     const fields = await this.answer(header, async () => ({ newSafePoint: await this.gcSafePoint.raiseTo(safePoint) }));
     return wire.UpdateGCSafePointResponse.create(fields);
   }
 
-  private answer<Fields extends object>(header: wire.RequestHeader | undefined, handle: () => Fields | Promise<Fields>) {
+  private answer<Fields extends object>(
+    header: wire.RequestHeader | undefined,
+    handle: () => Fields | Promise<Fields>,
+  ) {
     return answerOf(this.config.clusterId, header, handle);
   }
 
@@ -244,7 +263,10 @@ export class Scheduler implements SchedulerCalls {
     return { ...order, regionId: region.id, regionEpoch: region.regionEpoch, targetPeer: leader };
   }
 
-  /** A store that starts registers as `Up`, perhaps more than once. It does not know whether it was told to leave, so a leaving store stays one. */
+  /**
+   * A store that starts registers as `Up`, perhaps more than once. It does not know whether it was told to leave, so a
+   * leaving store stays one.
+   */
   private withoutReturn(store: Store): Store {
     const isLeaving = this.stores.get(store.id)?.store.state === StoreState.Offline;
     return isLeaving && store.state === StoreState.Up ? { ...store, state: StoreState.Offline } : store;
@@ -268,18 +290,23 @@ export class Scheduler implements SchedulerCalls {
   }
 
   private checkBootstrapped(): void {
-    if (!this.isActive()) throw new SchedulerRefusal(wire.SchedulerErrorType.NOT_BOOTSTRAPPED, 'the cluster is not bootstrapped');
+    if (!this.isActive())
+      throw new SchedulerRefusal(wire.SchedulerErrorType.NOT_BOOTSTRAPPED, 'the cluster is not bootstrapped');
   }
 
   private checkNoTombstone(storeId: number): void {
     if (this.stores.get(storeId)?.store.state !== StoreState.Tombstone) return;
-    throw new SchedulerRefusal(wire.SchedulerErrorType.STORE_TOMBSTONE, `store ${storeId} is a tombstone: start the store with a new id`);
+    throw new SchedulerRefusal(
+      wire.SchedulerErrorType.STORE_TOMBSTONE,
+      `store ${storeId} is a tombstone: start the store with a new id`,
+    );
   }
 
   /** @throws SchedulerRefusal if the region is not known */
   private knownRegion(regionId: number): RegionInfo {
     const known = this.coordinator.cluster.regions.get(regionId);
-    if (known === undefined) throw new SchedulerRefusal(wire.SchedulerErrorType.REGION_NOT_FOUND, `region ${regionId} is not known`);
+    if (known === undefined)
+      throw new SchedulerRefusal(wire.SchedulerErrorType.REGION_NOT_FOUND, `region ${regionId} is not known`);
     return known;
   }
 

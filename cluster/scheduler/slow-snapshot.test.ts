@@ -1,6 +1,6 @@
 /**
- * Goal: a move that makes progress ends, however long its snapshot takes. Method: a model of the cluster, in which a snapshot takes longer than an
- * operator may make no progress.
+ * Goal: a move that makes progress ends, however long its snapshot takes. Method: a model of the cluster, in which a
+ * snapshot takes longer than an operator may make no progress.
  */
 import { ConfChangeType } from '#kit/wire/raft';
 
@@ -9,7 +9,9 @@ import { ModelCluster } from './model-cluster';
 
 const TIMEOUT_MS = 10_000;
 
-/** One region on stores 1 to 3 of four. Its peer on store 3 has to move, because the store is leaving or is the fullest. */
+/**
+ * One region on stores 1 to 3 of four. Its peer on store 3 has to move, because the store is leaving or is the fullest.
+ */
 function makeCluster(why: 'leaving' | 'fullest', hasLearners: boolean): ModelCluster {
   const fillers = why === 'leaving' ? [] : [{ size: 100, stores: [1, 2, 3] }];
   const regions = [{ size: 10, stores: [1, 2, 3] }, ...fillers];
@@ -62,11 +64,11 @@ describe.each([
     reportFor(cluster, TIMEOUT_MS / 2);
     cluster.split(0);
     reportFor(cluster, 4 * TIMEOUT_MS);
-    expect([storesOf(cluster).includes(4), storesOf(cluster, cluster.regions.length - 1).includes(4), additions(cluster)]).toEqual([
-      true,
-      true,
-      1,
-    ]);
+    expect([
+      storesOf(cluster).includes(4),
+      storesOf(cluster, cluster.regions.length - 1).includes(4),
+      additions(cluster),
+    ]).toEqual([true, true, 1]);
   });
 });
 

@@ -6,7 +6,11 @@ let now = 0;
 
 function tableOf(count: number): StoreTable {
   now = 0;
-  const stores = Array.from({ length: count }, (_, i) => ({ id: i + 1, address: `store-${i + 1}`, state: StoreState.Up }));
+  const stores = Array.from({ length: count }, (_, i) => ({
+    id: i + 1,
+    address: `store-${i + 1}`,
+    state: StoreState.Up,
+  }));
   return new StoreTable(stores, 100, () => now);
 }
 

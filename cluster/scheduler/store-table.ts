@@ -37,8 +37,8 @@ export class StoreTable {
   }
 
   /**
-   * The first store of the region that has not registered. It may run an earlier release, whose stores never register and cannot change regions: then the
-   * region must stay as it is.
+   * The first store of the region that has not registered. It may run an earlier release, whose stores never register
+   * and cannot change regions: then the region must stay as it is.
    */
   unregistered({ peers }: Region): number | undefined {
     return peers.find(({ storeId }) => !this.stores.has(storeId))?.storeId;
@@ -64,7 +64,8 @@ export class StoreTable {
   hear(storeId: number, statistics?: StoreStats): void {
     this.forgiveSilence();
     const info = this.stores.get(storeId);
-    if (info !== undefined) this.stores.set(storeId, { ...info, statistics: statistics ?? info.statistics, heardAtMs: this.now() });
+    if (info !== undefined)
+      this.stores.set(storeId, { ...info, statistics: statistics ?? info.statistics, heardAtMs: this.now() });
   }
 
   /** Whether the store can get peers: its state is `Up`, and it is not down. False for an unknown store. */
@@ -85,8 +86,8 @@ export class StoreTable {
   }
 
   /**
-   * If no store has sent a heartbeat for long, the scheduler was paused or partitioned, not the stores: otherwise the first heartbeat after
-   * it would make all other stores look down.
+   * If no store has sent a heartbeat for long, the scheduler was paused or partitioned, not the stores: otherwise the
+   * first heartbeat after it would make all other stores look down.
    */
   private forgiveSilence(): void {
     const now = this.now();

@@ -4,10 +4,12 @@ import { LOGICAL_LIMIT, type TimestampParts } from '#kit/timestamp';
 import type { DurableBound } from './durable-bound';
 
 /**
- * Allocates timestamps: each one once, in ascending order, also across restarts (Percolator, section 2.3: the timestamp oracle; in PD: TSO).
+ * Allocates timestamps: each one once, in ascending order, also across restarts (Percolator, section 2.3: the timestamp
+ * oracle; in PD: TSO).
  *
- * The milliseconds are those of the clock if possible. They are ahead of it if the clock was set back, or if a millisecond has no more
- * timestamps. Also then they pass as fast as the clock, because the locks of crashed clients expire by them.
+ * The milliseconds are those of the clock if possible. They are ahead of it if the clock was set back, or if a
+ * millisecond has no more timestamps. Also then they pass as fast as the clock, because the locks of crashed clients
+ * expire by them.
  */
 export class TimestampOracle {
   /** The last allocated timestamp. */

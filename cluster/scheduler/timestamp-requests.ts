@@ -6,8 +6,9 @@ interface Waiting {
 }
 
 /**
- * Requests timestamps. Calls at the same moment share one request: a client with many transactions would otherwise send as many requests.
- * A call never waits for the answer to an earlier request, and never gets a timestamp that was requested before it.
+ * Requests timestamps. Calls at the same moment share one request: a client with many transactions would otherwise send
+ * as many requests. A call never waits for the answer to an earlier request, and never gets a timestamp that was
+ * requested before it.
  */
 export class TimestampRequests {
   private waiting: Waiting[] = [];

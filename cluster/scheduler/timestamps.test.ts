@@ -1,4 +1,7 @@
-/** Goal: timestamps are unique and ascending for all clients of a cluster, whatever happens to the clock, the disk and the scheduler. */
+/**
+ * Goal: timestamps are unique and ascending for all clients of a cluster, whatever happens to the clock, the disk and
+ * the scheduler.
+ */
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { decomposeTimestamp } from '#kit/timestamp';
 
@@ -32,36 +35,42 @@ test('a timestamp of today is greater than 2^53, and arrives exactly', async () 
   expect(decomposeTimestamp(first)).toEqual({ physicalMs: TODAY_MS, logical: 0 });
 });
 
-test('timestamps ascend if the clock jumps in both directions, and never stand still for longer than the clock', async () => {
-  const client = await clientOn(await CrashingEngine.opened());
-  const found: bigint[] = [];
-  for (const jumpMs of [3, -3_600_000, 7, 86_400_000, -86_400_000, 0, -1, 5]) {
-    clockMs += jumpMs;
-    found.push(await client.timestamp());
-    clockMs += 20;
-    found.push(await client.timestamp());
-    const [before, after] = found.slice(-2).map((timestamp) => decomposeTimestamp(timestamp).physicalMs);
-    // Otherwise the locks of crashed clients would not expire.
-    expect(after! - before!).toBe(20);
-  }
-  expectAscending(found);
-});
-
-test('timestamps ascend over several restarts with a clock that begins at 0 each time, and pass with this clock', async () => {
-  let engine = await CrashingEngine.opened();
-  const found: bigint[] = [];
-  for (let restart = 0; restart < 5; restart++) {
-    const client = await clientOn(engine);
-    for (let i = 0; i < 30; i++) {
+test(
+  'timestamps ascend if the clock jumps in both directions, and never stand still for longer ' + 'than the clock',
+  async () => {
+    const client = await clientOn(await CrashingEngine.opened());
+    const found: bigint[] = [];
+    for (const jumpMs of [3, -3_600_000, 7, 86_400_000, -86_400_000, 0, -1, 5]) {
+      clockMs += jumpMs;
       found.push(await client.timestamp());
-      clockMs += 1;
+      clockMs += 20;
+      found.push(await client.timestamp());
+      const [before, after] = found.slice(-2).map((timestamp) => decomposeTimestamp(timestamp).physicalMs);
+      // Otherwise the locks of crashed clients would not expire.
+      expect(after! - before!).toBe(20);
     }
-    engine = engine.restarted();
-    clockMs = 0;
-  }
-  expectAscending(found);
-  expect(decomposeTimestamp(found.at(-1)!).physicalMs).toBeGreaterThanOrEqual(TODAY_MS + 5 * 29);
-});
+    expectAscending(found);
+  },
+);
+
+test(
+  'timestamps ascend over several restarts with a clock that begins at 0 each time, and pass ' + 'with this clock',
+  async () => {
+    let engine = await CrashingEngine.opened();
+    const found: bigint[] = [];
+    for (let restart = 0; restart < 5; restart++) {
+      const client = await clientOn(engine);
+      for (let i = 0; i < 30; i++) {
+        found.push(await client.timestamp());
+        clockMs += 1;
+      }
+      engine = engine.restarted();
+      clockMs = 0;
+    }
+    expectAscending(found);
+    expect(decomposeTimestamp(found.at(-1)!).physicalMs).toBeGreaterThanOrEqual(TODAY_MS + 5 * 29);
+  },
+);
 
 test.each([1, 2, 3, 4].flatMap((atWrite) => [true, false].map((isWritten) => ({ atWrite, isWritten }))))(
   'no timestamp is repeated if the scheduler crashes between the write to its disk and the answer: %j',
@@ -98,7 +107,10 @@ test('a call does not wait for the answer to an earlier request', async () => {
   const calls = await callsOn(await CrashingEngine.opened());
   let requests = 0;
   const never = new Promise<never>(() => undefined);
-  const client = new SchedulerCallClient(1, { ...calls, tso: (request) => (++requests === 1 ? never : calls.tso(request)) });
+  const client = new SchedulerCallClient(1, {
+    ...calls,
+    tso: (request) => (++requests === 1 ? never : calls.tso(request)),
+  });
   void client.timestamp();
   await Promise.resolve();
   expect(await client.timestamp()).toBeGreaterThan(0n);
@@ -107,7 +119,8 @@ test('a call does not wait for the answer to an earlier request', async () => {
 test('if a request fails, all calls that share it fail, and later ones do not', async () => {
   const calls = await callsOn(await CrashingEngine.opened());
   let requests = 0;
-  const tso: SchedulerCalls['tso'] = (request) => (++requests === 1 ? Promise.reject(new Error('lost')) : calls.tso(request));
+  const tso: SchedulerCalls['tso'] = (request) =>
+    ++requests === 1 ? Promise.reject(new Error('lost')) : calls.tso(request);
   const client = new SchedulerCallClient(1, { ...calls, tso });
   const outcomes = await Promise.allSettled([client.timestamp(), client.timestamp()]);
   expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected']);

@@ -1,6 +1,6 @@
 /**
- * The methods of a service, as one table: per method the messages of its request and its response. The types of both sides, their names at
- * run time and the gRPC service follow from the table, so a new method is one line.
+ * The methods of a service, as one table: per method the messages of its request and its response. The types of both
+ * sides, their names at run time and the gRPC service follow from the table, so a new method is one line.
  */
 
 /** Encodes and decodes one kind of message. The generated code has one per message, with the name of its type. */
@@ -19,7 +19,10 @@ type MessageOf<Codec> = Codec extends { decode(bytes: Uint8Array): infer Message
 
 /** The types of the messages in a table: `MessagesOf<Table>['rawGet']['request']`. */
 export type MessagesOf<Table extends Record<keyof Table, MethodMessages>> = {
-  [Method in keyof Table]: { request: MessageOf<Table[Method]['request']>; response: MessageOf<Table[Method]['response']> };
+  [Method in keyof Table]: {
+    request: MessageOf<Table[Method]['request']>;
+    response: MessageOf<Table[Method]['response']>;
+  };
 };
 
 /** The service as an object with one function per method. */

@@ -12,7 +12,10 @@ export const SCHEDULER_METHODS = {
   getStore: { request: wire.GetStoreRequest, response: wire.GetStoreResponse },
   getAllStores: { request: wire.GetAllStoresRequest, response: wire.GetAllStoresResponse },
   storeHeartbeat: { request: wire.StoreHeartbeatRequest, response: wire.StoreHeartbeatResponse },
-  /** The response is the order for the region; it has neither a change of peers nor a transfer if there is nothing to do. */
+  /**
+   * The response is the order for the region; it has neither a change of peers nor a transfer if there is nothing to
+   * do.
+   */
   regionHeartbeat: { request: wire.RegionHeartbeatRequest, response: wire.RegionHeartbeatResponse },
   getRegion: { request: wire.GetRegionRequest, response: wire.GetRegionResponse },
   /** The region before the one that contains the key. */
@@ -25,16 +28,18 @@ export const SCHEDULER_METHODS = {
   scatterRegion: { request: wire.ScatterRegionRequest, response: wire.ScatterRegionResponse },
   getOperator: { request: wire.GetOperatorRequest, response: wire.GetOperatorResponse },
   getGCSafePoint: { request: wire.GetGCSafePointRequest, response: wire.GetGCSafePointResponse },
-  /** Raises the safe point. The response has the current one, which is greater if another client has raised it further. */
+  /**
+   * Raises the safe point. The response has the current one, which is greater if another client has raised it further.
+   */
   updateGCSafePoint: { request: wire.UpdateGCSafePointRequest, response: wire.UpdateGCSafePointResponse },
 } as const satisfies Record<string, MethodMessages>;
 
 /**
- * The methods as functions, so that any network can be between the two sides. `Scheduler` answers them, `SchedulerCallClient` makes
- * the calls.
+ * The methods as functions, so that any network can be between the two sides. `Scheduler` answers them,
+ * `SchedulerCallClient` makes the calls.
  *
- * A refused request has a response whose `header.error` says why; it did not take effect. A rejected promise means that the outcome is
- * unknown: the disk or the network failed.
+ * A refused request has a response whose `header.error` says why; it did not take effect. A rejected promise means that
+ * the outcome is unknown: the disk or the network failed.
  */
 export interface SchedulerCalls extends CallsOf<MessagesOf<typeof SCHEDULER_METHODS>> {}
 

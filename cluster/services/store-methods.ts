@@ -8,8 +8,8 @@ interface StoreMethod extends MethodMessages {
   /** The part of the course that adds the method. */
   readonly part: string;
   /**
-   * Whether a client may send a request again if it does not know whether the first one took effect. True for reads, and for all requests
-   * of transactions: they name the transaction, so a second one has no further effect.
+   * Whether a client may send a request again if it does not know whether the first one took effect. True for reads,
+   * and for all requests of transactions: they name the transaction, so a second one has no further effect.
    */
   readonly isRepeatable: boolean;
 }
@@ -24,10 +24,30 @@ export const STORE_METHODS = {
   kvPrewrite: { request: wire.PrewriteRequest, response: wire.PrewriteResponse, part: 'lab4b', isRepeatable: true },
   kvCommit: { request: wire.CommitRequest, response: wire.CommitResponse, part: 'lab4b', isRepeatable: true },
   kvScan: { request: wire.ScanRequest, response: wire.ScanResponse, part: 'lab4c', isRepeatable: true },
-  kvCheckTxnStatus: { request: wire.CheckTxnStatusRequest, response: wire.CheckTxnStatusResponse, part: 'lab4c', isRepeatable: true },
-  kvBatchRollback: { request: wire.BatchRollbackRequest, response: wire.BatchRollbackResponse, part: 'lab4c', isRepeatable: true },
-  kvResolveLock: { request: wire.ResolveLockRequest, response: wire.ResolveLockResponse, part: 'lab4c', isRepeatable: true },
-  kvTxnHeartBeat: { request: wire.TxnHeartBeatRequest, response: wire.TxnHeartBeatResponse, part: 'lab4c', isRepeatable: true },
+  kvCheckTxnStatus: {
+    request: wire.CheckTxnStatusRequest,
+    response: wire.CheckTxnStatusResponse,
+    part: 'lab4c',
+    isRepeatable: true,
+  },
+  kvBatchRollback: {
+    request: wire.BatchRollbackRequest,
+    response: wire.BatchRollbackResponse,
+    part: 'lab4c',
+    isRepeatable: true,
+  },
+  kvResolveLock: {
+    request: wire.ResolveLockRequest,
+    response: wire.ResolveLockResponse,
+    part: 'lab4c',
+    isRepeatable: true,
+  },
+  kvTxnHeartBeat: {
+    request: wire.TxnHeartBeatRequest,
+    response: wire.TxnHeartBeatResponse,
+    part: 'lab4c',
+    isRepeatable: true,
+  },
   kvCheckSecondaryLocks: {
     request: wire.CheckSecondaryLocksRequest,
     response: wire.CheckSecondaryLocksResponse,

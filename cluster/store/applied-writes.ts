@@ -11,7 +11,10 @@ export class WriteFollower {
   private bytes = 0;
   private ticks = 0;
 
-  /** The batches since the last call. `undefined` if some are missing: then the follower gets no others, and must begin again. */
+  /**
+   * The batches since the last call. `undefined` if some are missing: then the follower gets no others, and must begin
+   * again.
+   */
   take(): readonly WriteBatch[] | undefined {
     const { batches } = this;
     if (batches !== undefined) this.batches = [];
@@ -25,7 +28,8 @@ export class WriteFollower {
 
   add(batch: WriteBatch): void {
     this.batches?.push(batch);
-    for (const operation of batch) this.bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
+    for (const operation of batch)
+      this.bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
     if (this.bytes > FOLLOWER_BYTES_MAX) this.lose();
   }
 

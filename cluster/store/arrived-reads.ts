@@ -1,6 +1,9 @@
 import type { Peer } from './peer';
 
-/** The peers of a store with reads that have just arrived. Reads that arrive together share their heartbeats, and do not wait for the store's loop. */
+/**
+ * The peers of a store with reads that have just arrived. Reads that arrive together share their heartbeats, and do not
+ * wait for the store's loop.
+ */
 export class ArrivedReads {
   private peers = new Set<Peer>();
 

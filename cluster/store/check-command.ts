@@ -14,18 +14,24 @@ export function checkPeer(regionId: number, self: Peer, { header }: RaftCmdReque
 }
 
 /**
- * Refuses a command for another state of a region that can change. Part 3b decides. It knows no changes of roles, which depend on the same numbers of the epoch
- * as a change of one peer.
+ * Refuses a command for another state of a region that can change. Part 3b decides. It knows no changes of roles, which
+ * depend on the same numbers of the epoch as a change of one peer.
  */
 export function checkChanging(region: Region, command: RaftCmdRequest): RegionError | undefined {
   const changes = command.adminRequest?.changePeerV2?.changes;
   if (changes === undefined) return checkEpoch(region, command);
   // Raft leaves a joint configuration, whatever has happened to the region.
   if (changes.length === 0) return undefined;
-  return checkEpoch(region, { ...command, adminRequest: { cmdType: AdminCmdType.ChangePeer, changePeer: changes[0]! } });
+  return checkEpoch(region, {
+    ...command,
+    adminRequest: { cmdType: AdminCmdType.ChangePeer, changePeer: changes[0]! },
+  });
 }
 
-/** Refuses a command for another state of a region that never changes. A command without an epoch is accepted: it cannot be outdated. */
+/**
+ * Refuses a command for another state of a region that never changes. A command without an epoch is accepted: it cannot
+ * be outdated.
+ */
 export function checkUnchanging(region: Region, { header, requests }: RaftCmdRequest): RegionError | undefined {
   const epoch = header?.regionEpoch;
   if (epoch !== undefined && epoch.version !== versionOf(region)) return epochNotMatch([region]);

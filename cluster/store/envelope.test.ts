@@ -13,7 +13,16 @@ test('a message leaves with both peers, and with the region as its sender knows 
   const message = makeMessage(MessageType.MsgHeartbeat, 13);
   const [fromPeer, , toPeer] = region.peers;
   const { startKey, endKey, regionEpoch } = region;
-  expect(envelope(peer, message)).toEqual({ regionId: 7, fromPeer, toPeer, message, regionEpoch, startKey, endKey, isTombstone: false });
+  expect(envelope(peer, message)).toEqual({
+    regionId: 7,
+    fromPeer,
+    toPeer,
+    message,
+    regionEpoch,
+    startKey,
+    endKey,
+    isTombstone: false,
+  });
 });
 
 test('a message to somebody who is no peer of the region goes nowhere', () => {

@@ -1,6 +1,7 @@
 /**
- * Goal: a change of peers that is committed is never known only to peers that are gone. Method: real stores. The leader that commits the change
- * disappears before the others hear of it. They are a majority of the new members, but not of the old ones.
+ * Goal: a change of peers that is committed is never known only to peers that are gone. Method: real stores. The leader
+ * that commits the change disappears before the others hear of it. They are a majority of the new members, but not of
+ * the old ones.
  */
 import { adminCommand } from '#kit/store/command';
 import { ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
@@ -50,7 +51,8 @@ async function removesItself(cluster: StoreCluster, down: readonly number[]): Pr
   cluster.passes = ({ fromPeer, toPeer }) => fromPeer?.storeId === 1 && toPeer?.storeId === 2;
   await proposeRemoval(cluster, 2);
   cluster.passes = (message) =>
-    withoutAll(down)(message) && !(message.fromPeer?.storeId === 2 && tellsCommit(message) && cluster.peer(2, REGION) === undefined);
+    withoutAll(down)(message) &&
+    !(message.fromPeer?.storeId === 2 && tellsCommit(message) && cluster.peer(2, REGION) === undefined);
   cluster.peer(2, REGION)!.raft.campaign();
   await cluster.until(() => cluster.peer(2, REGION) === undefined);
 }
@@ -70,11 +72,14 @@ const GROUPS: [size: number, down: number[], members: number[]][] = [
   [6, [1, 6], [11, 13, 14, 15, 16]],
 ];
 
-test.each(GROUPS)('of %d members, one commits its own removal and is gone: the others elect a leader', async (size, down, members) => {
-  const cluster = await started(size);
-  await removesItself(cluster, down);
-  await expectLeaderOf(cluster, members);
-});
+test.each(GROUPS)(
+  'of %d members, one commits its own removal and is gone: the others elect a leader',
+  async (size, down, members) => {
+    const cluster = await started(size);
+    await removesItself(cluster, down);
+    await expectLeaderOf(cluster, members);
+  },
+);
 
 /** The leader on store 1 removes peer 12, which learns of it. No other member hears that the removal is committed. */
 async function removesFollower(cluster: StoreCluster): Promise<void> {
@@ -82,7 +87,8 @@ async function removesFollower(cluster: StoreCluster): Promise<void> {
   cluster.passes = ({ message, toPeer }) => toPeer?.storeId === 1 || (message?.commit ?? 0) < index;
   await proposeRemoval(cluster, 2);
   expect(cluster.peer(1, REGION)!.region.peers.map(({ id }) => id)).not.toContain(12);
-  cluster.passes = ({ fromPeer, toPeer }) => [fromPeer, toPeer].every((peer) => peer?.storeId === 1 || peer?.storeId === 2);
+  cluster.passes = ({ fromPeer, toPeer }) =>
+    [fromPeer, toPeer].every((peer) => peer?.storeId === 1 || peer?.storeId === 2);
   await cluster.until(() => cluster.peer(2, REGION) === undefined);
 }
 
@@ -99,23 +105,29 @@ test.each(GROUPS.slice(1))(
 test.each([
   ['removed itself', (cluster: StoreCluster) => removesItself(cluster, [1])],
   ['was removed', removesFollower],
-])('the store of a peer that %s tells the others also after a crash, whatever the crash has left', async (_, removed) => {
-  for (const lost of [0, 1, 2, 3]) {
-    const cluster = await started(4);
-    await removed(cluster);
-    cluster.passes = without(1);
-    await cluster.restart(2, cluster.disk(2).batches.length - lost);
-    await expectLeaderOf(cluster, [11, 13, 14]);
-  }
-});
+])(
+  'the store of a peer that %s tells the others also after a crash, whatever the crash has left',
+  async (_, removed) => {
+    for (const lost of [0, 1, 2, 3]) {
+      const cluster = await started(4);
+      await removed(cluster);
+      cluster.passes = without(1);
+      await cluster.restart(2, cluster.disk(2).batches.length - lost);
+      await expectLeaderOf(cluster, [11, 13, 14]);
+    }
+  },
+);
 
 test('an addition that only the new peer knows to be committed reaches a member with a longer log', async () => {
-  const cluster = await StoreCluster.started(3, { regions: [sampleRegion({ peers: [11, 12].map((id) => ({ id, storeId: id - 10 })) })] });
+  const cluster = await StoreCluster.started(3, {
+    regions: [sampleRegion({ peers: [11, 12].map((id) => ({ id, storeId: id - 10 })) })],
+  });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   const { region } = cluster.peer(1, REGION)!;
   const index = cluster.peer(1, REGION)!.status().lastIndex + 1;
-  // Peer 12 gets the addition and a write after it, but does not hear that the addition is committed. Peer 13 gets a snapshot with the addition.
+  // Peer 12 gets the addition and a write after it, but does not hear that the addition is committed. Peer 13 gets a
+  // snapshot with the addition.
   const passes: Record<number, (message: Message) => boolean> = {
     1: (message) => message.msgType !== MessageType.MsgAppendResponse || message.index <= index,
     2: ({ commit }) => commit < index,

@@ -1,10 +1,11 @@
 /**
  * Members that lack a change of the region's peers, although it is committed.
  *
- * Usually the leader that commits a change tells its followers. But a leader that removes a peer can be gone before they hear of it: it was the
- * removed peer, or it crashes. The others still count the removed peer as a member. If the group had an even number of members, half of them
- * are now a majority, and do not know it: they would wait for votes of peers that are gone. So each store that knows of the change tells them,
- * also one that only has the tombstone of the removed peer. (In raft-rs, votes carry the commit index for the same reason.)
+ * Usually the leader that commits a change tells its followers. But a leader that removes a peer can be gone before
+ * they hear of it: it was the removed peer, or it crashes. The others still count the removed peer as a member. If the
+ * group had an even number of members, half of them are now a majority, and do not know it: they would wait for votes
+ * of peers that are gone. So each store that knows of the change tells them, also one that only has the tombstone of
+ * the removed peer. (In raft-rs, votes carry the commit index for the same reason.)
  */
 import { confVerOf } from '#kit/store/region';
 import type { Region } from '#kit/wire/meta';

@@ -25,7 +25,10 @@ export interface OutboxEnvironment {
 
 type Marks = Pick<RaftMessage, 'preVote' | 'early' | 'hibernates'>;
 
-/** Addresses the messages of a peer to other peers of its region, and sends them. The parts use only `send`, through their peer. */
+/**
+ * Addresses the messages of a peer to other peers of its region, and sends them. The parts use only `send`, through
+ * their peer.
+ */
 export class Outbox {
   readonly #peer: SendingPeer;
   readonly #environment: OutboxEnvironment;
@@ -51,13 +54,17 @@ export class Outbox {
   /** For messages that no ready contains. */
   sendMarked(message: Message, marks: Marks): void {
     const { region } = this.#peer;
-    const whole = envelope(this.#peer, message, region.peers.find(({ id }) => id === message.to) ?? this.#senders.get(message.to));
+    const whole = envelope(
+      this.#peer,
+      message,
+      region.peers.find(({ id }) => id === message.to) ?? this.#senders.get(message.to),
+    );
     if (whole !== undefined) this.#environment.transport.send({ ...whole, ...marks });
   }
 
   /**
-   * Handles an event of reads without the log, and sends the messages that it adds at once. They are marked as early, so that they do not make a leader repeat
-   * its appends, which may be in flight.
+   * Handles an event of reads without the log, and sends the messages that it adds at once. They are marked as early,
+   * so that they do not make a leader repeat its appends, which may be in flight.
    */
   sendMessagesOf(event: () => void): void {
     for (const message of this.#peer.raft.takeMessagesOf(event)) this.sendMarked(message, { early: true });
@@ -81,7 +88,8 @@ export class Outbox {
 
   /** The peer has handled a message, and the store is busy. */
   answerEarly({ message }: RaftMessage): void {
-    const response = message?.msgType === MessageType.MsgHeartbeat ? earlyResponse(this.#peer.raft.inspect(), message) : undefined;
+    const response =
+      message?.msgType === MessageType.MsgHeartbeat ? earlyResponse(this.#peer.raft.inspect(), message) : undefined;
     if (response === undefined) return;
     cover('a heartbeat response did not wait for the disk');
     this.sendMarked(response, { early: true });
@@ -91,7 +99,15 @@ export class Outbox {
   ask(toPeer: PeerId): void {
     const { region, self } = this.#peer;
     const { id: regionId, regionEpoch, startKey, endKey } = region;
-    this.#environment.transport.send({ regionId, fromPeer: self, toPeer, regionEpoch, isTombstone: false, startKey, endKey });
+    this.#environment.transport.send({
+      regionId,
+      fromPeer: self,
+      toPeer,
+      regionEpoch,
+      isTombstone: false,
+      startKey,
+      endKey,
+    });
   }
 
   askOthers(): void {

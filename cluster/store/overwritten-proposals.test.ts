@@ -1,6 +1,7 @@
 /**
- * Goal: a command is refused as stale only when it can no longer be committed. Method: five peers, and a schedule in which an entry is
- * overwritten on the peer that proposed it, stays on another peer, and is committed later (compare Raft, figure 8).
+ * Goal: a command is refused as stale only when it can no longer be committed. Method: five peers, and a schedule in
+ * which an entry is overwritten on the peer that proposed it, stays on another peer, and is committed later (compare
+ * Raft, figure 8).
  */
 import { handleReadies } from '#labs/lab2b/handle-readies';
 import { bytesOf } from '#kit/bytes';
@@ -59,7 +60,8 @@ class Cluster {
   /** Until nothing is left to do; messages that do not pass are lost. */
   async settle(passes: Passes): Promise<void> {
     for (;;) {
-      for (const [i, peer] of this.peers.entries()) if (peer.raft.hasReady()) await handleReadies(this.engines[i]!, [peer]);
+      for (const [i, peer] of this.peers.entries())
+        if (peer.raft.hasReady()) await handleReadies(this.engines[i]!, [peer]);
       const messages = this.onTheWay.splice(0);
       for (const message of messages.filter(passes)) this.peer(message.to).raft.step(message);
       if (!this.peers.some((peer) => peer.raft.hasReady())) return;
@@ -76,7 +78,8 @@ class Cluster {
   }
 }
 
-const isVote = ({ msgType }: Message): boolean => msgType === MessageType.MsgRequestVote || msgType === MessageType.MsgRequestVoteResponse;
+const isVote = ({ msgType }: Message): boolean =>
+  msgType === MessageType.MsgRequestVote || msgType === MessageType.MsgRequestVoteResponse;
 const between =
   (...ids: number[]): Passes =>
   ({ from, to }) =>
@@ -100,24 +103,30 @@ async function overwrittenOnTheLeader(): Promise<Cluster> {
   return cluster;
 }
 
-test('a command that was overwritten here, but not by what is committed, is not refused: it may yet take effect', async () => {
-  const cluster = await overwrittenOnTheLeader();
-  expect(cluster.answers).toEqual([]);
-  while (cluster.peer(3).status().role !== 'leader') {
-    cluster.peer(3).raft.campaign();
-    await cluster.settle(between(3, 4, 5));
-  }
-  expect(await Promise.all(['a', 'b', 'c', 'd'].map((key) => cluster.has(3, key)))).toEqual([true, true, true, true]);
-  cluster.peer(3).raft.tick();
-  cluster.peer(3).raft.tick();
-  await cluster.settle(() => true);
-  expect(cluster.answers).toEqual(['a: done', 'b: done', 'c: done', 'e: stale', 'd: done']);
-});
+test(
+  'a command that was overwritten here, but not by what is committed, is not refused: ' + 'it may yet take effect',
+  async () => {
+    const cluster = await overwrittenOnTheLeader();
+    expect(cluster.answers).toEqual([]);
+    while (cluster.peer(3).status().role !== 'leader') {
+      cluster.peer(3).raft.campaign();
+      await cluster.settle(between(3, 4, 5));
+    }
+    expect(await Promise.all(['a', 'b', 'c', 'd'].map((key) => cluster.has(3, key)))).toEqual([true, true, true, true]);
+    cluster.peer(3).raft.tick();
+    cluster.peer(3).raft.tick();
+    await cluster.settle(() => true);
+    expect(cluster.answers).toEqual(['a: done', 'b: done', 'c: done', 'e: stale', 'd: done']);
+  },
+);
 
-test('a command whose place is not reached yet is refused as soon as an entry of a later term is applied before it', async () => {
-  const cluster = await overwrittenOnTheLeader();
-  cluster.peer(1).raft.tick();
-  cluster.peer(1).raft.tick();
-  await cluster.settle(between(1, 2, 4, 5));
-  expect(cluster.answers).toEqual(['a: stale', 'b: stale', 'c: stale', 'd: stale', 'e: done']);
-});
+test(
+  'a command whose place is not reached yet is refused as soon as an entry of a later term is ' + 'applied before it',
+  async () => {
+    const cluster = await overwrittenOnTheLeader();
+    cluster.peer(1).raft.tick();
+    cluster.peer(1).raft.tick();
+    await cluster.settle(between(1, 2, 4, 5));
+    expect(cluster.answers).toEqual(['a: stale', 'b: stale', 'c: stale', 'd: stale', 'e: done']);
+  },
+);

@@ -53,7 +53,10 @@ function makePeer({ applied, truncated = 0, slowest = 0, compacts = true, isLead
       logEntriesLimit: LIMIT,
     }),
     transport: { send: (message: RaftMessage) => void sent.push(message) } as Transport,
-    snapshots: { send: (_: Peer, message: Message) => void snapshots.push(message), bytesSent: () => 0 } as unknown as SnapshotSender,
+    snapshots: {
+      send: (_: Peer, message: Message) => void snapshots.push(message),
+      bytesSent: () => 0,
+    } as unknown as SnapshotSender,
     observer: { changed: () => undefined, acknowledged: (_, proposal) => acknowledged.push(proposal) },
     random: () => 0,
   };
@@ -62,7 +65,10 @@ function makePeer({ applied, truncated = 0, slowest = 0, compacts = true, isLead
   return { peer, sent, snapshots, acknowledged };
 }
 
-/** Makes the peer the leader, with the vote of peer 12. Peer 12 has the whole log, and peer 13 has the log up to `slowest`. */
+/**
+ * Makes the peer the leader, with the vote of peer 12. Peer 12 has the whole log, and peer 13 has the log up to
+ * `slowest`.
+ */
 function lead(peer: Peer, slowest: number): void {
   const step = (from: number, msgType: MessageType, index = 0): void =>
     peer.raft.step(makeMessage(msgType, 11, { from, term: TERM, index }));
@@ -116,8 +122,12 @@ test('a snapshot goes by way of those who read it', () => {
 test('an observer hears of each command that succeeds, before its client does, and of no other command', () => {
   const { peer, acknowledged } = makePeer({ applied: 1 });
   const heard: number[] = [];
-  const callback: Callback = { answer: () => heard.push(acknowledged.length), outcomeUnknown: () => heard.push(acknowledged.length) };
-  for (let i = 0; i < 3; i++) peer.request(writeCommand({ regionId: 7, peer: undefined, regionEpoch: undefined, term: 0 }, []), callback);
+  const callback: Callback = {
+    answer: () => heard.push(acknowledged.length),
+    outcomeUnknown: () => heard.push(acknowledged.length),
+  };
+  for (let i = 0; i < 3; i++)
+    peer.request(writeCommand({ regionId: 7, peer: undefined, regionEpoch: undefined, term: 0 }, []), callback);
   const [refused, unknown, done] = peer.proposals.map((proposal) => proposal.callback);
   refused!.answer(refusal(TERM, staleCommand()));
   unknown!.outcomeUnknown();
@@ -127,7 +137,11 @@ test('an observer hears of each command that succeeds, before its client does, a
 });
 
 test.each<[string, Partial<RaftRequestHeader>, object | undefined]>([
-  ['another epoch', { regionEpoch: { confVer: 1, version: 2 } }, { epochNotMatch: { currentRegions: [sampleRegion()] } }],
+  [
+    'another epoch',
+    { regionEpoch: { confVer: 1, version: 2 } },
+    { epochNotMatch: { currentRegions: [sampleRegion()] } },
+  ],
   ['another peer', { peer: { id: 99, storeId: 1 } }, { message: expect.stringContaining('for peer 99 of region 7') }],
   ['the region as it is', { regionEpoch: { confVer: 1, version: 1 }, peer: { id: 11, storeId: 1 } }, undefined],
 ])('where regions never change, a leader proposes no command for what is not there: %s', (_, sent, refused) => {
@@ -136,7 +150,10 @@ test.each<[string, Partial<RaftRequestHeader>, object | undefined]>([
   const header = { regionId: 7, peer: undefined, regionEpoch: undefined, term: 0, ...sent };
   const write = { type: 'put', cf: 'default', key: bytesOf('k'), value: bytesOf('v') } as const;
   for (const command of [writeCommand(header, [write]), readCommand(header)])
-    peer.request(command, { answer: (response) => answers.push(response.header!.error!), outcomeUnknown: () => undefined });
+    peer.request(command, {
+      answer: (response) => answers.push(response.header!.error!),
+      outcomeUnknown: () => undefined,
+    });
   expect(answers).toMatchObject(refused === undefined ? [] : [refused, refused]);
   expect(peer.proposals).toHaveLength(refused === undefined ? 2 : 0);
 });
@@ -146,6 +163,10 @@ test('a store that has a region without a peer of it has lost its mind', () => {
   const { peer } = makePeer({ applied: 0 });
   const environment = { config: storeConfigWithDefaults({ clusterId: 1, storeId: 1, regions: [] }) } as PeerEnvironment;
   expect(
-    () => new Peer({ region, raftState: peer.raftState, applyState: peer.applyState, storage: undefined as never }, environment),
+    () =>
+      new Peer(
+        { region, raftState: peer.raftState, applyState: peer.applyState, storage: undefined as never },
+        environment,
+      ),
   ).toThrow('has no peer on this store');
 });

@@ -67,8 +67,9 @@ export interface PeerEnvironment {
 const NOBODY: Callback = { answer: () => undefined, outcomeUnknown: () => undefined };
 
 /**
- * Hosts the store parts for one region: it is the state of `StorePeer`, on which the parts are functions. What the parts must not reach is really private. A
- * command comes in at `request`, becomes an entry of the Raft node, and takes effect when the store's loop applies this entry (`StoreLoop`).
+ * Hosts the store parts for one region: it is the state of `StorePeer`, on which the parts are functions. What the
+ * parts must not reach is really private. A command comes in at `request`, becomes an entry of the Raft node, and takes
+ * effect when the store's loop applies this entry (`StoreLoop`).
  */
 export class Peer implements RegionPeer, ChangingPeer {
   readonly regionId: number;
@@ -83,7 +84,10 @@ export class Peer implements RegionPeer, ChangingPeer {
   ticksWithoutLeader = 0;
   /** The ticks since a message from any peer of the region arrived. */
   ticksWithoutMessage = 0;
-  /** The bytes of keys and values that were written since the size of the region was last measured. Not known in a new peer. */
+  /**
+   * The bytes of keys and values that were written since the size of the region was last measured. Not known in a new
+   * peer.
+   */
   bytesWritten = Infinity;
   /** The size of the region's data in bytes, when it was last measured. */
   approximateSize = 0;
@@ -141,7 +145,8 @@ export class Peer implements RegionPeer, ChangingPeer {
     const check = config.changesRegions ? checkChanging : checkUnchanging;
     const refused = check(this.region, command) ?? checkPeer(this.regionId, this.self, command);
     if (refused !== undefined) return callback.answer(refusal(term, refused));
-    if (this.#reads !== undefined && isRead(command) && !isStale(command, term)) return this.#reads.add({ command, callback });
+    if (this.#reads !== undefined && isRead(command) && !isStale(command, term))
+      return this.#reads.add({ command, callback });
     proposeWithPart(this, command, callback, config);
   }
 
@@ -152,10 +157,12 @@ export class Peer implements RegionPeer, ChangingPeer {
     if (committed !== undefined) this.raft.learnCommitted(committed);
     if (message === undefined || this.isTooEarly(message)) return;
     if (preVote) return this.#preVote?.receive(message);
-    if (early && message.msgType !== MessageType.MsgHeartbeat) return this.outbox.sendMessagesOf(() => this.raft.hear(message));
+    if (early && message.msgType !== MessageType.MsgHeartbeat)
+      return this.outbox.sendMessagesOf(() => this.raft.hear(message));
     if (isFromLeader(message)) this.ticksWithoutLeader = 0;
     if (early) return this.outbox.sendMessagesOf(() => this.raft.step(message));
-    if (this.#preVote !== undefined && message.msgType === MessageType.MsgTimeoutNow) return this.#preVote.takeOver(message);
+    if (this.#preVote !== undefined && message.msgType === MessageType.MsgTimeoutNow)
+      return this.#preVote.takeOver(message);
     this.raft.step(message);
     this.#preVote?.handled(message);
   }
@@ -250,7 +257,10 @@ export class Peer implements RegionPeer, ChangingPeer {
     return this.#environment.regions!.tombstoneOf(region);
   }
 
-  /** The peer of the right half campaigns at once if this peer leads: the right half then has a leader without an election timeout. */
+  /**
+   * The peer of the right half campaigns at once if this peer leads: the right half then has a leader without an
+   * election timeout.
+   */
   startPeer(initial: InitialPeer): void {
     this.#environment.regions!.startPeer(this.#roles.newPeer(initial), this.raft.status().role === 'leader');
   }
@@ -258,7 +268,9 @@ export class Peer implements RegionPeer, ChangingPeer {
   discard(region: Region): void {
     // The region that a split creates has this store's peer, and a removed peer is not in its region.
     const isOwn = region.id === this.regionId;
-    this.#environment.regions!.discard(isOwn ? { ...withRemoved(region, this.self), committed: this.lastApplied() } : region);
+    this.#environment.regions!.discard(
+      isOwn ? { ...withRemoved(region, this.self), committed: this.lastApplied() } : region,
+    );
   }
 
   /** `undefined` if the peer has no data, and while it installs a snapshot. */
@@ -269,9 +281,9 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   /**
-   * The peer was removed and stops. No one learns here whether its proposals take effect. A leader that removed itself has left
-   * heartbeats in its Raft node, with which the others learn that the removal is committed. Their commit index must not be above the
-   * applied index: this node's own copies of the entries after it may not be durable.
+   * The peer was removed and stops. No one learns here whether its proposals take effect. A leader that removed itself
+   * has left heartbeats in its Raft node, with which the others learn that the removal is committed. Their commit index
+   * must not be above the applied index: this node's own copies of the entries after it may not be durable.
    */
   stop(): void {
     this.#writes.interrupt();
@@ -281,7 +293,8 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.#reads?.stop();
     const { appliedIndex } = this.applyState;
     for (const message of this.raft.takeMessages())
-      if (message.msgType === MessageType.MsgHeartbeat) this.send({ ...message, commit: Math.min(message.commit, appliedIndex) });
+      if (message.msgType === MessageType.MsgHeartbeat)
+        this.send({ ...message, commit: Math.min(message.commit, appliedIndex) });
   }
 
   status(): RaftStatus {
@@ -294,12 +307,35 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 }
 
-function makeRaftNode({ id }: PeerId, { region, storage }: LoadedPeer, { config, random, now }: PeerEnvironment): RaftNode {
-  const { electionTicks, heartbeatTicks, changesRegions: changesMembers, jointConsensus, readsWithoutLog, maxClockDrift, tickMs } = config;
+function makeRaftNode(
+  { id }: PeerId,
+  { region, storage }: LoadedPeer,
+  { config, random, now }: PeerEnvironment,
+): RaftNode {
+  const {
+    electionTicks,
+    heartbeatTicks,
+    changesRegions: changesMembers,
+    jointConsensus,
+    readsWithoutLog,
+    maxClockDrift,
+    tickMs,
+  } = config;
   const members = region.peers.map((peer) => peer.id);
   const lease: LeaseClock | null = maxClockDrift === null ? null : { now: now!, tickMs, maxDrift: maxClockDrift };
   return new (jointConsensus ? JointRaftNode : RaftNode)(
-    { id, members, electionTicks, heartbeatTicks, checkQuorum: true, changesMembers, jointConsensus, readsWithoutLog, lease, random },
+    {
+      id,
+      members,
+      electionTicks,
+      heartbeatTicks,
+      checkQuorum: true,
+      changesMembers,
+      jointConsensus,
+      readsWithoutLog,
+      lease,
+      random,
+    },
     storage,
   );
 }
@@ -310,7 +346,9 @@ function isStale({ header }: RaftCmdRequest, term: number): boolean {
 }
 
 function isFromLeader({ msgType }: Message): boolean {
-  return msgType === MessageType.MsgAppend || msgType === MessageType.MsgHeartbeat || msgType === MessageType.MsgSnapshot;
+  return (
+    msgType === MessageType.MsgAppend || msgType === MessageType.MsgHeartbeat || msgType === MessageType.MsgSnapshot
+  );
 }
 
 Object.freeze(Peer.prototype);

@@ -26,12 +26,16 @@ export class PendingPeers {
   }
 
   /**
-   * Whether a peer lacks entries that the leader has discarded, so that it needs a snapshot. A learner is also pending until it has all entries that the leader
-   * had an election timeout ago: then a group that needs its vote does not wait for it (Raft thesis, section 4.2.1).
+   * Whether a peer lacks entries that the leader has discarded, so that it needs a snapshot. A learner is also pending
+   * until it has all entries that the leader had an election timeout ago: then a group that needs its vote does not
+   * wait for it (Raft thesis, section 4.2.1).
    */
   has(peer: PeerId): boolean {
     if (peer.id === this.leader.self.id) return false;
     const match = this.leader.raft.inspect().progress.get(peer.id)?.match ?? 0;
-    return match < this.leader.applyState.truncatedIndex || (isLearner(peer) && (match === 0 || match < this.earlierLastIndex));
+    return (
+      match < this.leader.applyState.truncatedIndex ||
+      (isLearner(peer) && (match === 0 || match < this.earlierLastIndex))
+    );
   }
 }

@@ -20,7 +20,8 @@ const transferTo = (id: number): AdminRequest => ({
 
 const termOf = (cluster: StoreCluster, storeId: number): number => cluster.peer(storeId, REGION)!.status().term;
 
-const leads = (cluster: StoreCluster, storeId: number): boolean => cluster.peer(storeId, REGION)!.status().role === 'leader';
+const leads = (cluster: StoreCluster, storeId: number): boolean =>
+  cluster.peer(storeId, REGION)!.status().role === 'leader';
 
 test('a new cluster elects a leader', async () => {
   const cluster = await started();
@@ -52,20 +53,23 @@ test('a store that restarts and does not hear the leader yet does not end its te
   expect(leads(cluster, 1)).toBe(true);
 });
 
-test('without its leader, a region has another one after one election timeout, whichever store asks first', async () => {
-  for (const isBehind of [2, 3]) {
-    const cluster = await started();
-    await cluster.elect(1);
-    await ticks(cluster, 5);
-    cluster.passes = without(isBehind);
-    await cluster.put(REGION, 'a', '1');
-    cluster.passes = without(1);
-    const term = termOf(cluster, 1);
-    const ahead = 5 - isBehind;
-    await cluster.until(() => leads(cluster, ahead), 22);
-    expect(termOf(cluster, ahead)).toBe(term + 1);
-  }
-});
+test(
+  'without its leader, a region has another one after one election timeout, whichever ' + 'store asks first',
+  async () => {
+    for (const isBehind of [2, 3]) {
+      const cluster = await started();
+      await cluster.elect(1);
+      await ticks(cluster, 5);
+      cluster.passes = without(isBehind);
+      await cluster.put(REGION, 'a', '1');
+      cluster.passes = without(1);
+      const term = termOf(cluster, 1);
+      const ahead = 5 - isBehind;
+      await cluster.until(() => leads(cluster, ahead), 22);
+      expect(termOf(cluster, ahead)).toBe(term + 1);
+    }
+  },
+);
 
 test('a region that hibernates has a new leader sooner than after two election timeouts', async () => {
   const cluster = await started({ hibernateTicks: 6 });
@@ -91,7 +95,8 @@ test('a candidate that nobody has refused waits for votes that take long', async
   const cluster = await started({ electionTicks: 20 });
   await cluster.elect(1);
   const late: RaftMessage[] = [];
-  const isVote = ({ message, preVote }: RaftMessage) => message?.msgType === MessageType.MsgRequestVoteResponse && !preVote;
+  const isVote = ({ message, preVote }: RaftMessage) =>
+    message?.msgType === MessageType.MsgRequestVoteResponse && !preVote;
   cluster.passes = (message) => without(1)(message) && !(isVote(message) && late.push(message) > 0);
   await cluster.until(() => late.length > 0, 50);
   await ticks(cluster, 18);
@@ -105,13 +110,17 @@ test('a heartbeat that is handled after the election timeout, and before the ans
   await cluster.elect(1);
   const term = termOf(cluster, 1);
   const answers: RaftMessage[] = [];
-  const isAnswer = ({ message, preVote }: RaftMessage) => preVote === true && message?.msgType === MessageType.MsgRequestVoteResponse;
+  const isAnswer = ({ message, preVote }: RaftMessage) =>
+    preVote === true && message?.msgType === MessageType.MsgRequestVoteResponse;
   cluster.passes = (message) => !(isAnswer(message) && answers.push(message) > 0) && without(1)(message);
   await cluster.until(() => answers.some(({ message }) => !message!.reject), 30);
   cluster.passes = ALL;
   const { toPeer, fromPeer } = answers.find(({ message }) => !message!.reject)!;
   const heartbeat = { ...answers[0]!, preVote: undefined, fromPeer: { id: 11, storeId: 1 }, toPeer };
-  await cluster.deliver({ ...heartbeat, message: makeMessage(MessageType.MsgHeartbeat, toPeer!.id, { from: 11, term }) }, ...answers);
+  await cluster.deliver(
+    { ...heartbeat, message: makeMessage(MessageType.MsgHeartbeat, toPeer!.id, { from: 11, term }) },
+    ...answers,
+  );
   expect([toPeer, fromPeer].map((peer) => termOf(cluster, peer!.storeId))).toEqual([term, term]);
 });
 

@@ -18,13 +18,16 @@ export interface PreVoteConfig {
 }
 
 /**
- * PreVote (Raft thesis, section 9.6): a peer whose election timeout has elapsed first asks the members whether they would vote for it, and campaigns
- * only if a majority would. Otherwise a store that was paused, cut off or restarted would end the term of a leader that works.
+ * PreVote (Raft thesis, section 9.6): a peer whose election timeout has elapsed first asks the members whether they
+ * would vote for it, and campaigns only if a majority would. Otherwise a store that was paused, cut off or restarted
+ * would end the term of a leader that works.
  *
- * - A member agrees if it does not hear from a leader either, and if the log of the sender is at least as up to date as its own.
+ * - A member agrees if it does not hear from a leader either, and if the log of the sender is at least as up to date as
+ *   its own.
  * - It then lets the sender go first for a moment, so that two peers seldom split the vote.
  * - If its own log is more up to date, the sender cannot win. Then the member asks at once itself.
- * - The target of a leader transfer asks the leader only. If the order has arrived late, the leader works again, and its log can be longer by now.
+ * - The target of a leader transfer asks the leader only. If the order has arrived late, the leader works again, and
+ *   its log can be longer by now.
  *
  * No answer is a promise, so nothing is durable here. The election that follows has the rules of Raft.
  */
@@ -47,14 +50,18 @@ export class PreVote {
     this.ticks++;
     // An election timeout is long, so that a busy leader stays. Without a leader, nothing is gained by waiting.
     const isOver = this.host.raft.tickWithoutCampaign();
-    const isOverSooner = this.host.raft.inspect().leader === 0 && !this.isWaitingForVotes() && this.host.raft.tickWithoutCampaign();
+    const isOverSooner =
+      this.host.raft.inspect().leader === 0 && !this.isWaitingForVotes() && this.host.raft.tickWithoutCampaign();
     if (isOver || isOverSooner) this.start();
     else if (this.supporters === undefined) return;
     else if (this.hearsLeader() || !this.host.raft.mayCampaign()) this.supporters = undefined;
     else if (this.ticks % this.config.heartbeatTicks === 0) this.ask();
   }
 
-  /** Nobody has refused a vote yet. A vote must be durable, which takes long on a busy machine, and another election would take as long again. */
+  /**
+   * Nobody has refused a vote yet. A vote must be durable, which takes long on a busy machine, and another election
+   * would take as long again.
+   */
   private isWaitingForVotes(): boolean {
     const { role, votes } = this.host.raft.inspect();
     return role === 'candidate' && [...votes.values()].every((isGranted) => isGranted);
@@ -89,7 +96,8 @@ export class PreVote {
   private ask(): void {
     if (this.ticks < this.first.until) return;
     const { members } = this.host.raft.inspect();
-    for (const member of members) if (member !== this.id) this.send(MessageType.MsgRequestVote, member, this.host.raft.lastEntry());
+    for (const member of members)
+      if (member !== this.id) this.send(MessageType.MsgRequestVote, member, this.host.raft.lastEntry());
     this.maybeCampaign();
   }
 
@@ -118,11 +126,17 @@ export class PreVote {
     return this.first.id === id || this.ticks >= this.first.until;
   }
 
-  /** The members time out one after the other. So silence counts a little earlier than the shortest election timeout: half of it if there is no leader. */
+  /**
+   * The members time out one after the other. So silence counts a little earlier than the shortest election timeout:
+   * half of it if there is no leader.
+   */
   private hearsLeader(): boolean {
     const { electionTicks, heartbeatTicks } = this.config;
     const isWithout = this.host.raft.inspect().leader === 0;
-    return this.host.ticksWithoutLeader < (isWithout ? electionTicks / 2 - heartbeatTicks : electionTicks - 2 * heartbeatTicks);
+    return (
+      this.host.ticksWithoutLeader <
+      (isWithout ? electionTicks / 2 - heartbeatTicks : electionTicks - 2 * heartbeatTicks)
+    );
   }
 
   private count(message: Message): void {

@@ -9,7 +9,10 @@ async function started(): Promise<StoreCluster> {
   return cluster;
 }
 
-/** Asks a store for a snapshot of region 7. @returns the values of `k` that the answers have, and the errors, as they come */
+/**
+ * Asks a store for a snapshot of region 7.
+ * @returns the values of `k` that the answers have, and the errors, as they come
+ */
 function readOn(cluster: StoreCluster, storeId: number, answers: string[] = []): string[] {
   const region = cluster.peer(storeId, 7)!.region;
   void cluster
@@ -19,7 +22,11 @@ function readOn(cluster: StoreCluster, storeId: number, answers: string[] = []):
       const value = await reader?.get('default', new TextEncoder().encode('k'));
       reader?.close();
       const { message: _, ...reasons } = { message: '', ...response.header!.error };
-      answers.push(value ? new TextDecoder().decode(value) : Object.entries(reasons).find(([, reason]) => reason !== undefined)![0]);
+      answers.push(
+        value
+          ? new TextDecoder().decode(value)
+          : Object.entries(reasons).find(([, reason]) => reason !== undefined)![0],
+      );
     });
   return answers;
 }

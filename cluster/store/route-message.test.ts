@@ -19,7 +19,13 @@ interface Sent {
   readonly isTombstone?: boolean;
 }
 
-function sent({ from = 12, to = 11, confVer, type = MessageType.MsgHeartbeat, isTombstone = false }: Sent): RaftMessage {
+function sent({
+  from = 12,
+  to = 11,
+  confVer,
+  type = MessageType.MsgHeartbeat,
+  isTombstone = false,
+}: Sent): RaftMessage {
   const [fromPeer, toPeer] = [
     { id: from, storeId: from - 10 },
     { id: to, storeId: 1 },
@@ -35,9 +41,17 @@ test.each<[string, Sent, Route]>([
   ['from a member with an older epoch is delivered', { confVer: 4 }, 'deliver'],
   ['from an unknown peer with the same epoch is delivered', { from: 14, confVer: 5 }, 'deliver'],
   ['from an unknown peer with a newer epoch is delivered: it was added later', { from: 14, confVer: 6 }, 'deliver'],
-  ['from an unknown peer with an older epoch is answered: it was removed', { from: 13, confVer: 4 }, { senderRemovedAt: epoch(5) }],
+  [
+    'from an unknown peer with an older epoch is answered: it was removed',
+    { from: 13, confVer: 4 },
+    { senderRemovedAt: epoch(5) },
+  ],
   ['for an earlier peer of this store is dropped', { to: 10, confVer: 4 }, 'drop'],
-  ['for a later peer of this store removes this one, at an earlier epoch', { to: 21, confVer: 7 }, { removedAt: epoch(6) }],
+  [
+    'for a later peer of this store removes this one, at an earlier epoch',
+    { to: 21, confVer: 7 },
+    { removedAt: epoch(6) },
+  ],
   ['for a later peer, without a newer epoch, is dropped', { to: 21, confVer: 5 }, 'drop'],
   ['that tells of a removal at a newer epoch removes it', { isTombstone: true, confVer: 6 }, { removedAt: epoch(6) }],
   ['that tells of a removal at this epoch is dropped', { isTombstone: true, confVer: 5 }, 'drop'],
@@ -48,7 +62,9 @@ test.each<[string, Sent, Route]>([
 
 test('an uninitialized peer tells no one of a removal: it does not know the members', () => {
   const region = unknownRegion(7, epoch(9));
-  expect(routeMessage(sent({ from: 13, confVer: 4 }), { peer: { self: SELF, region }, tombstone: undefined })).toBe('deliver');
+  expect(routeMessage(sent({ from: 13, confVer: 4 }), { peer: { self: SELF, region }, tombstone: undefined })).toBe(
+    'deliver',
+  );
 });
 
 test.each([
@@ -77,10 +93,20 @@ const UNKNOWN_MEMBERS: Region = { ...REGION, peers: [SELF] };
 test.each<[string, Region, Sent, Route]>([
   ['for the removed peer is dropped', TOMBSTONE, { confVer: 4 }, 'drop'],
   ['for the removed peer is dropped, also from a sender with a newer epoch', TOMBSTONE, { confVer: 6 }, 'drop'],
-  ['for the removed peer from a peer that was removed too is answered', TOMBSTONE, { from: 13, confVer: 4 }, { senderRemovedAt: epoch(5) }],
+  [
+    'for the removed peer from a peer that was removed too is answered',
+    TOMBSTONE,
+    { from: 13, confVer: 4 },
+    { senderRemovedAt: epoch(5) },
+  ],
   ['for the removed peer is dropped if the members are not known', UNKNOWN_MEMBERS, { from: 13, confVer: 4 }, 'drop'],
   ['for a later peer creates it', TOMBSTONE, { to: 21, confVer: 6 }, 'create'],
-  ['for a later peer creates it, although the removal was noticed at a later epoch', TOMBSTONE, { to: 21, confVer: 5 }, 'create'],
+  [
+    'for a later peer creates it, although the removal was noticed at a later epoch',
+    TOMBSTONE,
+    { to: 21, confVer: 5 },
+    'create',
+  ],
   ['that tells of a removal is dropped', TOMBSTONE, { from: 13, confVer: 4, isTombstone: true }, 'drop'],
 ])('to a tombstone: a message %s', (_, tombstone, message, route) => {
   expect(routeMessage(sent(message), { peer: undefined, tombstone })).toEqual(route);

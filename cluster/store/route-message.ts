@@ -1,4 +1,7 @@
-/** Decides what a store does with a message: peers are created, replaced and removed while messages for them are in flight. */
+/**
+ * Decides what a store does with a message: peers are created, replaced and removed while messages for them are in
+ * flight.
+ */
 import { confVerOf, hasPeer, isInitialized, peerOnStore } from '#kit/store/region';
 import type { Peer as PeerId, Region, RegionEpoch } from '#kit/wire/meta';
 import { MessageType } from '#kit/wire/raft';
@@ -22,15 +25,19 @@ export type Route =
   | { readonly senderRemovedAt: RegionEpoch };
 
 /** The messages that create a peer: a member of the group wants a vote, or leads and sends its log. */
-const CREATING: ReadonlySet<MessageType> = new Set([MessageType.MsgRequestVote, MessageType.MsgHeartbeat, MessageType.MsgAppend]);
+const CREATING: ReadonlySet<MessageType> = new Set([
+  MessageType.MsgRequestVote,
+  MessageType.MsgHeartbeat,
+  MessageType.MsgAppend,
+]);
 
 /**
  * The route of a message. Two facts decide about removals:
  *
- * - The ids of peers ascend. A store has at most one peer of a region at a time, so a message for a higher id shows that the
- *   store's own peer was removed.
- * - Each change of peers increases the confVer. So a sender that is not in a region with a higher confVer was removed: a peer that
- *   is added later has a confVer that is at least that of its addition.
+ * - The ids of peers ascend. A store has at most one peer of a region at a time, so a message for a higher id shows
+ *   that the store's own peer was removed.
+ * - Each change of peers increases the confVer. So a sender that is not in a region with a higher confVer was removed:
+ *   a peer that is added later has a confVer that is at least that of its addition.
  */
 export function routeMessage(message: RaftMessage, known: KnownRegion): Route {
   if (message.toPeer === undefined || message.regionEpoch === undefined) return 'drop';
@@ -51,7 +58,10 @@ function beforeAddition(epoch: RegionEpoch): RegionEpoch {
   return { ...epoch, confVer: epoch.confVer - 1 };
 }
 
-/** A tombstone stays: a late message must not create the peer again. A message for a later peer of the region does create that one. */
+/**
+ * A tombstone stays: a late message must not create the peer again. A message for a later peer of the region does
+ * create that one.
+ */
 function routeToNobody(message: RaftMessage, tombstone: Region | undefined): Route {
   if (tombstone !== undefined && message.toPeer!.id <= removedPeer(tombstone, message.toPeer!).id)
     return !message.isTombstone && hasOtherPeers(tombstone) && isSenderRemoved(message, tombstone)

@@ -18,8 +18,8 @@ export interface StoreConfig {
   readonly regions: readonly Region[];
 
   /**
-   * Whether the store's disk was initialized before, as the cluster remembers it. Then an empty disk is refused: the store has lost
-   * its votes and its log, and would break promises that it made. Default false.
+   * Whether the store's disk was initialized before, as the cluster remembers it. Then an empty disk is refused: the
+   * store has lost its votes and its log, and would break promises that it made. Default false.
    */
   readonly wasInitialized?: boolean;
 
@@ -38,19 +38,21 @@ export interface StoreConfig {
    */
   readonly logEntriesLimit?: number;
   /**
-   * If a region's log has this many entries that are applied and on every member, the leader compacts those. At least 1, at
-   * most `logEntriesLimit`. Default 1,000.
+   * If a region's log has this many entries that are applied and on every member, the leader compacts those. At least
+   * 1, at most `logEntriesLimit`. Default 1,000.
    */
   readonly logEntriesThreshold?: number;
 
   /**
-   * Whether regions can change: peers are added and removed, regions are split, and leaderships are transferred (parts lab3a and lab3b).
-   * If false, the store calls nothing of these parts; the parts before them are graded with it. Default false.
+   * Whether regions can change: peers are added and removed, regions are split, and leaderships are transferred (parts
+   * lab3a and lab3b). If false, the store calls nothing of these parts; the parts before them are graded with it.
+   * Default false.
    */
   readonly changesRegions?: boolean;
 
   /**
-   * A peer that has not heard from a leader for this many ticks asks the scheduler whether it was removed. At least 1. Default 200.
+   * A peer that has not heard from a leader for this many ticks asks the scheduler whether it was removed. At least 1.
+   * Default 200.
    */
   readonly leaderlessTicks?: number;
 
@@ -58,59 +60,71 @@ export interface StoreConfig {
   readonly regionMaxBytes?: number;
 
   /**
-   * Whether a peer asks the members before it campaigns (`PreVote`), so that a store that was away does not end the term of a leader that works.
-   * Default false. Has no effect unless regions can change.
+   * Whether a peer asks the members before it campaigns (`PreVote`), so that a store that was away does not end the
+   * term of a leader that works. Default false. Has no effect unless regions can change.
    */
   readonly preVote?: boolean;
 
   /**
-   * Whether peers can be learners, and regions can change several peers at once through a joint configuration (part lab5c). If false, a store with such a region
-   * does not start. Needs `changesRegions`. Default false.
+   * Whether peers can be learners, and regions can change several peers at once through a joint configuration (part
+   * lab5c). If false, a store with such a region does not start. Needs `changesRegions`. Default false.
    */
   readonly jointConsensus?: boolean;
 
-  /** Whether the scheduler may use `jointConsensus` to move the peers of this store. If false, peers are added and removed one at a time. Default false. */
+  /**
+   * Whether the scheduler may use `jointConsensus` to move the peers of this store. If false, peers are added and
+   * removed one at a time. Default false.
+   */
   readonly hasLearners?: boolean;
 
-  /** Whether reads do not go through the log, but only ask whether this store still leads (ReadIndex). Default false. */
+  /**
+   * Whether reads do not go through the log, but only ask whether this store still leads (ReadIndex). Default false.
+   */
   readonly readsWithoutLog?: boolean;
 
   /**
-   * The maximum drift of a clock, as a fraction (`LeaseClock`). With it, leaders have leases, and most reads ask nobody. Needs `readsWithoutLog`, and regions
-   * that do not change. Default null: no leases.
+   * The maximum drift of a clock, as a fraction (`LeaseClock`). With it, leaders have leases, and most reads ask
+   * nobody. Needs `readsWithoutLog`, and regions that do not change. Default null: no leases.
    */
   readonly maxClockDrift?: number | null;
 
   /**
-   * A command with at least this many bytes of keys and values is large. The production profile limits the large commands in flight
-   * (`LargeCommands`). At least 1. Default 256 KiB.
+   * A command with at least this many bytes of keys and values is large. The production profile limits the large
+   * commands in flight (`LargeCommands`). At least 1. Default 256 KiB.
    */
   readonly largeCommandBytes?: number;
 
   /** The interval in ticks at which the sizes of regions are checked. At least 1. Default 20. */
   readonly splitCheckTicks?: number;
 
-  /** The interval in ticks at which a store and the regions that it leads report to the scheduler. At least 1. Default 20. */
+  /**
+   * The interval in ticks at which a store and the regions that it leads report to the scheduler. At least 1. Default
+   * 20.
+   */
   readonly reportTicks?: number;
 
   /**
-   * A region hibernates after this many ticks without requests and changes. 0: never. At least 0. Default 40. Has no effect unless regions
-   * can change.
+   * A region hibernates after this many ticks without requests and changes. 0: never. At least 0. Default 40. Has no
+   * effect unless regions can change.
    */
   readonly hibernateTicks?: number;
 
   /**
-   * A follower that hibernates asks after this to twice this many ticks whether it is still a member. At least 1. Default 12,000.
+   * A follower that hibernates asks after this to twice this many ticks whether it is still a member. At least 1.
+   * Default 12,000.
    */
   readonly hibernateTicksMax?: number;
 
   /**
-   * The interval in ticks at which a region that hibernates reports to the scheduler. A scheduler that restarts learns of the region only
-   * then, so clients may have to wait for so long. At least 1. Default 100.
+   * The interval in ticks at which a region that hibernates reports to the scheduler. A scheduler that restarts learns
+   * of the region only then, so clients may have to wait for so long. At least 1. Default 100.
    */
   readonly hibernatingReportTicks?: number;
 
-  /** The maximum size of a snapshot chunk, in bytes. At least 1, at most `MAX_SNAPSHOT_CHUNK_BYTES`, which is the default. */
+  /**
+   * The maximum size of a snapshot chunk, in bytes. At least 1, at most `MAX_SNAPSHOT_CHUNK_BYTES`, which is the
+   * default.
+   */
   readonly snapshotChunkBytes?: number;
 }
 
@@ -170,7 +184,8 @@ export function storeConfigWithDefaults(config: StoreConfig): Required<StoreConf
   );
   check(
     complete.logEntriesLimit >= Math.max(2, complete.logEntriesThreshold),
-    `logEntriesLimit must be at least 2 and at least logEntriesThreshold (${complete.logEntriesThreshold}), not ${complete.logEntriesLimit}`,
+    `logEntriesLimit must be at least 2 and at least logEntriesThreshold (${complete.logEntriesThreshold}), not ` +
+      `${complete.logEntriesLimit}`,
   );
   check(
     complete.snapshotChunkBytes <= MAX_SNAPSHOT_CHUNK_BYTES,

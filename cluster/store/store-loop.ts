@@ -22,8 +22,9 @@ export interface LoopEnvironment {
 }
 
 /**
- * Processes the pending work of all peers of a store, in rounds: one round writes, sends, applies and answers (`handleReadies` of part 2b), for all peers
- * together. Work that arrives while the disk is busy is batched in the next round.
+ * Processes the pending work of all peers of a store, in rounds: one round writes, sends, applies and answers
+ * (`handleReadies` of part 2b), for all peers together. Work that arrives while the disk is busy is batched in the next
+ * round.
  */
 export class StoreLoop {
   private isRunning = false;
@@ -51,7 +52,10 @@ export class StoreLoop {
     this.roundTicks++;
   }
 
-  /** Whether heartbeats should not wait for the current round. If it never ends, the disk is stuck, and other stores should lead. */
+  /**
+   * Whether heartbeats should not wait for the current round. If it never ends, the disk is stuck, and other stores
+   * should lead.
+   */
   get isRoundLong(): boolean {
     if (!this.isRunning || this.config.profile === 'course') return false;
     return this.roundTicks >= this.config.heartbeatTicks && this.roundTicks <= ROUND_TICKS_MAX;

@@ -13,7 +13,10 @@ export interface StoreObserver {
   changed(peer: ObservedPeer): void;
   /** The peer was removed from the store. */
   removed?(peer: ObservedPeer): void;
-  /** A command that was proposed here will be answered with success. @param reader the reader in the answer to a read */
+  /**
+   * A command that was proposed here will be answered with success.
+   * @param reader the reader in the answer to a read
+   */
   acknowledged(peer: ObservedPeer, proposal: Proposal, reader: EngineSnapshot | undefined): void;
 }
 

@@ -26,8 +26,9 @@ const NO_LOG = {
 };
 
 /**
- * The peers of a store by their regions. Peers are created by a split or by a first message. They are removed by a command, or because a message shows that
- * they were removed. A removed peer stops at once; `RemovedPeers` has what remains of it.
+ * The peers of a store by their regions. Peers are created by a split or by a first message. They are removed by a
+ * command, or because a message shows that they were removed. A removed peer stops at once; `RemovedPeers` has what
+ * remains of it.
  */
 export class StorePeers implements RegionHost {
   private readonly peers = new Map<number, Peer>();
@@ -103,7 +104,10 @@ export class StorePeers implements RegionHost {
     this.removed.tombstones.delete(region.id);
   }
 
-  /** The peer that handles a message. Creates it, or removes an outdated one, if the message shows that this is necessary. */
+  /**
+   * The peer that handles a message. Creates it, or removes an outdated one, if the message shows that this is
+   * necessary.
+   */
   peerFor(message: RaftMessage): Peer | undefined {
     const { regionId } = message;
     const peer = this.peers.get(regionId);
@@ -133,18 +137,23 @@ export class StorePeers implements RegionHost {
   }
 
   /**
-   * Whether the peer belongs to the right half of a split that this store has not applied yet. If it rejected the append, the leader would send a
-   * snapshot of data that the store already has.
+   * Whether the peer belongs to the right half of a split that this store has not applied yet. If it rejected the
+   * append, the leader would send a snapshot of data that the store already has.
    */
   private waitsForSplit(append: RaftMessage, peer: Peer): boolean {
-    if (this.environment.config.profile === 'course' || isInitialized(peer.region) || !this.isInUse(rangeOf(append), peer)) return false;
+    if (
+      this.environment.config.profile === 'course' ||
+      isInitialized(peer.region) ||
+      !this.isInUse(rangeOf(append), peer)
+    )
+      return false;
     cover('a new peer waited for a split instead of a snapshot');
     return true;
   }
 
   /**
-   * Whether another region of the store has some of these keys. Then it has not applied the split yet that creates the peer with its data. A snapshot could not be
-   * installed, so the peer must not ask for one by rejecting an append.
+   * Whether another region of the store has some of these keys. Then it has not applied the split yet that creates the
+   * peer with its data. A snapshot could not be installed, so the peer must not ask for one by rejecting an append.
    */
   private isInUse(range: KeyRange, { regionId }: Peer): boolean {
     return this.index.overlapping(range).some(({ id }) => id !== regionId);
@@ -165,12 +174,18 @@ export class StorePeers implements RegionHost {
     const committed = this.peers.get(regionId)?.lastApplied() ?? this.removed.tombstones.get(regionId)?.committed;
     if (committed === undefined && !isTombstone) return;
     const answer = { regionId, fromPeer: toPeer, toPeer: fromPeer, regionEpoch, isTombstone, message: undefined };
-    this.environment.transport.send({ ...answer, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, ...(committed && { committed }) });
+    this.environment.transport.send({
+      ...answer,
+      startKey: EMPTY_BYTES,
+      endKey: EMPTY_BYTES,
+      ...(committed && { committed }),
+    });
   }
 
   /**
-   * Whether a message may be passed to Raft. A snapshot may, if this peer is a member as of the snapshot, and if the store has no other use
-   * for its keys: no other region, no other snapshot and no removed region that has them. Otherwise it is dropped. Raft sends it again.
+   * Whether a message may be passed to Raft. A snapshot may, if this peer is a member as of the snapshot, and if the
+   * store has no other use for its keys: no other region, no other snapshot and no removed region that has them.
+   * Otherwise it is dropped. Raft sends it again.
    */
   private isInstallable({ message, startKey, endKey }: RaftMessage, peer: Peer): boolean {
     if (!message?.snapshot?.metadata?.confState?.nodes.includes(peer.self.id)) return false;
@@ -186,7 +201,10 @@ export class StorePeers implements RegionHost {
     return this.peers.get(regionId)?.raftState.hardState ?? this.removed.hardStates.get(regionId) ?? NO_HARD_STATE;
   }
 
-  /** A peer with a higher id than the one in `region` shows that the latter was removed, even if this store has no tombstone. */
+  /**
+   * A peer with a higher id than the one in `region` shows that the latter was removed, even if this store has no
+   * tombstone.
+   */
   tombstoneOf(region: Region): Region | undefined {
     const own = peerOnStore(region, this.storeId)!;
     const known = this.removed.tombstones.get(region.id);
@@ -201,9 +219,16 @@ export class StorePeers implements RegionHost {
     const tombstone = this.tombstoneOf(region);
     // The peer was removed while the split was being written. Its records and keys are on the disk now.
     if (tombstone !== undefined)
-      return this.discard({ ...region, regionEpoch: tombstone.regionEpoch, peers: [peerOnStore(region, this.storeId)!] });
+      return this.discard({
+        ...region,
+        regionEpoch: tombstone.regionEpoch,
+        peers: [peerOnStore(region, this.storeId)!],
+      });
     const early = this.peers.get(region.id);
-    assert(early === undefined || !isInitialized(early.region), `region ${region.id} exists before the split that creates it`);
+    assert(
+      early === undefined || !isInitialized(early.region),
+      `region ${region.id} exists before the split that creates it`,
+    );
     if (early !== undefined) this.incoming.delete(early);
     if (early !== undefined) this.environment.hibernation?.remove(early);
     const peer = new Peer(withStorage(initial, []), this.environment);
@@ -215,28 +240,37 @@ export class StorePeers implements RegionHost {
   discard(tombstone: Tombstone): void {
     const peer = this.peers.get(tombstone.id);
     const removed = peerOnStore(tombstone, this.storeId)!;
-    const isRemovedAlready = peer === undefined && confVerOf(this.removed.tombstones.get(tombstone.id) ?? {}) > confVerOf(tombstone);
+    const isRemovedAlready =
+      peer === undefined && confVerOf(this.removed.tombstones.get(tombstone.id) ?? {}) > confVerOf(tombstone);
     if (isRemovedAlready) return;
     const isNewer = peer !== undefined && confVerOf(peer.region) > confVerOf(tombstone);
     const isKept = isNewer || (peer === undefined && this.removed.hardStates.has(tombstone.id));
     if (peer !== undefined && !isNewer) this.stop(peer);
-    this.removed.add({ tombstone, removed, range: rangeOf(tombstone), log: isKept ? 'keep' : { hardState: undefined } });
+    this.removed.add({
+      tombstone,
+      removed,
+      range: rangeOf(tombstone),
+      log: isKept ? 'keep' : { hardState: undefined },
+    });
   }
 
   /**
-   * The scheduler knows a newer state of the region. If the peer receives messages of other peers, they decide whether it was removed: as long as
-   * they do not know of the removal, they may need its vote. If it receives none, the scheduler decides.
+   * The scheduler knows a newer state of the region. If the peer receives messages of other peers, they decide whether
+   * it was removed: as long as they do not know of the removal, they may need its vote. If it receives none, the
+   * scheduler decides.
    */
   regionIs(peer: Peer, region: Region): void {
     if (this.peers.get(peer.regionId) !== peer || confVerOf(region) <= confVerOf(peer.region)) return;
     const isAlone = peer.ticksWithoutMessage >= this.environment.config.leaderlessTicks - 1;
-    if (isAlone && !hasPeer(region, peer.self.id)) return this.remove(peer, { regionEpoch: region.regionEpoch, peers: region.peers });
+    if (isAlone && !hasPeer(region, peer.self.id))
+      return this.remove(peer, { regionEpoch: region.regionEpoch, peers: region.peers });
     for (const member of region.peers) if (member.id !== peer.self.id) peer.outbox.ask(member);
   }
 
   /**
-   * Removes a peer that has slept through its removal. Its term and vote stay: a newer peer of the region on this store may have given
-   * the vote. A round may be processing the peer, and may still change its region: what to delete is read after the round.
+   * Removes a peer that has slept through its removal. Its term and vote stay: a newer peer of the region on this store
+   * may have given the vote. A round may be processing the peer, and may still change its region: what to delete is
+   * read after the round.
    */
   private remove(peer: Peer, { peers = [], regionEpoch, committed }: Partial<Tombstone>): void {
     const removed = peer.self;

@@ -38,19 +38,22 @@ export interface StoreEnvironment {
   /** Only needed if regions can change. */
   readonly scheduler?: SchedulerClient;
   /**
-   * Called with an error after which the store cannot continue: the disk failed, or a part threw. The store has stopped and
-   * answers nothing more. The caller should end the process.
+   * Called with an error after which the store cannot continue: the disk failed, or a part threw. The store has stopped
+   * and answers nothing more. The caller should end the process.
    */
   readonly failed: (error: unknown) => void;
   readonly observer?: StoreObserver;
   /**
-   * Called before each round. Completes when everything that has already arrived is handled, so that the round processes it together. Default: the round
-   * begins at once.
+   * Called before each round. Completes when everything that has already arrived is handled, so that the round
+   * processes it together. Default: the round begins at once.
    */
   readonly gather?: () => Promise<void>;
 }
 
-/** The limit of large commands in flight, as a multiple of `largeCommandBytes`: 8 MiB by default. More would delay heartbeats. */
+/**
+ * The limit of large commands in flight, as a multiple of `largeCommandBytes`: 8 MiB by default. More would delay
+ * heartbeats.
+ */
 const LARGE_COMMANDS_MAX = 32;
 
 export interface LeaderSnapshot {
@@ -61,8 +64,8 @@ export interface LeaderSnapshot {
 }
 
 /**
- * A store: the peers of its regions on one disk. Ticks, messages and commands change the peers' Raft nodes immediately. One loop then processes the pending work
- * of all peers (`StoreLoop`).
+ * A store: the peers of its regions on one disk. Ticks, messages and commands change the peers' Raft nodes immediately.
+ * One loop then processes the pending work of all peers (`StoreLoop`).
  */
 export class Store {
   private readonly config: Required<StoreConfig>;
@@ -92,10 +95,19 @@ export class Store {
     const { changesRegions, hibernateTicks, snapshotChunkBytes } = this.config;
     const snapshots = new SnapshotSender(engine, transport, snapshotChunkBytes, failed);
     if (changesRegions && hibernateTicks > 0) this.hibernation = new Hibernation(this.config, { transport, random });
-    const ofPeers = { engine, transport, snapshots, observer, random, hibernation: this.hibernation, now: () => runtime.now() };
+    const ofPeers = {
+      engine,
+      transport,
+      snapshots,
+      observer,
+      random,
+      hibernation: this.hibernation,
+      now: () => runtime.now(),
+    };
     this.peers = new StorePeers({ config: this.config, ...ofPeers });
     this.largeCommands = new LargeCommands(LARGE_COMMANDS_MAX * this.config.largeCommandBytes, runtime);
-    this.joinedWrites = this.config.profile === 'production' ? new JoinedWrites((command) => this.executeNow(command)) : undefined;
+    this.joinedWrites =
+      this.config.profile === 'production' ? new JoinedWrites((command) => this.executeNow(command)) : undefined;
     this.loop = new StoreLoop(this.config, {
       engine,
       peers: this.peers,
@@ -104,7 +116,11 @@ export class Store {
       isStopped: () => this.state === 'stopped',
       failed,
     });
-    this.arrivedReads = new ArrivedReads(gather ?? (() => Promise.resolve()), (peers) => this.startReads(peers), failed);
+    this.arrivedReads = new ArrivedReads(
+      gather ?? (() => Promise.resolve()),
+      (peers) => this.startReads(peers),
+      failed,
+    );
     if (!changesRegions || scheduler === undefined) return;
     this.splitChecker = new SplitChecker(this.config, { engine, scheduler, execute, failed });
     this.reports = new SchedulerReports(this.config, {
@@ -116,7 +132,10 @@ export class Store {
     });
   }
 
-  /** Opens the disk, loads the peers on it, and starts ticking. @throws TypeKVError `DiskError`, `InvalidArgument`; DiskLost (see `bootstrap`) */
+  /**
+   * Opens the disk, loads the peers on it, and starts ticking.
+   * @throws TypeKVError `DiskError`, `InvalidArgument`; DiskLost (see `bootstrap`)
+   */
   async start(): Promise<void> {
     const { engine, runtime } = this.environment;
     await engine.open();
@@ -127,11 +146,14 @@ export class Store {
     if (this.peers.hasRemovals) await this.peers.finishRemovals(engine);
     this.state = 'running';
     for (const peer of this.peers.all()) this.peers.changed(peer);
-    // The first tick comes after a random part of the interval, so that stores that start together do not tick together.
+    // The first tick comes after a random part of the interval, so that stores that start together do not tick
+    // together.
     runtime.setTimer(runtime.random(this.config.tickMs) + 1, () => this.tick());
   }
 
-  /** Stops after the disk writes in flight. Commands that are not answered yet never are. A second call has no effect. */
+  /**
+   * Stops after the disk writes in flight. Commands that are not answered yet never are. A second call has no effect.
+   */
   async stop(): Promise<void> {
     this.state = 'stopped';
     await this.loop.ended;
@@ -157,7 +179,8 @@ export class Store {
       this.hibernation?.ticked(peer);
       this.reports?.report(peer);
       this.peers.changed(peer);
-      if (peer.ticksWithoutLeader % this.config.leaderlessTicks === this.config.leaderlessTicks - 1) this.askForRegion(peer);
+      if (peer.ticksWithoutLeader % this.config.leaderlessTicks === this.config.leaderlessTicks - 1)
+        this.askForRegion(peer);
     }
     this.loop.start();
   }
@@ -172,15 +195,18 @@ export class Store {
       for (const peer of this.hibernation.hibernating()) this.reports.reportHibernating(peer);
   }
 
-  /** The scheduler has restarted, and knows no regions. So this store reports those that it leads: clients may be waiting for them. */
+  /**
+   * The scheduler has restarted, and knows no regions. So this store reports those that it leads: clients may be
+   * waiting for them.
+   */
   schedulerRestarted(): void {
     this.reports?.repeatAll();
     if (this.state === 'running') for (const peer of this.peers.all()) this.reports?.report(peer);
   }
 
   /**
-   * The connection to another store has ended: usually its process has. So the peers that it leads need not wait for an election timeout. If the store still
-   * works, the other members hear from it, and there is no election.
+   * The connection to another store has ended: usually its process has. So the peers that it leads need not wait for an
+   * election timeout. If the store still works, the other members hear from it, and there is no election.
    */
   disconnected(storeId: number): void {
     if (this.state !== 'running' || !this.config.preVote) return;
@@ -207,8 +233,8 @@ export class Store {
   }
 
   /**
-   * Handles messages that arrived together for the peers: the next round processes all of them. A message for another store or an unknown
-   * peer is dropped.
+   * Handles messages that arrived together for the peers: the next round processes all of them. A message for another
+   * store or an unknown peer is dropped.
    */
   receive(messages: readonly RaftMessage[]): void {
     if (this.state !== 'running') return;
@@ -244,7 +270,8 @@ export class Store {
 
   private executeNow(command: RaftCmdRequest): Promise<CommandAnswer> {
     return new Promise((resolve, reject) => {
-      if (this.state !== 'running') throw new TypeKVError(this.state === 'new' ? 'NotStarted' : 'Stopped', `the store is ${this.state}`);
+      if (this.state !== 'running')
+        throw new TypeKVError(this.state === 'new' ? 'NotStarted' : 'Stopped', `the store is ${this.state}`);
       const refused = this.refuse(command);
       if (refused !== undefined) return resolve({ response: refused, reader: undefined });
       const peer = this.peers.get(command.header!.regionId)!;
@@ -252,7 +279,11 @@ export class Store {
       peer.request(command, {
         answer: (response, reader) => resolve({ response, reader }),
         outcomeUnknown: () =>
-          reject(new Unavailable('a snapshot was installed before the command was applied; it is not known whether it took effect')),
+          reject(
+            new Unavailable(
+              'a snapshot was installed before the command was applied; it is not known whether it took effect',
+            ),
+          ),
       });
       this.peers.changed(peer);
       if (this.config.readsWithoutLog) this.arrivedReads.add(peer);
@@ -269,8 +300,8 @@ export class Store {
   }
 
   /**
-   * A snapshot of a region that this store leads, without asking the other stores. Another one may lead by now: the snapshot is known to be current only when
-   * a command in its term has taken effect.
+   * A snapshot of a region that this store leads, without asking the other stores. Another one may lead by now: the
+   * snapshot is known to be current only when a command in its term has taken effect.
    *
    * @returns `undefined` if this store does not lead the region, or may not have applied all writes of earlier leaders
    */

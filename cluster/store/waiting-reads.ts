@@ -36,8 +36,9 @@ export function isRead({ requests, adminRequest }: RaftCmdRequest): boolean {
 }
 
 /**
- * The reads of a peer that do not go through the log, until they are answered (ReadIndex). They do if this peer does not lead any more, or if its leadership
- * is not confirmed within an election timeout. Then the log tells the client who leads.
+ * The reads of a peer that do not go through the log, until they are answered (ReadIndex). They do if this peer does
+ * not lead any more, or if its leadership is not confirmed within an election timeout. Then the log tells the client
+ * who leads.
  */
 export class WaitingReads {
   private arrived: Read[] = [];
@@ -84,7 +85,10 @@ export class WaitingReads {
     this.answer();
   }
 
-  /** This peer leads, and its data has every write that was acknowledged before the read. The region may have changed since the read arrived. */
+  /**
+   * This peer leads, and its data has every write that was acknowledged before the read. The region may have changed
+   * since the read arrived.
+   */
   private answerRead({ command, callback }: Read): void {
     const { term } = this.peer.raft.inspect();
     const refused = this.peer.checkApply(command);

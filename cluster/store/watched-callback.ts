@@ -23,7 +23,8 @@ export class WatchedCallback implements Callback {
   }
 
   answer(response: RaftCmdResponse, reader?: EngineSnapshot): void {
-    if (this.#proposal !== undefined && response.header?.error === undefined) this.#acknowledged(this.#proposal, reader);
+    if (this.#proposal !== undefined && response.header?.error === undefined)
+      this.#acknowledged(this.#proposal, reader);
     this.#callback.answer(response, reader);
   }
 

@@ -6,11 +6,15 @@ import { WriteKind } from '#kit/mvcc/write';
 import { type CheckSecondaryLocksRequest, CheckSecondaryLocksResponse, type LockInfo } from '#kit/wire/kvrpc';
 
 /**
- * Finds out whether a transaction with async commit has locked all of `request.keys`. If so, the response has the locks. If the transaction has
- * committed one of the keys, it has the commit timestamp. Otherwise a lock is missing: the key is rolled back, so that it cannot be locked
- * later, and the response has neither. The transaction can then not commit any more.
+ * Finds out whether a transaction with async commit has locked all of `request.keys`. If so, the response has the
+ * locks. If the transaction has committed one of the keys, it has the commit timestamp. Otherwise a lock is missing:
+ * the key is rolled back, so that it cannot be locked later, and the response has neither. The transaction can then not
+ * commit any more.
  */
-export function kvCheckSecondaryLocks(store: MvccStore, request: CheckSecondaryLocksRequest): Promise<CheckSecondaryLocksResponse> {
+export function kvCheckSecondaryLocks(
+  store: MvccStore,
+  request: CheckSecondaryLocksRequest,
+): Promise<CheckSecondaryLocksResponse> {
   const { keys, startVersion } = request;
   return store.update(startVersion, keys, async (transaction) => {
     const locks: LockInfo[] = [];

@@ -12,21 +12,26 @@ const MUTATIONS = [{ op: wire.Op.Put, key: KEY, value: bytesOf('v') }];
 async function locked(lockTtl = 9) {
   const store = await MemoryStore.started();
   const calls = transactionCalls(store.asStore());
-  await calls.kvPrewrite(wire.PrewriteRequest.create({ mutations: MUTATIONS, primaryLock: KEY, startVersion: 5n, lockTtl }));
+  await calls.kvPrewrite(
+    wire.PrewriteRequest.create({ mutations: MUTATIONS, primaryLock: KEY, startVersion: 5n, lockTtl }),
+  );
   return { store, calls };
 }
 
-test.each([0n, 4n, 5n, MAX_TIMESTAMP])('a transaction from 5 on does not commit at %s, and keeps its lock', async (commitVersion) => {
-  const { store, calls } = await locked();
-  const lock = await store.records('lock');
-  const committed = await calls.kvCommit(wire.CommitRequest.create({ startVersion: 5n, commitVersion, keys: [KEY] }));
-  expect(committed.error?.abort).toContain('transaction 5 cannot commit at');
-  if (commitVersion > 0n) {
-    const resolved = await calls.kvResolveLock(wire.ResolveLockRequest.create({ startVersion: 5n, commitVersion }));
-    expect(resolved.error?.abort).toContain('transaction 5 cannot commit at');
-  }
-  expect(await store.records()).toEqual([...lock, expect.stringContaining('transaction 5')]);
-});
+test.each([0n, 4n, 5n, MAX_TIMESTAMP])(
+  'a transaction from 5 on does not commit at %s, and keeps its lock',
+  async (commitVersion) => {
+    const { store, calls } = await locked();
+    const lock = await store.records('lock');
+    const committed = await calls.kvCommit(wire.CommitRequest.create({ startVersion: 5n, commitVersion, keys: [KEY] }));
+    expect(committed.error?.abort).toContain('transaction 5 cannot commit at');
+    if (commitVersion > 0n) {
+      const resolved = await calls.kvResolveLock(wire.ResolveLockRequest.create({ startVersion: 5n, commitVersion }));
+      expect(resolved.error?.abort).toContain('transaction 5 cannot commit at');
+    }
+    expect(await store.records()).toEqual([...lock, expect.stringContaining('transaction 5')]);
+  },
+);
 
 test('the commit timestamp 0 resolves locks by rolling back', async () => {
   const { store, calls } = await locked();
@@ -34,25 +39,37 @@ test('the commit timestamp 0 resolves locks by rolling back', async () => {
   expect(await store.records()).toEqual([expect.stringContaining('rollback')]);
 });
 
-test('no request is for a transaction that starts at the greatest timestamp: its rollback would end all later writes of the key', async () => {
-  const { store, calls } = await locked();
-  const before = await store.records();
-  const some = { startVersion: MAX_TIMESTAMP, keys: [KEY] };
-  const refused = { code: 'InvalidArgument', message: expect.stringContaining('get the start timestamp from the scheduler') };
-  await expect(calls.kvPrewrite(wire.PrewriteRequest.create({ ...some, mutations: MUTATIONS, primaryLock: KEY }))).rejects.toMatchObject(
-    refused,
-  );
-  await expect(calls.kvBatchRollback(some)).rejects.toMatchObject(refused);
-  await expect(calls.kvCheckSecondaryLocks(some)).rejects.toMatchObject(refused);
-  await expect(calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: MAX_TIMESTAMP, currentTs: 9n })).rejects.toMatchObject(refused);
-  expect(await store.records()).toEqual(before);
-});
+test(
+  'no request is for a transaction that starts at the greatest timestamp: ' +
+    'its rollback would end all later writes of the key',
+  async () => {
+    const { store, calls } = await locked();
+    const before = await store.records();
+    const some = { startVersion: MAX_TIMESTAMP, keys: [KEY] };
+    const refused = {
+      code: 'InvalidArgument',
+      message: expect.stringContaining('get the start timestamp from the scheduler'),
+    };
+    await expect(
+      calls.kvPrewrite(wire.PrewriteRequest.create({ ...some, mutations: MUTATIONS, primaryLock: KEY })),
+    ).rejects.toMatchObject(refused);
+    await expect(calls.kvBatchRollback(some)).rejects.toMatchObject(refused);
+    await expect(calls.kvCheckSecondaryLocks(some)).rejects.toMatchObject(refused);
+    await expect(
+      calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: MAX_TIMESTAMP, currentTs: 9n }),
+    ).rejects.toMatchObject(refused);
+    expect(await store.records()).toEqual(before);
+  },
+);
 
-test('a lock with the TTL 0 is a lock, and not a rollback, for a client that asks for the status of its transaction', async () => {
-  const { calls } = await locked(0);
-  const { lockTtl } = await calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: 5n, currentTs: 6n });
-  expect(lockTtl).toBeGreaterThan(0);
-});
+test(
+  'a lock with the TTL 0 is a lock, and not a rollback, for a client that asks for the status of ' + 'its transaction',
+  async () => {
+    const { calls } = await locked(0);
+    const { lockTtl } = await calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: 5n, currentTs: 6n });
+    expect(lockTtl).toBeGreaterThan(0);
+  },
+);
 
 test('a secondary key that is too long is refused: nobody could ask for its lock', async () => {
   const { calls } = await locked();

@@ -8,13 +8,16 @@ import { printTimestamp } from '#kit/timestamp';
 import type { CommitRequest, CommitResponse, KeyError, ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 /**
- * Refuses a start timestamp after which no commit is possible. The rollback of such a transaction would be the newest record of its key forever, and
- * every later write of the key would conflict with it.
+ * Refuses a start timestamp after which no commit is possible. The rollback of such a transaction would be the newest
+ * record of its key forever, and every later write of the key would conflict with it.
  * @throws TypeKVError `InvalidArgument`
  */
 export function checkStart(startVersion: bigint): void {
   if (startVersion < MAX_TIMESTAMP) return;
-  throw new TypeKVError('InvalidArgument', `a transaction cannot start at ${startVersion}: get the start timestamp from the scheduler`);
+  throw new TypeKVError(
+    'InvalidArgument',
+    `a transaction cannot start at ${startVersion}: get the start timestamp from the scheduler`,
+  );
 }
 
 /** `kvCommit`. A commit timestamp that is not after the start of the transaction is refused, with `abort`. */
@@ -29,9 +32,21 @@ export function resolveLater(store: MvccStore, request: ResolveLockRequest): Pro
   return error === undefined ? kvResolveLock(store, request) : Promise.resolve({ error });
 }
 
-/** A commit before the start would change snapshots that others have already read, and a repeated commit would not find the first one. */
-function orderError({ startVersion, commitVersion }: { startVersion: bigint; commitVersion: bigint }): KeyError | undefined {
+/**
+ * A commit before the start would change snapshots that others have already read, and a repeated commit would not find
+ * the first one.
+ */
+function orderError({
+  startVersion,
+  commitVersion,
+}: {
+  startVersion: bigint;
+  commitVersion: bigint;
+}): KeyError | undefined {
   if (commitVersion > startVersion && commitVersion < MAX_TIMESTAMP) return undefined;
   const [start, commit] = [printTimestamp(startVersion), printTimestamp(commitVersion)];
-  return aborted(`transaction ${start} cannot commit at ${commit}: get the commit timestamp from the scheduler, after the last prewrite`);
+  return aborted(
+    `transaction ${start} cannot commit at ${commit}: ` +
+      'get the commit timestamp from the scheduler, after the last prewrite',
+  );
 }

@@ -1,4 +1,7 @@
-/** Goal: garbage collection deletes exactly what no transaction from the safe point on reads. Method: random histories, read before and after. */
+/**
+ * Goal: garbage collection deletes exactly what no transaction from the safe point on reads. Method: random histories,
+ * read before and after.
+ */
 import fc from 'fast-check';
 import { kvScan } from '#labs/lab4c/scan';
 import { putValue, putWrite } from '#labs/lab4a/mvcc';
@@ -44,7 +47,10 @@ async function storeWith(histories: readonly History[]) {
   }));
   const readAt = async (version: bigint) => (await kvScan(store, ScanRequest.create({ limit: 1_000, version }))).pairs;
   /** Sends requests until the region is done. @returns how many */
-  const collect = async (safePoint: bigint, afterEach: () => Promise<void> = async () => undefined): Promise<number> => {
+  const collect = async (
+    safePoint: bigint,
+    afterEach: () => Promise<void> = async () => undefined,
+  ): Promise<number> => {
     let startKey = EMPTY_BYTES;
     for (let requests = 1; ; requests++) {
       const { nextKey } = await kvGC(store, GCRequest.create({ safePoint, startKey }));
@@ -71,7 +77,9 @@ test('on random histories, readers from the safe point on see the same as before
       const needed = before[0]!.map(({ key }) => `write of "${new TextDecoder().decode(key)}"`);
       const found = await memory.records('write');
       expect(found.filter((record) => timestampOf(record) > safePoint)).toEqual(later);
-      expect(found.filter((record) => timestampOf(record) <= safePoint).map((record) => record.split(' at ')[0])).toEqual(needed);
+      expect(
+        found.filter((record) => timestampOf(record) <= safePoint).map((record) => record.split(' at ')[0]),
+      ).toEqual(needed);
       expect(await memory.records('default')).toHaveLength(found.filter((record) => record.includes(': put')).length);
       writes.length = 0;
       await collect(safePoint);
@@ -85,16 +93,23 @@ function timestampOf(record: string): bigint {
   return BigInt(/ at (\d+):/.exec(record)![1]!);
 }
 
-test('many versions of a key are deleted in several requests, and readers see the same after each of them', async () => {
-  const versions = Array.from({ length: 1_500 }, () => WriteKind.Put);
-  const { memory, readAt, collect, writes } = await storeWith([[...versions, WriteKind.Delete], versions, [WriteKind.Put]]);
-  const before = await readAt(20_000n);
-  expect(before).toHaveLength(2);
-  const requests = await collect(20_000n, async () => expect(await readAt(20_000n)).toEqual(before));
-  expect(requests).toBeGreaterThan(3);
-  expect(Math.max(...writes)).toBeLessThanOrEqual(2_000);
-  expect(await memory.records('write')).toHaveLength(2);
-});
+test(
+  'many versions of a key are deleted in several requests, and readers see the same after ' + 'each of them',
+  async () => {
+    const versions = Array.from({ length: 1_500 }, () => WriteKind.Put);
+    const { memory, readAt, collect, writes } = await storeWith([
+      [...versions, WriteKind.Delete],
+      versions,
+      [WriteKind.Put],
+    ]);
+    const before = await readAt(20_000n);
+    expect(before).toHaveLength(2);
+    const requests = await collect(20_000n, async () => expect(await readAt(20_000n)).toEqual(before));
+    expect(requests).toBeGreaterThan(3);
+    expect(Math.max(...writes)).toBeLessThanOrEqual(2_000);
+    expect(await memory.records('write')).toHaveLength(2);
+  },
+);
 
 test('a region with many keys is done in several requests, also if there is nothing to delete', async () => {
   const { collect, writes } = await storeWith(Array.from({ length: 12_000 }, () => [WriteKind.Put]));

@@ -4,22 +4,27 @@ import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type CommittedWrite, WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { type GCRequest, GCResponse } from '#kit/wire/kvrpc';
 
-/** A request does not read or delete more records than this, so that it takes a short time and its batch fits into a message. */
+/**
+ * A request does not read or delete more records than this, so that it takes a short time and its batch fits into a
+ * message.
+ */
 const READS_MAX = 10_000;
 const DELETES_MAX = 1_000;
 
 /**
- * Deletes versions in the region that no transaction with a start timestamp of `request.safePoint` or later reads, from `request.startKey` on. Of
- * each key, the newest version up to the safe point stays, unless it is a delete. The response says where the next request begins.
+ * Deletes versions in the region that no transaction with a start timestamp of `request.safePoint` or later reads, from
+ * `request.startKey` on. Of each key, the newest version up to the safe point stays, unless it is a delete. The
+ * response says where the next request begins.
  *
- * The caller makes sure that no transaction with an earlier start timestamp exists any more: it has resolved their locks, and their clients
- * have given up. Such a transaction would miss versions, and conflicts with them.
+ * The caller makes sure that no transaction with an earlier start timestamp exists any more: it has resolved their
+ * locks, and their clients have given up. Such a transaction would miss versions, and conflicts with them.
  */
 export async function kvGC(store: MvccStore, { safePoint, startKey }: GCRequest): Promise<GCResponse> {
   const { keys, nextKey } = await store.read(safePoint, (transaction) => findGarbage(transaction, startKey));
   if (keys.length === 0) return GCResponse.create({ nextKey });
   return store.update(safePoint, keys, async (transaction) => {
-    for (const key of keys) if (!(await deleteGarbage(transaction, key))) return GCResponse.create({ nextKey: lockKey(key) });
+    for (const key of keys)
+      if (!(await deleteGarbage(transaction, key))) return GCResponse.create({ nextKey: lockKey(key) });
     return GCResponse.create({ nextKey });
   });
 }
@@ -55,7 +60,8 @@ async function findGarbage({ reader, startTimestamp: safePoint }: MvccTransactio
         isGarbage = garbageFilter(safePoint);
       }
       reads++;
-      if (isGarbage({ ...decodeWrite(record.value), commitTimestamp: timestamp }) && keys.at(-1) !== current) keys.push(current);
+      if (isGarbage({ ...decodeWrite(record.value), commitTimestamp: timestamp }) && keys.at(-1) !== current)
+        keys.push(current);
     }
     return { keys, nextKey: EMPTY_BYTES };
   } finally {
@@ -77,7 +83,10 @@ async function deleteGarbage(transaction: MvccTransaction, key: Uint8Array): Pro
 }
 
 /** The newest first. */
-async function garbageOf({ reader, startTimestamp: safePoint }: MvccTransaction, key: Uint8Array): Promise<CommittedWrite[]> {
+async function garbageOf(
+  { reader, startTimestamp: safePoint }: MvccTransaction,
+  key: Uint8Array,
+): Promise<CommittedWrite[]> {
   const records = reader.iterator('write', versionRange(key, { newest: safePoint }));
   const isGarbage = garbageFilter(safePoint);
   const garbage: CommittedWrite[] = [];

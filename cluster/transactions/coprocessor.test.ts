@@ -1,4 +1,7 @@
-/** Goal: a coprocessor sees what a scan sees, of its own keys only. Method: one that lists the entries, on regions in memory. */
+/**
+ * Goal: a coprocessor sees what a scan sees, of its own keys only. Method: one that lists the entries, on regions in
+ * memory.
+ */
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { BoundedRange } from '#cluster/client/transactions/snapshot-reads';
@@ -52,11 +55,19 @@ test('each region computes its part of the ranges, as of the start of the transa
     const transaction = await client.begin();
     await client.run(async (later) => later.put(bytesOf('b'), bytesOf('2')));
     expect(await listed(transaction, [range('b', 'z')])).toEqual(['b=1 c=1', 'd=1 e=1 f=1', 'm=1 n=1']);
-    expect(await listed(transaction, [range('a', 'b'), range('c', 'e'), range('n', 'o')])).toEqual(['a=1 c=1', 'd=1', 'n=1']);
+    expect(await listed(transaction, [range('a', 'b'), range('c', 'e'), range('n', 'o')])).toEqual([
+      'a=1 c=1',
+      'd=1',
+      'n=1',
+    ]);
     expect(await listed(transaction, [range('a', 'e')], { maxRows: 2 })).toEqual(['a=1 b=1', 'c=1', 'd=1']);
     const back = { isDescending: true };
     expect(await listed(transaction, [range('b', 'z')], back)).toEqual(['n=1 m=1', 'f=1 e=1 d=1', 'c=1 b=1']);
-    expect(await listed(transaction, [range('a', 'b'), range('c', 'm'), range('n', 'o')], back)).toEqual(['n=1', 'f=1 e=1 d=1', 'c=1 a=1']);
+    expect(await listed(transaction, [range('a', 'b'), range('c', 'm'), range('n', 'o')], back)).toEqual([
+      'n=1',
+      'f=1 e=1 d=1',
+      'c=1 a=1',
+    ]);
     expect(await listed(transaction, [range('a', 'e')], { ...back, maxRows: 2 })).toEqual(['d=1', 'c=1 b=1', 'a=1']);
     expect(await listed(await client.begin(), [range('b', 'c')])).toEqual(['b=2']);
     expect(await transaction.byRegion([range('a', 'e'), range('x', 'z')])).toEqual([

@@ -24,7 +24,8 @@ export interface Computed {
 }
 
 /**
- * Computes something from the entries of a region at the store that has them. A store does not know what: the program that starts the store supplies it.
+ * Computes something from the entries of a region at the store that has them. A store does not know what: the program
+ * that starts the store supplies it.
  */
 export interface Coprocessor {
   /** The prefix of its keys on the stores. `compute` sees them without it: see `TransactionOptions.keyPrefix`. */
@@ -40,10 +41,16 @@ class LockMet extends Error {
   }
 }
 
-/** A request reads about so many keys at most, so that it never takes long. Deleted ones count, too: there can be many of them in a row. */
+/**
+ * A request reads about so many keys at most, so that it never takes long. Deleted ones count, too: there can be many
+ * of them in a row.
+ */
 const KEYS_MAX = 16_384;
 
-/** Calls the coprocessor with the entries of all ranges, as of one snapshot. At the first lock, it ends, and the response has only the lock. */
+/**
+ * Calls the coprocessor with the entries of all ranges, as of one snapshot. At the first lock, it ends, and the
+ * response has only the lock.
+ */
 export function compute(store: MvccStore, request: ComputeRequest, coprocessor: Coprocessor): Promise<ComputeResponse> {
   const { data, startTs, pagingSize, isDescending } = request;
   const keys = new KeySpace(coprocessor.keyPrefix);
@@ -97,7 +104,8 @@ async function listEntries({ entries, maxRows }: Computation): Promise<Computed>
     for (const entry of batch) {
       pairs.push(entry);
       bytes += entry.value.length;
-      if (pairs.length === limit || bytes >= LISTED_BYTES_MAX) return { data: ScanResponse.encode({ pairs }).finish(), last: entry.key };
+      if (pairs.length === limit || bytes >= LISTED_BYTES_MAX)
+        return { data: ScanResponse.encode({ pairs }).finish(), last: entry.key };
     }
   return { data: ScanResponse.encode({ pairs }).finish() };
 }

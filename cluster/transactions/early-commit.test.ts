@@ -1,4 +1,7 @@
-/** Goal: a store answers with a commit timestamp only if it has decided on one. Method: prewrites on one store in memory; a scripted scheduler. */
+/**
+ * Goal: a store answers with a commit timestamp only if it has decided on one. Method: prewrites on one store in
+ * memory; a scripted scheduler.
+ */
 import { TypeKVError } from '#kit/errors';
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';

@@ -19,19 +19,22 @@ export interface EarlyCommitEnvironment {
 }
 
 /**
- * A prewrite that also decides on a commit timestamp, so that the transaction needs no second phase. It is the prewrite of lab4b, whose locks
- * are changed before they are written:
+ * A prewrite that also decides on a commit timestamp, so that the transaction needs no second phase. It is the prewrite
+ * of lab4b, whose locks are changed before they are written:
  *
- * - **One-phase commit** (`tryOnePc`), if all keys of the transaction are in the request: commits take the place of the locks.
+ * - **One-phase commit** (`tryOnePc`), if all keys of the transaction are in the request: commits take the place of the
+ *   locks.
  * - **Async commit** (`useAsyncCommit`): each lock gets a minimum for the commit timestamp.
  *
- * If that is not possible, the locks stay as they are, and the response has the timestamp 0: the client must commit in two phases. This happens if the
- * scheduler gives no timestamp after the start of the transaction, or if an earlier attempt has left a lock without a minimum.
+ * If that is not possible, the locks stay as they are, and the response has the timestamp 0: the client must commit in
+ * two phases. This happens if the scheduler gives no timestamp after the start of the transaction, or if an earlier
+ * attempt has left a lock without a minimum.
  *
- * Why may a store choose the timestamp? It must be greater than that of every read that did not see the write. The timestamp is allocated
- * after the barrier was closed. So a read with a greater timestamp starts later, waits at the barrier, and then sees the lock or the write. Another
- * store could answer such a read only as a later leader. But the batch is written in the term of the snapshot, so it is before the reads of a
- * later leader in the log, or it has no effect.
+ * Why may a store choose the timestamp? It must be greater than that of every read that did not see the write. The
+ * timestamp is allocated after the barrier was closed. So a read with a greater timestamp starts later, waits at the
+ * barrier, and then sees the lock or the write. Another store could answer such a read only as a later leader. But the
+ * batch is written in the term of the snapshot, so it is before the reads of a later leader in the log, or it has no
+ * effect.
  */
 export async function kvPrewriteEarly(
   store: MvccStore,
@@ -39,7 +42,8 @@ export async function kvPrewriteEarly(
   { timestamp, barrier }: EarlyCommitEnvironment,
 ): Promise<PrewriteResponse> {
   const open = barrier.close(request.mutations.map(({ key }) => key));
-  // The keys are checked meanwhile. If another transaction writes one of them after the start of this one, this one cannot commit: so the order is right.
+  // The keys are checked meanwhile. If another transaction writes one of them after the start of this one, this one
+  // cannot commit: so the order is right.
   const allocated = timestampAfter(request.startVersion, timestamp);
   allocated.catch(() => undefined);
   const allocate = (): Promise<bigint> => allocated;
@@ -87,7 +91,11 @@ function responseAt({ tryOnePc }: PrewriteRequest, timestamp: bigint): PrewriteR
 }
 
 /** Changes the locks in the batch. @returns the timestamp of the response */
-type Decide = (transaction: MvccTransaction, request: PrewriteRequest, allocate: () => Promise<bigint>) => Promise<bigint>;
+type Decide = (
+  transaction: MvccTransaction,
+  request: PrewriteRequest,
+  allocate: () => Promise<bigint>,
+) => Promise<bigint>;
 
 /** Commits take the place of the locks. */
 const commitNow: Decide = async (transaction, request, allocate) => {
@@ -96,16 +104,24 @@ const commitNow: Decide = async (transaction, request, allocate) => {
   if (commitTimestamp === 0n) return 0n;
   for (const operation of batch.splice(0)) {
     if (isLock(operation))
-      putWrite(transaction, decodeUserKey(operation.key), commitTimestamp, { kind: decodeLock(operation.value).kind, startTimestamp });
+      putWrite(transaction, decodeUserKey(operation.key), commitTimestamp, {
+        kind: decodeLock(operation.value).kind,
+        startTimestamp,
+      });
     else batch.push(operation);
   }
   return commitTimestamp;
 };
 
-/** Adds the fields of async commit to the locks. @returns the greatest minimum of the keys. Those of a repeated request have theirs already */
+/**
+ * Adds the fields of async commit to the locks.
+ * @returns the greatest minimum of the keys. Those of a repeated request have theirs already
+ */
 const setMinimum: Decide = async (transaction, request, allocate) => {
   const { batch } = transaction;
-  const minima = (await locksBefore(transaction, request)).map(({ asyncCommit }) => asyncCommit?.minCommitTimestamp ?? 0n);
+  const minima = (await locksBefore(transaction, request)).map(
+    ({ asyncCommit }) => asyncCommit?.minCommitTimestamp ?? 0n,
+  );
   if (batch.some(isLock)) minima.push(minima.includes(0n) ? 0n : await allocate());
   if (minima.includes(0n)) return 0n;
   const minCommitTimestamp = minima.at(-1)!;

@@ -22,7 +22,8 @@ export interface ReadPart {
 }
 
 /**
- * What a transaction sees of a range in one region, part by part. A part can be empty. A key that is locked has the error instead of a value, as with `kvScan`.
+ * What a transaction sees of a range in one region, part by part. A part can be empty. A key that is locked has the
+ * error instead of a value, as with `kvScan`.
  * @param isDescending whether the last key comes first
  */
 export async function* entriesOfRegion(
@@ -41,7 +42,11 @@ export async function* entriesOfRegion(
   }
 }
 
-function divide({ start, end }: Required<KeyRange>, at: Uint8Array, isDescending: boolean): [Required<KeyRange>, Required<KeyRange>] {
+function divide(
+  { start, end }: Required<KeyRange>,
+  at: Uint8Array,
+  isDescending: boolean,
+): [Required<KeyRange>, Required<KeyRange>] {
   const [before, after] = [
     { start, end: at },
     { start: at, end },
@@ -50,8 +55,9 @@ function divide({ start, end }: Required<KeyRange>, at: Uint8Array, isDescending
 }
 
 /**
- * Where the range is divided, so that its first part has `keys` keys with versions, whether they are deleted or not. Without this limit, a request could pass any
- * number of deleted keys to find one that is not. @returns `undefined` if the range has fewer
+ * Where the range is divided, so that its first part has `keys` keys with versions, whether they are deleted or not.
+ * Without this limit, a request could pass any number of deleted keys to find one that is not. @returns `undefined` if
+ * the range has fewer
  */
 async function boundaryAfter(
   { reader }: MvccTransaction,
@@ -68,7 +74,9 @@ async function boundaryAfter(
     const userKey = decodeUserKey(version.key);
     const boundary = isDescending ? userKey : nextUserKey(userKey);
     if (count === keys) return boundary;
-    range = isDescending ? { start: range.start, end: lockKey(boundary) } : { start: lockKey(boundary), end: range.end };
+    range = isDescending
+      ? { start: range.start, end: lockKey(boundary) }
+      : { start: lockKey(boundary), end: range.end };
   }
 }
 

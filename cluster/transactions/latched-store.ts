@@ -12,12 +12,13 @@ export interface OpenRegion {
   /** A snapshot. The receiver closes it. */
   readonly reader: StorageReader;
   /**
-   * Writes a batch, all or nothing. Completes when it is durable. Fails if the region could have been changed since the snapshot by a request that does
-   * not use the same latches.
+   * Writes a batch, all or nothing. Completes when it is durable. Fails if the region could have been changed since the
+   * snapshot by a request that does not use the same latches.
    */
   write(batch: WriteBatch): Promise<void>;
   /**
-   * Asks whether the snapshot was current. Only if that is not known yet. Called for a request that writes nothing: if it fails, the answer could be wrong.
+   * Asks whether the snapshot was current. Only if that is not known yet. Called for a request that writes nothing: if
+   * it fails, the answer could be wrong.
    */
   readonly confirm?: (() => Promise<void>) | undefined;
 }
@@ -35,7 +36,10 @@ export class LatchedStore implements MvccStore {
     this.#open = open;
   }
 
-  async read<Response>(startTimestamp: bigint, request: (transaction: MvccTransaction) => Promise<Response>): Promise<Response> {
+  async read<Response>(
+    startTimestamp: bigint,
+    request: (transaction: MvccTransaction) => Promise<Response>,
+  ): Promise<Response> {
     const region = await this.#open('read');
     // The others are asked after the snapshot was taken. So it is current if they agree, and can be read meanwhile.
     const [{ response }] = await Promise.all([this.#run(region, startTimestamp, [], request), region.confirm?.()]);
@@ -76,14 +80,21 @@ export class LatchedStore implements MvccStore {
   }
 }
 
-/** @throws TypeKVError `InvalidArgument` if the batch changes a key without its latch: another request could change it too */
+/**
+ * @throws TypeKVError `InvalidArgument` if the batch changes a key without its latch: another request could change it
+ *   too
+ */
 function checkLatched(batch: WriteBatch, keys: readonly Uint8Array[]): void {
   const latched = new Set(keys.map(toHex));
   for (const { cf, key } of batch) {
     const userKey = decodeUserKey(key);
     if (latched.has(toHex(userKey))) continue;
-    const advice = keys.length === 0 ? 'read() is for requests that only read' : 'it must be among the keys given to update()';
-    throw new TypeKVError('InvalidArgument', `a request writes ${cf}/${printBytes(userKey)} without the latch of this key: ${advice}`);
+    const advice =
+      keys.length === 0 ? 'read() is for requests that only read' : 'it must be among the keys given to update()';
+    throw new TypeKVError(
+      'InvalidArgument',
+      `a request writes ${cf}/${printBytes(userKey)} without the latch of this key: ${advice}`,
+    );
   }
 }
 

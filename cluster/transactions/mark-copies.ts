@@ -34,8 +34,8 @@ function markedWrite<Put extends { readonly value: Uint8Array }>(put: Put, origi
 }
 
 /**
- * Lets the mark of a lock pass to the record that takes its place. The requests of lab4 do not know the mark. They read the lock before they commit it, so no
- * further read is necessary.
+ * Lets the mark of a lock pass to the record that takes its place. The requests of lab4 do not know the mark. They read
+ * the lock before they commit it, so no further read is necessary.
  */
 export function keepMarks(region: OpenRegion): OpenRegion {
   const marks = new Map<string, Lock>();
@@ -59,7 +59,10 @@ function withMarks(batch: WriteBatch, marks: ReadonlyMap<string, Lock>): WriteBa
 }
 
 /** The results are the promises of the reader, so that nothing waits longer. */
-function observedLocks(reader: StorageReader, see: (key: Uint8Array, value: Uint8Array | undefined) => void): StorageReader {
+function observedLocks(
+  reader: StorageReader,
+  see: (key: Uint8Array, value: Uint8Array | undefined) => void,
+): StorageReader {
   const ignore = (): void => undefined;
   return {
     get(cf, key) {

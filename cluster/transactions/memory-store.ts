@@ -13,7 +13,10 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
-/** Implements the methods of `Store` that its services use, without replication: a command takes effect at once. For tests and simulations. */
+/**
+ * Implements the methods of `Store` that its services use, without replication: a command takes effect at once. For
+ * tests and simulations.
+ */
 export class MemoryStore {
   readonly engine = new MemEngine();
   /** In ascending order of keys. */
@@ -54,7 +57,10 @@ export class MemoryStore {
     if (error !== undefined) return { response: refusal(this.term, error), reader: undefined };
     if (term !== 0 && term < this.term) return { response: refusal(this.term, staleCommand()), reader: undefined };
     if (command.requests[0]?.cmdType === CmdType.Snap)
-      return { response: success(this.term, [{ cmdType: CmdType.Snap, snap: { region } }]), reader: this.engine.snapshot() };
+      return {
+        response: success(this.term, [{ cmdType: CmdType.Snap, snap: { region } }]),
+        reader: this.engine.snapshot(),
+      };
     const batch = command.requests.flatMap(({ put, delete: remove }) => [
       ...(put === undefined ? [] : [{ type: 'put' as const, ...put }]),
       ...(remove === undefined ? [] : [{ type: 'delete' as const, ...remove }]),

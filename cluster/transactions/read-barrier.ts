@@ -2,8 +2,8 @@ import { toHex } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 
 /**
- * Makes reads wait while a prewrite decides on a commit timestamp. A read that comes meanwhile can have a later timestamp, and must then see the
- * lock or the write.
+ * Makes reads wait while a prewrite decides on a commit timestamp. A read that comes meanwhile can have a later
+ * timestamp, and must then see the lock or the write.
  */
 export class ReadBarrier {
   private readonly closed = new Set<{ readonly keys: ReadonlySet<string>; readonly opened: Promise<void> }>();

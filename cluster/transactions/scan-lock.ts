@@ -5,8 +5,8 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import { type LockInfo, type ScanLockRequest, ScanLockResponse } from '#kit/wire/kvrpc';
 
 /**
- * Returns the first `request.limit` locks of the region from `request.startKey` on whose transactions started at `request.maxVersion` or
- * before. The limit 0 means no limit, and an empty `request.endKey` no end.
+ * Returns the first `request.limit` locks of the region from `request.startKey` on whose transactions started at
+ * `request.maxVersion` or before. The limit 0 means no limit, and an empty `request.endKey` no end.
  */
 export function kvScanLock(store: MvccStore, request: ScanLockRequest): Promise<ScanLockResponse> {
   const { maxVersion, startKey, endKey, limit } = request;

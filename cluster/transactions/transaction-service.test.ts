@@ -1,4 +1,7 @@
-/** Goal: the requests of transactions on a replicated region are all or nothing, also if the region changes while a request runs. */
+/**
+ * Goal: the requests of transactions on a replicated region are all or nothing, also if the region changes while a
+ * request runs.
+ */
 import { bytesOf, textOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES, MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
 import { Unavailable } from '#kit/unavailable';
@@ -19,8 +22,19 @@ async function started(
 }
 
 function prewriteOf(keys: readonly (string | Uint8Array)[], some: Partial<PrewriteRequest> = {}): PrewriteRequest {
-  const mutations = keys.map((key) => ({ op: Op.Put, key: typeof key === 'string' ? bytesOf(key) : key, value: bytesOf('v') }));
-  return PrewriteRequest.create({ context: CONTEXT, mutations, primaryLock: mutations[0]!.key, startVersion: 5n, lockTtl: 9, ...some });
+  const mutations = keys.map((key) => ({
+    op: Op.Put,
+    key: typeof key === 'string' ? bytesOf(key) : key,
+    value: bytesOf('v'),
+  }));
+  return PrewriteRequest.create({
+    context: CONTEXT,
+    mutations,
+    primaryLock: mutations[0]!.key,
+    startVersion: 5n,
+    lockTtl: 9,
+    ...some,
+  });
 }
 
 function isWrite({ requests }: RaftCmdRequest): boolean {
@@ -31,16 +45,22 @@ test('the response comes with the write in the log, and reads see it', async () 
   const { store, calls } = await started();
   expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
   expect(
-    await calls.kvCommit(CommitRequest.create({ context: CONTEXT, startVersion: 5n, commitVersion: 6n, keys: [bytesOf('a')] })),
+    await calls.kvCommit(
+      CommitRequest.create({ context: CONTEXT, startVersion: 5n, commitVersion: 6n, keys: [bytesOf('a')] }),
+    ),
   ).toEqual({});
-  expect((await calls.kvGet(GetRequest.create({ context: CONTEXT, key: bytesOf('a'), version: 6n }))).value).toEqual(bytesOf('v'));
+  expect((await calls.kvGet(GetRequest.create({ context: CONTEXT, key: bytesOf('a'), version: 6n }))).value).toEqual(
+    bytesOf('v'),
+  );
   expect(store.commands.map(isWrite)).toEqual([false, true, false, true, false]);
 });
 
 test('a scan ends before its end key', async () => {
   const { calls } = await started();
   await calls.kvPrewrite(prewriteOf(['a', 'b', 'c']));
-  await calls.kvCommit(CommitRequest.create({ context: CONTEXT, startVersion: 5n, commitVersion: 6n, keys: ['a', 'b', 'c'].map(bytesOf) }));
+  await calls.kvCommit(
+    CommitRequest.create({ context: CONTEXT, startVersion: 5n, commitVersion: 6n, keys: ['a', 'b', 'c'].map(bytesOf) }),
+  );
   const found = async (endKey?: Uint8Array) => {
     const { pairs } = await calls.kvScan(ScanRequest.create({ context: CONTEXT, limit: 9, version: 6n, endKey }));
     return pairs.map(({ key }) => textOf(key)).join('');
@@ -48,12 +68,15 @@ test('a scan ends before its end key', async () => {
   expect([await found(), await found(bytesOf('c')), await found(bytesOf('a'))]).toEqual(['abc', 'ab', '']);
 });
 
-test('if another store has led the region between snapshot and write, the request is refused and writes nothing', async () => {
-  const { store, calls } = await started();
-  store.before = (command) => void (isWrite(command) && store.term++);
-  expect((await calls.kvPrewrite(prewriteOf(['a']))).regionError?.staleCommand).toBeDefined();
-  expect(await store.records()).toEqual([]);
-});
+test(
+  'if another store has led the region between snapshot and write, the request is refused and ' + 'writes nothing',
+  async () => {
+    const { store, calls } = await started();
+    store.before = (command) => void (isWrite(command) && store.term++);
+    expect((await calls.kvPrewrite(prewriteOf(['a']))).regionError?.staleCommand).toBeDefined();
+    expect(await store.records()).toEqual([]);
+  },
+);
 
 describe('with local reads', () => {
   const local = () => started([], { profile: 'production' });
@@ -71,13 +94,16 @@ describe('with local reads', () => {
     expect(store.commands.map(isWrite)).toEqual([true, false]);
   });
 
-  test.each(['writes', 'finds a conflict'])('a request that %s is refused if another store has led the region since', async (what) => {
-    const { store, calls } = await local();
-    if (what === 'finds a conflict') await calls.kvPrewrite(prewriteOf(['a']));
-    store.before = () => void store.term++;
-    const { errors, regionError } = await calls.kvPrewrite(prewriteOf(['a'], { startVersion: 7n }));
-    expect([errors, regionError?.staleCommand]).toEqual([[], {}]);
-  });
+  test.each(['writes', 'finds a conflict'])(
+    'a request that %s is refused if another store has led the region since',
+    async (what) => {
+      const { store, calls } = await local();
+      if (what === 'finds a conflict') await calls.kvPrewrite(prewriteOf(['a']));
+      store.before = () => void store.term++;
+      const { errors, regionError } = await calls.kvPrewrite(prewriteOf(['a'], { startVersion: 7n }));
+      expect([errors, regionError?.staleCommand]).toEqual([[], {}]);
+    },
+  );
 
   test('a read is refused if another store has led the region since its snapshot', async () => {
     const { store, calls } = await local();
@@ -96,53 +122,71 @@ test('if the region was split between snapshot and write, the request is refused
   expect(await store.records()).toEqual([]);
 });
 
-test('an error of the region is a response of every method, and a later request for the same keys is served', async () => {
-  const { store, calls } = await started();
-  const request = {
-    ...{ context: { ...CONTEXT, regionId: 9 }, key: bytesOf('a'), keys: [bytesOf('a')], startKey: bytesOf('a'), endKey: bytesOf('') },
-    ...{
-      primaryKey: bytesOf('a'),
-      primaryLock: bytesOf('a'),
-      mutations: prewriteOf(['a']).mutations,
-      secondaries: [],
-      limit: 9,
-      lockTtl: 1,
-      adviseLockTtl: 1,
-    },
-    ...{ version: 5n, startVersion: 5n, commitVersion: 6n, lockTs: 5n, currentTs: 5n, maxVersion: 5n, safePoint: 5n },
-  };
-  for (const call of Object.values(calls) as ((request: object) => Promise<object>)[])
-    expect(await call(request)).toMatchObject({ regionError: { regionNotFound: { regionId: 9 } } });
-  expect(await store.records()).toEqual([]);
-  expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
-});
+test(
+  'an error of the region is a response of every method, and a later request for the same ' + 'keys is served',
+  async () => {
+    const { store, calls } = await started();
+    const request = {
+      ...{
+        context: { ...CONTEXT, regionId: 9 },
+        key: bytesOf('a'),
+        keys: [bytesOf('a')],
+        startKey: bytesOf('a'),
+        endKey: bytesOf(''),
+      },
+      ...{
+        primaryKey: bytesOf('a'),
+        primaryLock: bytesOf('a'),
+        mutations: prewriteOf(['a']).mutations,
+        secondaries: [],
+        limit: 9,
+        lockTtl: 1,
+        adviseLockTtl: 1,
+      },
+      ...{ version: 5n, startVersion: 5n, commitVersion: 6n, lockTs: 5n, currentTs: 5n, maxVersion: 5n, safePoint: 5n },
+    };
+    for (const call of Object.values(calls) as ((request: object) => Promise<object>)[])
+      expect(await call(request)).toMatchObject({ regionError: { regionNotFound: { regionId: 9 } } });
+    expect(await store.records()).toEqual([]);
+    expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
+  },
+);
 
-test('if it is not known whether a write took effect, the request does not answer, and releases its latches', async () => {
-  const { store, calls } = await started();
-  store.before = (command) => {
-    if (isWrite(command)) throw new Unavailable('a snapshot came instead');
-  };
-  await expect(calls.kvPrewrite(prewriteOf(['a']))).rejects.toThrow(Unavailable);
-  store.before = () => undefined;
-  expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
-});
+test(
+  'if it is not known whether a write took effect, the request does not answer, and ' + 'releases its latches',
+  async () => {
+    const { store, calls } = await started();
+    store.before = (command) => {
+      if (isWrite(command)) throw new Unavailable('a snapshot came instead');
+    };
+    await expect(calls.kvPrewrite(prewriteOf(['a']))).rejects.toThrow(Unavailable);
+    store.before = () => undefined;
+    expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
+  },
+);
 
-test('a key or a primary key that is too long is refused before anything is read; the longest one can be written, read and scanned', async () => {
-  const { store, calls } = await started();
-  const longest = new Uint8Array(MAX_TRANSACTION_KEY_BYTES).fill(255);
-  const tooLong = new Uint8Array(MAX_TRANSACTION_KEY_BYTES + 1);
-  const refused = { code: 'KeyTooLarge', message: 'a key has 3632 bytes; the most in a transaction is 3631' };
-  await expect(calls.kvPrewrite(prewriteOf(['a', tooLong]))).rejects.toMatchObject(refused);
-  // Nobody could ask for the status of such a transaction: its locks would stay forever.
-  await expect(calls.kvPrewrite(prewriteOf(['a'], { primaryLock: tooLong }))).rejects.toMatchObject(refused);
-  await expect(calls.kvGet(GetRequest.create({ key: tooLong }))).rejects.toMatchObject(refused);
-  expect(store.commands).toEqual([]);
-  await calls.kvPrewrite(prewriteOf([longest]));
-  await calls.kvCommit(CommitRequest.create({ startVersion: 5n, commitVersion: 6n, keys: [longest] }));
-  expect((await calls.kvScan(ScanRequest.create({ startKey: longest, limit: 9, version: 7n }))).pairs).toHaveLength(1);
-  const next = Uint8Array.of(...longest, 0);
-  expect((await calls.kvScan(ScanRequest.create({ startKey: next, limit: 9, version: 7n }))).pairs).toEqual([]);
-});
+test(
+  'a key or a primary key that is too long is refused before anything is read; ' +
+    'the longest one can be written, read and scanned',
+  async () => {
+    const { store, calls } = await started();
+    const longest = new Uint8Array(MAX_TRANSACTION_KEY_BYTES).fill(255);
+    const tooLong = new Uint8Array(MAX_TRANSACTION_KEY_BYTES + 1);
+    const refused = { code: 'KeyTooLarge', message: 'a key has 3632 bytes; the most in a transaction is 3631' };
+    await expect(calls.kvPrewrite(prewriteOf(['a', tooLong]))).rejects.toMatchObject(refused);
+    // Nobody could ask for the status of such a transaction: its locks would stay forever.
+    await expect(calls.kvPrewrite(prewriteOf(['a'], { primaryLock: tooLong }))).rejects.toMatchObject(refused);
+    await expect(calls.kvGet(GetRequest.create({ key: tooLong }))).rejects.toMatchObject(refused);
+    expect(store.commands).toEqual([]);
+    await calls.kvPrewrite(prewriteOf([longest]));
+    await calls.kvCommit(CommitRequest.create({ startVersion: 5n, commitVersion: 6n, keys: [longest] }));
+    expect((await calls.kvScan(ScanRequest.create({ startKey: longest, limit: 9, version: 7n }))).pairs).toHaveLength(
+      1,
+    );
+    const next = Uint8Array.of(...longest, 0);
+    expect((await calls.kvScan(ScanRequest.create({ startKey: next, limit: 9, version: 7n }))).pairs).toEqual([]);
+  },
+);
 
 test('a request without a context goes to the region of its first key', async () => {
   const { store, calls } = await started(['m']);
@@ -150,7 +194,9 @@ test('a request without a context goes to the region of its first key', async ()
   await calls.kvScan(ScanRequest.create({ startKey: bytesOf('n'), limit: 1 }));
   await calls.kvScan(ScanRequest.create({ limit: 1 }));
   expect(store.commands.map(({ header }) => header!.regionId)).toEqual([2, 2, 2, 1]);
-  expect((await calls.kvPrewrite(prewriteOf(['a', 'z'], { context: undefined }))).regionError?.keyNotInRegion?.key).toBeDefined();
+  expect(
+    (await calls.kvPrewrite(prewriteOf(['a', 'z'], { context: undefined }))).regionError?.keyNotInRegion?.key,
+  ).toBeDefined();
 });
 
 test('a request whose writes do not fit into a message between stores is refused, and writes nothing', async () => {

@@ -19,7 +19,14 @@ import type { StorageReader } from '#kit/storage';
 import { RegionRefusal } from '#kit/store/region-errors';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import type { ComputeRequest, ComputeResponse } from '#kit/wire/coprocessor';
-import type { GetRequest, GetResponse, PrewriteRequest, PrewriteResponse, ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
+import type {
+  GetRequest,
+  GetResponse,
+  PrewriteRequest,
+  PrewriteResponse,
+  ScanRequest,
+  ScanResponse,
+} from '#kit/wire/kvrpc';
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 import { kvCheckSecondaryLocks } from './check-secondary-locks';
@@ -49,11 +56,14 @@ export interface TransactionServiceOptions {
   /** Before this key there can be raw data. Default: there are none. */
   readonly rawEnd?: Uint8Array;
   /**
-   * In the production profile, a request with many keys reads ahead, and a read runs while the other stores confirm that this one still leads.
-   * Default `course`.
+   * In the production profile, a request with many keys reads ahead, and a read runs while the other stores confirm
+   * that this one still leads. Default `course`.
    */
   readonly profile?: Profile;
-  /** Whether an update reads the data of this store instead of a snapshot through the log. Default: only in the production profile. */
+  /**
+   * Whether an update reads the data of this store instead of a snapshot through the log. Default: only in the
+   * production profile.
+   */
   readonly readsLocally?: boolean;
   /** Default: none. Then the store does not have the method `coprocessor`. */
   readonly coprocessor?: Coprocessor;
@@ -80,15 +90,32 @@ const HANDLERS = {
   kvGet: { handle: get, keysOf: ({ key }) => [key] } satisfies Handler<'kvGet'>,
   kvPrewrite: {
     handle: prewrite,
-    keysOf: ({ mutations, primaryLock, secondaries }) => [...mutations.map(({ key }) => key), primaryLock, ...secondaries],
+    keysOf: ({ mutations, primaryLock, secondaries }) => [
+      ...mutations.map(({ key }) => key),
+      primaryLock,
+      ...secondaries,
+    ],
   } satisfies Handler<'kvPrewrite'>,
   kvCommit: { handle: commitLater, keysOf: ({ keys }) => keys } satisfies Handler<'kvCommit'>,
-  kvScan: { handle: scan, startOf: ({ startKey }) => startKey, endOf: ({ endKey }) => endKey } satisfies Handler<'kvScan'>,
-  kvCheckTxnStatus: { handle: kvCheckTxnStatus, keysOf: ({ primaryKey }) => [primaryKey] } satisfies Handler<'kvCheckTxnStatus'>,
+  kvScan: {
+    handle: scan,
+    startOf: ({ startKey }) => startKey,
+    endOf: ({ endKey }) => endKey,
+  } satisfies Handler<'kvScan'>,
+  kvCheckTxnStatus: {
+    handle: kvCheckTxnStatus,
+    keysOf: ({ primaryKey }) => [primaryKey],
+  } satisfies Handler<'kvCheckTxnStatus'>,
   kvBatchRollback: { handle: kvBatchRollback, keysOf: ({ keys }) => keys } satisfies Handler<'kvBatchRollback'>,
   kvResolveLock: { handle: resolveLater } satisfies Handler<'kvResolveLock'>,
-  kvTxnHeartBeat: { handle: kvTxnHeartBeat, keysOf: ({ primaryLock }) => [primaryLock] } satisfies Handler<'kvTxnHeartBeat'>,
-  kvCheckSecondaryLocks: { handle: kvCheckSecondaryLocks, keysOf: ({ keys }) => keys } satisfies Handler<'kvCheckSecondaryLocks'>,
+  kvTxnHeartBeat: {
+    handle: kvTxnHeartBeat,
+    keysOf: ({ primaryLock }) => [primaryLock],
+  } satisfies Handler<'kvTxnHeartBeat'>,
+  kvCheckSecondaryLocks: {
+    handle: kvCheckSecondaryLocks,
+    keysOf: ({ keys }) => keys,
+  } satisfies Handler<'kvCheckSecondaryLocks'>,
   kvScanLock: { handle: kvScanLock, startOf: ({ startKey }) => startKey } satisfies Handler<'kvScanLock'>,
   kvGC: { handle: kvGC } satisfies Handler<'kvGC'>,
   coprocessor: {
@@ -100,11 +127,13 @@ const HANDLERS = {
 
 type Method = keyof typeof HANDLERS;
 
-export type TransactionCalls = Pick<StoreCalls, Exclude<Method, 'coprocessor'>> & Partial<Pick<StoreCalls, 'coprocessor'>>;
+export type TransactionCalls = Pick<StoreCalls, Exclude<Method, 'coprocessor'>> &
+  Partial<Pick<StoreCalls, 'coprocessor'>>;
 
 /**
- * The requests of transactions on a store: the handlers of lab4 on replicated data. If a region rejects a request, the response has a
- * `regionError`, and nothing was written. A request without a context goes to the region on this store that contains its first key.
+ * The requests of transactions on a store: the handlers of lab4 on replicated data. If a region rejects a request, the
+ * response has a `regionError`, and nothing was written. A request without a context goes to the region on this store
+ * that contains its first key.
  */
 export function transactionCalls(
   store: Store,
@@ -113,8 +142,15 @@ export function transactionCalls(
 ): TransactionCalls {
   const regions = new RegionAccess(store);
   const timestamp = scheduler && (() => scheduler.timestamp());
-  const environment: RequestEnvironment = { latches: new Latches(), barrier: storage.barrier ?? new ReadBarrier(), timestamp, storage };
-  const handlers = Object.entries(HANDLERS).filter(([method]) => method !== 'coprocessor' || storage.coprocessor !== undefined);
+  const environment: RequestEnvironment = {
+    latches: new Latches(),
+    barrier: storage.barrier ?? new ReadBarrier(),
+    timestamp,
+    storage,
+  };
+  const handlers = Object.entries(HANDLERS).filter(
+    ([method]) => method !== 'coprocessor' || storage.coprocessor !== undefined,
+  );
   const calls = handlers.map(([method, handler]) => [
     method,
     (request: never) => answer(regions, environment, method as Method, handler as unknown as Handler<Method>, request),
@@ -125,7 +161,9 @@ export function transactionCalls(
 /** With fewer keys, reading the entries after them costs more than it saves. */
 const READ_AHEAD_KEYS = 16;
 
-/** @throws TypeKVError `KeyTooLarge`, `InvalidArgument`; Unavailable if it is not known whether the request took effect */
+/**
+ * @throws TypeKVError `KeyTooLarge`, `InvalidArgument`; Unavailable if it is not known whether the request took effect
+ */
 async function answer(
   regions: RegionAccess,
   environment: RequestEnvironment,
@@ -140,7 +178,10 @@ async function answer(
   const header = regions.headerOf(request.context, lockKey(startOf?.(request) ?? keys[0] ?? EMPTY_BYTES));
   try {
     const { latches, storage } = environment;
-    const rangeOf = (start: Uint8Array, end = endOf?.(request)): KeyRange => ({ start: lockKey(start), ...(end && { end: lockKey(end) }) });
+    const rangeOf = (start: Uint8Array, end = endOf?.(request)): KeyRange => ({
+      start: lockKey(start),
+      ...(end && { end: lockKey(end) }),
+    });
     const isProduction = storage.profile === 'production';
     const { readsLocally = isProduction } = storage;
     const readsAhead = isProduction && (startOf !== undefined || keys.length >= READ_AHEAD_KEYS);
@@ -157,14 +198,17 @@ async function answer(
     };
     return await handle(new LatchedStore(latches, openFor), request, environment);
   } catch (error) {
-    if (error instanceof RegionRefusal) return STORE_METHODS[method].response.create({ regionError: error.regionError });
+    if (error instanceof RegionRefusal)
+      return STORE_METHODS[method].response.create({ regionError: error.regionError });
     throw error;
   }
 }
 
 /** All that belongs to the keys, from the first one to the last one. */
 function rangeAround(keys: readonly Uint8Array[]): KeyRange {
-  const [first, last] = [1, -1].map((sign) => keys.reduce((found, key) => (sign * compareBytes(key, found) < 0 ? key : found)));
+  const [first, last] = [1, -1].map((sign) =>
+    keys.reduce((found, key) => (sign * compareBytes(key, found) < 0 ? key : found)),
+  );
   return { start: lockKey(first!), end: lockKey(nextUserKey(last!)) };
 }
 
@@ -187,12 +231,20 @@ function endingBefore(end: Uint8Array, store: MvccStore): MvccStore {
   };
 }
 
-async function runCoprocessor(store: MvccStore, request: ComputeRequest, environment: RequestEnvironment): Promise<ComputeResponse> {
+async function runCoprocessor(
+  store: MvccStore,
+  request: ComputeRequest,
+  environment: RequestEnvironment,
+): Promise<ComputeResponse> {
   await environment.barrier.passIn(request.ranges);
   return compute(store, request, environment.storage.coprocessor!);
 }
 
-function prewrite(plain: MvccStore, sent: PrewriteRequest, { barrier, timestamp }: RequestEnvironment): Promise<PrewriteResponse> {
+function prewrite(
+  plain: MvccStore,
+  sent: PrewriteRequest,
+  { barrier, timestamp }: RequestEnvironment,
+): Promise<PrewriteResponse> {
   checkOrigin(sent);
   const store = sent.origin === undefined ? plain : markCopies(plain, sent.origin);
   // The status of a transaction whose lock has the TTL 0 would look like the status of one that was rolled back.
@@ -203,7 +255,8 @@ function prewrite(plain: MvccStore, sent: PrewriteRequest, { barrier, timestamp 
 
 /** @throws TypeKVError `InvalidArgument` */
 function checkOrigin({ origin = 1 }: PrewriteRequest): void {
-  if (origin < 1 || origin > 255) throw new TypeKVError('InvalidArgument', `the origin of a copy must be from 1 to 255, not ${origin}`);
+  if (origin < 1 || origin > 255)
+    throw new TypeKVError('InvalidArgument', `the origin of a copy must be from 1 to 255, not ${origin}`);
 }
 
 interface ReadPlan {
@@ -217,9 +270,10 @@ interface ReadPlan {
 }
 
 /**
- * Latches exist on one store. So the batch must be written in the term of the snapshot: in between, no other store has led the region and
- * changed it. For the same reason, an update may read what this store has applied without asking the others: if its batch is written in that term, no
- * other store has led the region before. An update without a batch asks the others in the end, and a read asks them while it reads.
+ * Latches exist on one store. So the batch must be written in the term of the snapshot: in between, no other store has
+ * led the region and changed it. For the same reason, an update may read what this store has applied without asking the
+ * others: if its batch is written in that term, no other store has led the region before. An update without a batch
+ * asks the others in the end, and a read asks them while it reads.
  */
 async function open(
   regions: RegionAccess,
@@ -262,7 +316,8 @@ const OPERATION_BYTES = 32;
 
 function checkSize(batch: WriteBatch): void {
   let bytes = 0;
-  for (const operation of batch) bytes += OPERATION_BYTES + operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
+  for (const operation of batch)
+    bytes += OPERATION_BYTES + operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
   if (bytes <= MAX_BATCH_BYTES) return;
   throw new TypeKVError(
     'InvalidArgument',

@@ -3,8 +3,9 @@ import type { EngineIterator, EngineSnapshot, IteratorRange } from '#kit/engine'
 import { describeMvccRecord } from '#kit/mvcc/describe-mvcc';
 
 /**
- * Hides the raw data in the column family `lock`. `kvResolveLock` reads all locks of a region, and a region can have both raw data and locks. The locks of
- * clients whose keys have no prefix are among the raw keys, so they are told from raw data by their form.
+ * Hides the raw data in the column family `lock`. `kvResolveLock` reads all locks of a region, and a region can have
+ * both raw data and locks. The locks of clients whose keys have no prefix are among the raw keys, so they are told from
+ * raw data by their form.
  */
 export class WithoutRawLocks implements EngineSnapshot {
   /** @param rawEnd the end of the raw keys */

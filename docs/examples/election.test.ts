@@ -8,7 +8,10 @@ import { MessageType } from '#kit/wire/raft';
 
 /** Node 1 of three, a follower in term 1 with an empty log. */
 function follower(): RaftState {
-  const state = newRaftState({ id: 1, members: [1, 2, 3], electionTicks: 10, heartbeatTicks: 1, random: () => 0 }, new MemoryRaftStorage());
+  const state = newRaftState(
+    { id: 1, members: [1, 2, 3], electionTicks: 10, heartbeatTicks: 1, random: () => 0 },
+    new MemoryRaftStorage(),
+  );
   becomeFollower(state, 1, 0);
   return state;
 }

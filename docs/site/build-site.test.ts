@@ -17,7 +17,8 @@ describe('a site', () => {
   test('has a page for each document, with links between them, also from subfolders', async () => {
     project = new SmallProject({
       'docs/index.md': '# Home\n\nSee [one](deep/one.md#a-part).\n',
-      'docs/deep/one.md': '# One\n\n## A part\n\nBack [home](../index.md), [here](#a-part), [the rules](../../RULES.md).\n',
+      'docs/deep/one.md':
+        '# One\n\n## A part\n\nBack [home](../index.md), [here](#a-part), [the rules](../../RULES.md).\n',
       'RULES.md': '# Rules\n',
     });
     expect(await project.build(['docs/index.md', 'docs/deep/one.md', 'RULES.md'])).toBe(3);
@@ -38,7 +39,10 @@ describe('a site', () => {
   });
 
   test('has a page for each linked source file', async () => {
-    project = new SmallProject({ 'docs/index.md': '# Home\n\n[code](../kit/a.ts)\n', 'kit/a.ts': 'const a = 1 < 2;\n' });
+    project = new SmallProject({
+      'docs/index.md': '# Home\n\n[code](../kit/a.ts)\n',
+      'kit/a.ts': 'const a = 1 < 2;\n',
+    });
     expect(await project.build(['docs/index.md'])).toBe(2);
     expect(page('index.html')).toContain('<a href="source/kit/a.ts.html">code</a>');
     expect(page('source/kit/a.ts.html')).toContain('const a = 1 &lt; 2;');
@@ -53,7 +57,8 @@ describe('a site', () => {
 
   test('has notes, questions, and closed hints', async () => {
     project = new SmallProject({
-      'docs/index.md': '# H\n\n::: note\none\n:::\n\n::: question Why?\ntwo\n:::\n\n::: hint 1. A <question>\n*three*\n:::\n',
+      'docs/index.md':
+        '# H\n\n::: note\none\n:::\n\n::: question Why?\ntwo\n:::\n\n::: hint 1. A <question>\n*three*\n:::\n',
     });
     await project.build(['docs/index.md']);
     expect(page('index.html')).toContain('<p class="box-title">Note</p>\n<p>one</p>');
@@ -86,7 +91,9 @@ describe('a site', () => {
 
 test('a folder that cannot be written is refused before the pages are read', async () => {
   project = new SmallProject({ 'docs/index.md': 'no title\n', taken: 'a file' });
-  await expect(project.build(['docs/index.md'], join(project.root, 'taken'))).rejects.toThrow(expect.objectContaining({ code: 'EEXIST' }));
+  await expect(project.build(['docs/index.md'], join(project.root, 'taken'))).rejects.toThrow(
+    expect.objectContaining({ code: 'EEXIST' }),
+  );
 });
 
 describe('a document with a mistake is refused with file and line', () => {
@@ -96,13 +103,21 @@ describe('a document with a mistake is refused with file and line', () => {
       '# H\n\ntext\nand [a](gone.md)\n',
       "docs/index.md:4: the file docs/gone.md does not exist (link to 'gone.md')",
     ],
-    ['a link to a missing heading', '# H\n\n[a](#gone)\n', "docs/index.md:3: docs/index.md has no heading 'gone' (link to '#gone')"],
+    [
+      'a link to a missing heading',
+      '# H\n\n[a](#gone)\n',
+      "docs/index.md:3: docs/index.md has no heading 'gone' (link to '#gone')",
+    ],
     [
       'a link in a table',
       '# H\n\n| a |\n| --- |\n| b |\n| [a](gone.md) |\n',
       "docs/index.md:6: the file docs/gone.md does not exist (link to 'gone.md')",
     ],
-    ['a link out of the project', '# H\n\n[a](../../etc)\n', "docs/index.md:3: the file ../etc does not exist (link to '../../etc')"],
+    [
+      'a link out of the project',
+      '# H\n\n[a](../../etc)\n',
+      "docs/index.md:3: the file ../etc does not exist (link to '../../etc')",
+    ],
     [
       'a link to another host',
       '# H\n\n[a](https://example.com/)\n',
@@ -123,14 +138,17 @@ describe('a document with a mistake is refused with file and line', () => {
     [
       'code without a language',
       '# H\n\n```\nx\n```\n',
-      "docs/index.md:3: unknown language of a code block: ''. Available languages: ts, js, json, console, xml, diff, proto, sql, yaml, text",
+      "docs/index.md:3: unknown language of a code block: ''. Available languages: " +
+        'ts, js, json, console, xml, diff, proto, sql, yaml, text',
     ],
     ['no title', 'text\n', 'docs/index.md:1: expected a title (# Title) as the first heading'],
   ] as const;
 
   test.each(CASES)('%s', async (_, text, message) => {
     project = new SmallProject({ 'docs/index.md': text });
-    await expect(project.build(['docs/index.md'])).rejects.toThrow(expect.objectContaining({ name: 'BrokenDocs', message }));
+    await expect(project.build(['docs/index.md'])).rejects.toThrow(
+      expect.objectContaining({ name: 'BrokenDocs', message }),
+    );
     expect(existsSync(project.output)).toBe(false);
   });
 
@@ -140,11 +158,16 @@ describe('a document with a mistake is refused with file and line', () => {
       'docs/gone.md:1: this file does not exist, but it is in the navigation (docs/site/navigation.ts)',
       'docs/lost.md:1: this page is not in the navigation: add it to docs/site/navigation.ts',
     ].join('\n');
-    await expect(project.build(['docs/index.md', 'docs/gone.md'])).rejects.toThrow(expect.objectContaining({ message }));
+    await expect(project.build(['docs/index.md', 'docs/gone.md'])).rejects.toThrow(
+      expect.objectContaining({ message }),
+    );
   });
 
   test('a broken link in the README, which has no page', async () => {
-    project = new SmallProject({ 'docs/index.md': '# H\n', 'README.md': '# R\n\n[a](docs/index.md) [b](docs/gone.md)\n' });
+    project = new SmallProject({
+      'docs/index.md': '# H\n',
+      'README.md': '# R\n\n[a](docs/index.md) [b](docs/gone.md)\n',
+    });
     const message = "README.md:3: the file docs/gone.md does not exist (link to 'docs/gone.md')";
     await expect(project.build(['docs/index.md'])).rejects.toThrow(expect.objectContaining({ message }));
   });

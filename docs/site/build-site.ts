@@ -21,9 +21,15 @@ export interface BuildOptions {
   readonly navigation?: readonly NavigationGroup[];
   /** Default: shiki, for pages that are written. */
   readonly highlight?: Highlighter;
-  /** The pages say what works in this edition. Without the whole reference, figures play recorded runs. Default: the edition that runs. */
+  /**
+   * The pages say what works in this edition. Without the whole reference, figures play recorded runs. Default: the
+   * edition that runs.
+   */
   readonly edition?: Edition;
-  /** Makes the files that the page of the playground loads, by their paths in the site. Default: the site has no playground. */
+  /**
+   * Makes the files that the page of the playground loads, by their paths in the site. Default: the site has no
+   * playground.
+   */
   readonly playground?: () => Promise<ReadonlyMap<string, string>>;
 }
 
@@ -46,7 +52,9 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const pages = renderPages(library, sidebar, root, edition);
   if (playground !== undefined) pages.set(PLAYGROUND_PAGE, playgroundPage(sidebar));
   if (output === undefined) return pages.size;
-  const figures = [...pages.values()].some(hasFigure) ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded') : [];
+  const figures = [...pages.values()].some(hasFigure)
+    ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded')
+    : [];
   const loaded = (await playground?.()) ?? [];
   writeSite(output, new Map([...pages, ...siteAssets(library.published), ...figures, ...loaded]));
   return pages.size;

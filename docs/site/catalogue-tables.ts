@@ -29,7 +29,10 @@ function testRow(test: GradedTest): string[] {
   ];
 }
 
-/** The parts of the course with their points, or with the word `optional` the other parts. The links are those of a page in `docs/`. */
+/**
+ * The parts of the course with their points, or with the word `optional` the other parts. The links are those of a page
+ * in `docs/`.
+ */
 export function partsTable([kind]: readonly string[]): string {
   const parts = kind === 'optional' ? PARTS.filter((part) => part.optional === true) : COURSE_PARTS;
   return htmlTable({

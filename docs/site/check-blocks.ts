@@ -9,7 +9,8 @@ import { LANGUAGES } from './markdown';
 
 /** Mistakes in the blocks of a page: no title, an unknown container, part or language, or an image. */
 export function checkBlocks({ file, headings, tokens }: Document): Problem[] {
-  const untitled = headings[0]?.level === 1 ? [] : [{ file, line: 1, message: 'expected a title (# Title) as the first heading' }];
+  const untitled =
+    headings[0]?.level === 1 ? [] : [{ file, line: 1, message: 'expected a title (# Title) as the first heading' }];
   const problems = tokens.flatMap((token) => {
     const message = problemOf(token);
     return message === undefined ? [] : [{ file, line: (token.map?.[0] ?? 0) + 1, message }];
@@ -26,7 +27,9 @@ function problemOf({ type, content, info, children }: Token): string | undefined
     return `unknown language of a code block: '${info.trim()}'. Available languages: ${LANGUAGES.join(', ')}`;
   }
   const image = children?.find((child) => child.type === 'image' && !isFigurePicture(String(child.attrGet('src'))));
-  return image === undefined ? undefined : `only pictures of figures are supported (image '${String(image.attrGet('src'))}')`;
+  return image === undefined
+    ? undefined
+    : `only pictures of figures are supported (image '${String(image.attrGet('src'))}')`;
 }
 
 function problemOfFigure(name: string | undefined): string | undefined {

@@ -9,13 +9,21 @@ import { fieldTable } from './field-table';
 import { renamedExportsTable } from './renamed-exports-table';
 
 /**
- * Blocks between `:::` lines. `note`, `question` and `hint` contain Markdown and may have their own title. A hint is closed
- * until the reader opens it. The other blocks are replaced by tables: `parts` by the parts with their points, `parts optional` by the optional ones, `graded-tests PART` by the tests of a
- * part, `simulation NAME` begins with a small running system, `fields FILE INTERFACE` by the fields of an interface, and `renamed-exports` by the names of the first release.
+ * Blocks between `:::` lines. `note`, `question` and `hint` contain Markdown and may have their own title. A hint is
+ * closed until the reader opens it. The other blocks are replaced by tables: `parts` by the parts with their points,
+ * `parts optional` by the optional ones, `graded-tests PART` by the tests of a part, `simulation NAME` begins with a
+ * small running system, `fields FILE INTERFACE` by the fields of an interface, and `renamed-exports` by the names of
+ * the first release.
  */
 export function addContainers(markdown: Markdown): void {
-  add(markdown, 'note', 'Note', (title) => [`<aside class="box note"><p class="box-title">${title}</p>\n`, '</aside>\n']);
-  add(markdown, 'question', 'Think first', (title) => [`<aside class="box question"><p class="box-title">${title}</p>\n`, '</aside>\n']);
+  add(markdown, 'note', 'Note', (title) => [
+    `<aside class="box note"><p class="box-title">${title}</p>\n`,
+    '</aside>\n',
+  ]);
+  add(markdown, 'question', 'Think first', (title) => [
+    `<aside class="box question"><p class="box-title">${title}</p>\n`,
+    '</aside>\n',
+  ]);
   add(markdown, 'hint', 'Hint', (title) => [`<details class="hint"><summary>${title}</summary>\n`, '</details>\n']);
   addFigure(markdown);
   for (const [name, table] of Object.entries(TABLES)) addTable(markdown, name, table);

@@ -26,7 +26,11 @@ export function parseDocument(markdown: Markdown, file: string, text: string): D
 
 function headingAt(tokens: readonly Token[], index: number): Heading {
   const open = tokens[index]!;
-  return { level: Number(open.tag.slice(1)), text: textOf(tokens[index + 1]!), anchor: String(open.attrGet('id') ?? '') };
+  return {
+    level: Number(open.tag.slice(1)),
+    text: textOf(tokens[index + 1]!),
+    anchor: String(open.attrGet('id') ?? ''),
+  };
 }
 
 /** The visible text of an inline token. */

@@ -22,7 +22,9 @@ test('a marked row is left out without a gap in its table', () => {
 });
 
 test('without the reference, a command runs the code of the student', () => {
-  expect(pageFor(withReference(), '$ npx typekv cluster --solution reference --detach\n')).toBe('$ npx typekv cluster --detach\n');
+  expect(pageFor(withReference(), '$ npx typekv cluster --solution reference --detach\n')).toBe(
+    '$ npx typekv cluster --detach\n',
+  );
 });
 
 test('a comment with an unknown condition stays, so that somebody sees it', () => {

@@ -1,13 +1,13 @@
 /**
- * The text of a page in one edition. The files in `docs/` have the text for a checkout. Comments mark the passages that other editions must not
- * have, because they would refuse the command:
+ * The text of a page in one edition. The files in `docs/` have the text for a checkout. Comments mark the passages that
+ * other editions must not have, because they would refuse the command:
  *
  *     <!-- if CONDITION -->a passage<!-- end -->
  *     <!-- if CONDITION -->a passage<!-- else: the text for other editions -->
  *     | a row of a table, or an item of a list <!-- only if CONDITION --> |
  *
- * The conditions are `checkout`, `reference` (of any part), `reference lab1,lab2a` (of all these parts), and `live` (figures run the reference
- * and have buttons; otherwise they play recorded runs).
+ * The conditions are `checkout`, `reference` (of any part), `reference lab1,lab2a` (of all these parts), and `live`
+ * (figures run the reference and have buttons; otherwise they play recorded runs).
  */
 import { CLUSTER_LABS, type Edition, hasReferenceOf } from '#grader/edition';
 import { LABS } from '#kit/parts';
@@ -29,7 +29,8 @@ export function pageFor(edition: Edition, page: string): string {
 function withPassagesOf(edition: Edition, page: string): string {
   const text = page.replace(
     PASSAGE,
-    (passage, condition: string, body: string, otherwise: string = '') => choose(edition, condition, body, otherwise) ?? passage,
+    (passage, condition: string, body: string, otherwise: string = '') =>
+      choose(edition, condition, body, otherwise) ?? passage,
   );
   return text === page ? text : withPassagesOf(edition, text);
 }
@@ -45,7 +46,9 @@ function choose(edition: Edition, condition: string, ifTrue: string, ifFalse: st
   if (name === 'checkout') return edition.isCheckout ? ifTrue : ifFalse;
   if (name === 'live') return hasLiveFigures(edition) ? ifTrue : ifFalse;
   if (name !== 'reference') return undefined;
-  return (parts === undefined ? edition.reference.size > 0 : hasReferenceOf(parts.split(','), edition)) ? ifTrue : ifFalse;
+  return (parts === undefined ? edition.reference.size > 0 : hasReferenceOf(parts.split(','), edition))
+    ? ifTrue
+    : ifFalse;
 }
 
 /** The examples of commands run the reference if they can, and otherwise the code of the student. */

@@ -36,7 +36,11 @@ function fieldOf(member: ts.TypeElement, source: ts.SourceFile): Field {
   const parameters = ts.isMethodSignature(member)
     ? `(${member.parameters.map((parameter) => parameter.name.getText(source)).join(', ')})`
     : '';
-  return { name: `${member.name?.getText(source) ?? ''}${parameters}`, type, comment: comment.replace(/\s+/g, ' ').trim() };
+  return {
+    name: `${member.name?.getText(source) ?? ''}${parameters}`,
+    type,
+    comment: comment.replace(/\s+/g, ' ').trim(),
+  };
 }
 
 export function fieldTable(file: string, name: string): string {

@@ -25,10 +25,16 @@ export function isScene(name: string | undefined): boolean {
 export function figureStart(name: string): string {
   const { spanMs } = SCENES.find((scene) => scene.name === name)!;
   const picture = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'figures', `${name}.svg`)));
-  return `<figure data-simulation="${name}" data-span-ms="${spanMs}"><div class="picture">${picture}</div><figcaption>\n`;
+  return (
+    `<figure data-simulation="${name}" data-span-ms="${spanMs}"><div ` +
+    `class="picture">${picture}</div><figcaption>\n`
+  );
 }
 
-/** `live`: figures run the reference in the browser. `recorded`: they play recorded runs, and the site contains no code of the reference. */
+/**
+ * `live`: figures run the reference in the browser. `recorded`: they play recorded runs, and the site contains no code
+ * of the reference.
+ */
 export type FigureKind = 'live' | 'recorded';
 
 /** Whether a page needs the programs of figures. */
@@ -41,7 +47,10 @@ export function figureScript(to: (path: string) => string): string {
   return `<script src="${to(PAGE_PROGRAM)}" data-assets="${to('assets')}"></script>\n`;
 }
 
-/** The files that pages with figures load, by their paths in the site. They are scripts: a page that was opened from disk can load nothing else. */
+/**
+ * The files that pages with figures load, by their paths in the site. They are scripts: a page that was opened from
+ * disk can load nothing else.
+ */
 export async function figureAssets(kind: FigureKind): Promise<ReadonlyMap<string, string>> {
   const page = [PAGE_PROGRAM, await bundle(`browser/figures/page/${kind}.ts`)] as const;
   if (kind === 'recorded') return new Map([page, ...SCENES.map(({ name }) => recordingScript(name))]);

@@ -12,7 +12,10 @@ export interface TableOptions {
   readonly foot?: readonly string[];
 }
 
-/** A table that is generated from the code, so that the page always agrees with it. If it is too wide for the screen, it can be scrolled. */
+/**
+ * A table that is generated from the code, so that the page always agrees with it. If it is too wide for the screen, it
+ * can be scrolled.
+ */
 export function htmlTable({ label, className, columns, rows, foot }: TableOptions): string {
   const head = columns.map((column) => `<th scope="col">${column}</th>`);
   const attributes = className === undefined ? '' : ` class="${className}"`;

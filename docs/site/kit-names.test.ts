@@ -1,4 +1,7 @@
-/** Goal: a student can find out what each imported name of the kit has. Method: compare the stubs and the pages with the page about the kit. */
+/**
+ * Goal: a student can find out what each imported name of the kit has. Method: compare the stubs and the pages with the
+ * page about the kit.
+ */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -14,14 +17,18 @@ function filesIn(folder: string, end: string): readonly string[] {
 
 const NAME = /#kit\/[\w/-]*\w/g;
 
-test('the page about the kit links to each name of the kit that the stubs, the examples and the pages of the labs mention', () => {
-  const pages = filesIn('docs', '.md').filter((path) => /^docs\/(?:cheatsheets\/)?lab/.test(path));
-  const texts = [...filesIn('labs', '.ts'), ...filesIn('docs/examples', '.ts'), ...pages].map(read);
-  const names = new Set(texts.flatMap((text) => [...text.matchAll(NAME)].map(([name]) => name)));
-  expect(names.size).toBeGreaterThan(15);
-  const kit = read('docs/kit.md');
-  expect([...names].filter((name) => !kit.includes(`[${name}](../${name.slice(1)}.ts)`))).toEqual([]);
-});
+test(
+  'the page about the kit links to each name of the kit that the stubs, the examples and the pages of the ' +
+    'labs mention',
+  () => {
+    const pages = filesIn('docs', '.md').filter((path) => /^docs\/(?:cheatsheets\/)?lab/.test(path));
+    const texts = [...filesIn('labs', '.ts'), ...filesIn('docs/examples', '.ts'), ...pages].map(read);
+    const names = new Set(texts.flatMap((text) => [...text.matchAll(NAME)].map(([name]) => name)));
+    expect(names.size).toBeGreaterThan(15);
+    const kit = read('docs/kit.md');
+    expect([...names].filter((name) => !kit.includes(`[${name}](../${name.slice(1)}.ts)`))).toEqual([]);
+  },
+);
 
 test.each([...new Set(PARTS.map(({ page }) => page))])('the page of %s links to the page about the kit', (page) => {
   expect(read(`docs/${page}.md`)).toContain('](kit.md');

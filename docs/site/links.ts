@@ -28,7 +28,8 @@ export function resolveLinks(document: Document, options: LinkOptions): LinkResu
   for (const { token, line } of linksOf(document.tokens)) {
     const href = String(token.attrGet('href') ?? '');
     const target = targetOf(href, document, options);
-    if ('problem' in target) problems.push({ file: document.file, line, message: `${target.problem} (link to '${href}')` });
+    if ('problem' in target)
+      problems.push({ file: document.file, line, message: `${target.problem} (link to '${href}')` });
     else token.attrSet('href', relativeAddress(outputPath(document.file), target.page) + target.fragment);
     if ('source' in target) sources.push(target.source);
   }
@@ -50,7 +51,8 @@ function linksOf(tokens: readonly Token[]): LinkAt[] {
     let inside = line;
     for (const child of token.children ?? []) {
       if (child.type === 'softbreak' || child.type === 'hardbreak') inside++;
-      if (child.type === 'link_open' && child.attrGet('class') !== 'header-anchor') links.push({ token: child, line: inside });
+      if (child.type === 'link_open' && child.attrGet('class') !== 'header-anchor')
+        links.push({ token: child, line: inside });
     }
   }
   return links;
@@ -64,7 +66,8 @@ interface SourceTarget {
 }
 
 function targetOf(href: string, from: Document, { root, documents, published }: LinkOptions): Target {
-  if (/^[a-z][a-z+.-]*:|^\/\//i.test(href)) return { problem: 'links to addresses outside the project are not allowed' };
+  if (/^[a-z][a-z+.-]*:|^\/\//i.test(href))
+    return { problem: 'links to addresses outside the project are not allowed' };
   const [path = '', anchor = ''] = decodeURI(href).split('#');
   const file = path === '' ? from.file : posix.normalize(posix.join(posix.dirname(from.file), path));
   const fragment = anchor === '' ? '' : `#${anchor}`;
@@ -73,13 +76,17 @@ function targetOf(href: string, from: Document, { root, documents, published }: 
   if (anchor !== '' && !document.headings.some((heading) => heading.anchor === anchor))
     return { problem: `${file} has no heading '${anchor}'` };
   if (path === '' && fragment !== '') return { page: outputPath(from.file), fragment };
-  return { page: outputPath(published.has(file) ? file : 'docs/index.md'), fragment: published.has(file) ? fragment : '' };
+  return {
+    page: outputPath(published.has(file) ? file : 'docs/index.md'),
+    fragment: published.has(file) ? fragment : '',
+  };
 }
 
 function sourceTarget(root: string, file: string, fragment: string): Target {
   const path = join(root, file);
   if (file.startsWith('..') || !existsSync(path)) return { problem: `the file ${file} does not exist` };
-  if (!statSync(path).isFile()) return { problem: `${file} is a folder: link to a file in it, or write its name without a link` };
+  if (!statSync(path).isFile())
+    return { problem: `${file} is a folder: link to a file in it, or write its name without a link` };
   if (fragment !== '') return { problem: 'source files have no headings' };
   return { page: sourcePath(file), fragment, source: file };
 }

@@ -17,7 +17,11 @@ export async function shikiHighlighter(): Promise<Highlighter> {
   // An ESM-only package. CommonJS can import it only this way.
   const { default: shiki } = await import('@shikijs/markdown-it');
   const themes = { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' };
-  const plugin = await shiki({ themes, defaultColor: 'light-dark()', langs: LANGUAGES.filter((name) => name !== 'text') });
+  const plugin = await shiki({
+    themes,
+    defaultColor: 'light-dark()',
+    langs: LANGUAGES.filter((name) => name !== 'text'),
+  });
   return plugin as unknown as Highlighter;
 }
 
@@ -38,7 +42,8 @@ export async function makeMarkdown(highlight: Highlighter): Promise<Markdown> {
 
 /** A table that is wider than the screen can be scrolled separately, also with the keyboard. */
 function scrollWideTables(markdown: Markdown): void {
-  markdown.renderer.rules['table_open'] = () => '<div class="table" tabindex="0" role="region" aria-label="Table"><table>\n';
+  markdown.renderer.rules['table_open'] = () =>
+    '<div class="table" tabindex="0" role="region" aria-label="Table"><table>\n';
   markdown.renderer.rules['table_close'] = () => '</table></div>\n';
 }
 

@@ -22,7 +22,15 @@ const CHEAT_SHEETS = pagesOf(PARTS).map((page) => page.replace('docs/', 'docs/ch
 export const NAVIGATION: readonly NavigationGroup[] = [
   {
     title: 'The course',
-    files: ['docs/index.md', 'docs/start.md', ...LAB_PAGES, 'docs/kit.md', 'docs/debugging.md', 'docs/cluster.md', 'docs/sql.md'],
+    files: [
+      'docs/index.md',
+      'docs/start.md',
+      ...LAB_PAGES,
+      'docs/kit.md',
+      'docs/debugging.md',
+      'docs/cluster.md',
+      'docs/sql.md',
+    ],
   },
   { title: 'Optional labs', files: OPTIONAL_PAGES },
   { title: 'Cheat sheets', files: CHEAT_SHEETS },

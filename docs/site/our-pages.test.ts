@@ -1,6 +1,6 @@
 /**
- * Goal: our pages agree with each other and with the code. Method: build them without highlighting, and compare them with
- * the catalogue, the parts and the types that they describe.
+ * Goal: our pages agree with each other and with the code. Method: build them without highlighting, and compare them
+ * with the catalogue, the parts and the types that they describe.
  */
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +31,9 @@ function pages(folder = output): string[] {
 test('no page needs another host or a server', () => {
   expect(pages().length).toBeGreaterThan(8);
   for (const path of pages()) {
-    const addresses = [...readFileSync(join(output, path), 'utf8').matchAll(/\b(?:href|src)="([^"]*)"/g)].map((match) => match[1]!);
+    const addresses = [...readFileSync(join(output, path), 'utf8').matchAll(/\b(?:href|src)="([^"]*)"/g)].map(
+      (match) => match[1]!,
+    );
     expect(addresses.filter((address) => /^(?:[a-z]+:)?\/\//i.test(address) || address.startsWith('/'))).toEqual([]);
   }
 });
@@ -58,20 +60,23 @@ test.each(ALL_ANCHORS)('a property is explained at %s', (place) => {
   expect(readFileSync(join(output, `${page}.html`), 'utf8')).toMatch(new RegExp(`<h[23] id="${anchor}">`));
 });
 
-test.each(PARTS.map((part) => [part.name, part.page]))('the page of %s shows all its tests, and the sum of their points', (part, page) => {
-  const html = readFileSync(join(output, `${page}.html`), 'utf8');
-  const tests = CATALOGUE.filter((graded) => graded.part === part);
-  for (const { id } of tests) expect(html).toContain(`<code>${id.split('/')[1]}</code>`);
-  expect(html).toContain(`<td class="number">${tests.reduce((sum, { points }) => sum + points, 0)}</td>`);
-});
+test.each(PARTS.map((part) => [part.name, part.page]))(
+  'the page of %s shows all its tests, and the sum of their points',
+  (part, page) => {
+    const html = readFileSync(join(output, `${page}.html`), 'utf8');
+    const tests = CATALOGUE.filter((graded) => graded.part === part);
+    for (const { id } of tests) expect(html).toContain(`<code>${id.split('/')[1]}</code>`);
+    expect(html).toContain(`<td class="number">${tests.reduce((sum, { points }) => sum + points, 0)}</td>`);
+  },
+);
 
 test('the home page shows the points of every part', () => {
   const html = readFileSync(join(output, 'index.html'), 'utf8');
-  const points = [...html.matchAll(/<a href="\w+\.html">(\w+)<\/a><\/td>.*<td class="number">(\d+)<\/td><\/tr>/g)].map((row) => [
-    row[1],
-    Number(row[2]),
-  ]);
-  const sumOf = (name: string): number => CATALOGUE.filter(({ part }) => part === name).reduce((sum, test) => sum + test.points, 0);
+  const points = [...html.matchAll(/<a href="\w+\.html">(\w+)<\/a><\/td>.*<td class="number">(\d+)<\/td><\/tr>/g)].map(
+    (row) => [row[1], Number(row[2])],
+  );
+  const sumOf = (name: string): number =>
+    CATALOGUE.filter(({ part }) => part === name).reduce((sum, test) => sum + test.points, 0);
   expect(points).toEqual(PARTS.map(({ name }) => [name, sumOf(name)]));
 });
 
@@ -93,7 +98,10 @@ test('every file and folder that a page names in code style exists', () => {
   // The examples of "Adding a part" name files of a part that does not exist.
   const isExample = (path: string): boolean => /lab9x|NAME|my-bug|x\.test\.ts/.test(path);
   const named = DOCUMENTS.flatMap((file) =>
-    [...readFileSync(join(PROJECT_ROOT, file), 'utf8').matchAll(/`([^`\s]+)`/g)].map(([, path]) => ({ file, path: path! })),
+    [...readFileSync(join(PROJECT_ROOT, file), 'utf8').matchAll(/`([^`\s]+)`/g)].map(([, path]) => ({
+      file,
+      path: path!,
+    })),
   );
   const missing = named.filter(({ path }) => TREE.test(path) && !isExample(path) && !exists(path));
   expect(missing).toEqual([]);

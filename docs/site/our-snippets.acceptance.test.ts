@@ -1,4 +1,6 @@
-/** Goal: the TypeScript code in the pages is correct. Method: type-check each `ts` block as a separate file in docs/. */
+/**
+ * Goal: the TypeScript code in the pages is correct. Method: type-check each `ts` block as a separate file in docs/.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -25,7 +27,10 @@ function blocksOf(file: string): CodeBlock[] {
   });
 }
 
-/** `docs/lab1.md:12: Cannot find name 'x'.` for each error in a block. The files that they import are checked with the project. */
+/**
+ * `docs/lab1.md:12: Cannot find name 'x'.` for each error in a block. The files that they import are checked with the
+ * project.
+ */
 function typeErrors(blocks: readonly CodeBlock[]): string[] {
   const { options } = ts.parseJsonConfigFileContent({ extends: './tsconfig.json', include: [] }, ts.sys, PROJECT_ROOT);
   const files = new Map(blocks.map((block, i) => [join(PROJECT_ROOT, 'docs', `snippet-${i}.ts`), block]));
@@ -41,7 +46,10 @@ function typeErrors(blocks: readonly CodeBlock[]): string[] {
   };
   const program = ts.createProgram([...files.keys()], quick, host);
   const sources = [...files.keys()].map((path) => program.getSourceFile(path)!);
-  const found = sources.flatMap((source) => [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)]);
+  const found = sources.flatMap((source) => [
+    ...program.getSyntacticDiagnostics(source),
+    ...program.getSemanticDiagnostics(source),
+  ]);
   return found.map((diagnostic) => printDiagnostic(diagnostic, files));
 }
 

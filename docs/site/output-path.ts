@@ -1,6 +1,9 @@
 import { posix } from 'node:path';
 
-/** The path of a document's page in the site: `docs/lab1.md` gives `lab1.html`, `CONTRIBUTING.md` gives `contributing.html`. */
+/**
+ * The path of a document's page in the site: `docs/lab1.md` gives `lab1.html`, `CONTRIBUTING.md` gives
+ * `contributing.html`.
+ */
 export function outputPath(file: string): string {
   const page = file.startsWith('docs/') ? file.slice('docs/'.length) : file.toLowerCase();
   return page.replace(/\.md$/, '.html');

@@ -86,7 +86,9 @@ export function pagesMenu(sidebar: readonly SidebarGroup[], page: string): strin
 }
 
 function sidebarGroup({ title, links }: SidebarGroup, page: string): string {
-  const items = links.map((link) => `<li>${anchorTo(link, page, link.page === page ? ' aria-current="page"' : '')}</li>`);
+  const items = links.map(
+    (link) => `<li>${anchorTo(link, page, link.page === page ? ' aria-current="page"' : '')}</li>`,
+  );
   return `<h2>${escapeMarkup(title)}</h2>\n<ul>\n${items.join('\n')}\n</ul>`;
 }
 
@@ -96,8 +98,10 @@ function anchorTo({ page: target, title }: PageLink, page: string, attributes = 
 
 function neighbours({ previous, next, page }: PageParts): string {
   if (previous === undefined && next === undefined) return '';
-  const before = previous === undefined ? '<span></span>' : `<span>Previous<br>${anchorTo(previous, page, ' rel="prev"')}</span>`;
-  const after = next === undefined ? '<span></span>' : `<span class="next">Next<br>${anchorTo(next, page, ' rel="next"')}</span>`;
+  const before =
+    previous === undefined ? '<span></span>' : `<span>Previous<br>${anchorTo(previous, page, ' rel="prev"')}</span>`;
+  const after =
+    next === undefined ? '<span></span>' : `<span class="next">Next<br>${anchorTo(next, page, ' rel="next"')}</span>`;
   return `<nav class="neighbours" aria-label="Previous and next page">${before}${after}</nav>`;
 }
 
@@ -106,7 +110,11 @@ function contents(headings: readonly Heading[]): string {
   const shown = headings.filter(({ level }) => level === 2 || level === 3);
   if (shown.length < 2) return '<div></div>';
   const items = shown.map(
-    ({ level, anchor, text }) => `<li class="level-${level}"><a href="#${escapeMarkup(anchor)}">${escapeMarkup(text)}</a></li>`,
+    ({ level, anchor, text }) =>
+      `<li class="level-${level}"><a href="#${escapeMarkup(anchor)}">${escapeMarkup(text)}</a></li>`,
   );
-  return `<nav class="contents" aria-label="On this page">\n<h2>On this page</h2>\n<ul>\n${items.join('\n')}\n</ul>\n</nav>`;
+  return (
+    `<nav class="contents" aria-label="On this page">\n<h2>On this page</h2>\n<ul>\n${items.join('\n')}\n` +
+    '</ul>\n</nav>'
+  );
 }

@@ -1,4 +1,7 @@
-/** The site in the project of a student: the rendered pages of the package, in which the files of `labs/` are those of the project. */
+/**
+ * The site in the project of a student: the rendered pages of the package, in which the files of `labs/` are those of
+ * the project.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -35,7 +35,8 @@ export async function readDocuments({ root, navigation, highlight, edition }: Re
   const markdown = await makeMarkdown(highlight);
   const found = findDocuments(root, navigation, edition);
   const alsoChecked = CHECKED_ONLY.filter((file) => edition.isCheckout && existsSync(join(root, file)));
-  const read = (file: string): Document => parseDocument(markdown, file, pageFor(edition, decodeText(readFileSync(join(root, file)))));
+  const read = (file: string): Document =>
+    parseDocument(markdown, file, pageFor(edition, decodeText(readFileSync(join(root, file)))));
   const published = found.published.map(read);
   const all = [...published, ...alsoChecked.map(read)];
   const documents = new Map(all.map((document) => [document.file, document]));
@@ -54,17 +55,25 @@ interface FoundDocuments {
   readonly problems: readonly Problem[];
 }
 
-/** The files of the navigation. A missing file, and a page of a checkout that is not in the navigation, are problems. */
+/**
+ * The files of the navigation. A missing file, and a page of a checkout that is not in the navigation, are problems.
+ */
 function findDocuments(root: string, navigation: readonly NavigationGroup[], { isCheckout }: Edition): FoundDocuments {
   const named = navigation.flatMap(({ files }) => files);
   const missing = named.filter((file) => !existsSync(join(root, file)));
-  const forgotten = filesBelow(root, 'docs').filter((file) => isCheckout && file.endsWith('.md') && !named.includes(file));
+  const forgotten = filesBelow(root, 'docs').filter(
+    (file) => isCheckout && file.endsWith('.md') && !named.includes(file),
+  );
   const problem = (file: string, message: string): Problem => ({ file, line: 1, message });
   return {
     published: named.filter((file) => !missing.includes(file)),
     problems: [
-      ...missing.map((file) => problem(file, 'this file does not exist, but it is in the navigation (docs/site/navigation.ts)')),
-      ...forgotten.map((file) => problem(file, 'this page is not in the navigation: add it to docs/site/navigation.ts')),
+      ...missing.map((file) =>
+        problem(file, 'this file does not exist, but it is in the navigation (docs/site/navigation.ts)'),
+      ),
+      ...forgotten.map((file) =>
+        problem(file, 'this page is not in the navigation: add it to docs/site/navigation.ts'),
+      ),
     ],
   };
 }
@@ -74,5 +83,7 @@ function filesBelow(root: string, folder: string): string[] {
   const entries = readdirSync(join(root, folder), { withFileTypes: true })
     .filter(({ name }) => !isForeign(name))
     .sort((left, right) => (left.name < right.name ? -1 : 1));
-  return entries.flatMap((entry) => (entry.isDirectory() ? filesBelow(root, `${folder}/${entry.name}`) : [`${folder}/${entry.name}`]));
+  return entries.flatMap((entry) =>
+    entry.isDirectory() ? filesBelow(root, `${folder}/${entry.name}`) : [`${folder}/${entry.name}`],
+  );
 }

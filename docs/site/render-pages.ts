@@ -14,7 +14,12 @@ import type { Library } from './read-documents';
 import { PLAYGROUND_PAGE, linkTo } from './sidebar';
 
 /** The pages, by their paths in the site. */
-export function renderPages(library: Library, sidebar: readonly SidebarGroup[], root: string, edition: Edition): Map<string, string> {
+export function renderPages(
+  library: Library,
+  sidebar: readonly SidebarGroup[],
+  root: string,
+  edition: Edition,
+): Map<string, string> {
   const { markdown, published, sources } = library;
   const links = published.map(linkTo);
   const hasPlayground = sidebar.some((group) => group.links.some(({ page }) => page === PLAYGROUND_PAGE));
@@ -23,7 +28,10 @@ export function renderPages(library: Library, sidebar: readonly SidebarGroup[], 
     const { title, headings } = document;
     const page = outputPath(document.file);
     const body = hasPlayground ? withPlaygroundLink(html, page) : html;
-    return [page, pageTemplate({ page, title, body, headings, sidebar, previous: links[i - 1], next: links[i + 1] })] as const;
+    return [
+      page,
+      pageTemplate({ page, title, body, headings, sidebar, previous: links[i - 1], next: links[i + 1] }),
+    ] as const;
   });
   const sourcePages = sources.map((file) => {
     // In a project, a file of labs/ is the student's. `npx typekv docs` shows it there.
@@ -38,7 +46,8 @@ export function renderPages(library: Library, sidebar: readonly SidebarGroup[], 
 function withPlaygroundLink(body: string, page: string): string {
   const part = PARTS.find((each) => `${each.page}.html` === page);
   if (part === undefined) return body;
-  const link = `<p><a href="${PLAYGROUND_PAGE}#${part.name}">Write this part in the browser</a>: nothing to install.</p>`;
+  const link =
+    `<p><a href="${PLAYGROUND_PAGE}#${part.name}">Write this part in the browser</a>: ` + 'nothing to install.</p>';
   return body.replace('</h1>\n', (end) => `${end}${link}\n`);
 }
 

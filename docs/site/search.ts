@@ -40,7 +40,10 @@ const EXCERPT_CHARACTERS = 140;
 
 /** The index as a script. A page that was opened from disk may run scripts, but not fetch data. */
 export function searchIndexScript(entries: readonly SearchEntry[]): string {
-  const index = new MiniSearch<SearchEntry>({ ...SEARCH_OPTIONS, extractField: (entry, field) => fieldOf(entry, field) });
+  const index = new MiniSearch<SearchEntry>({
+    ...SEARCH_OPTIONS,
+    extractField: (entry, field) => fieldOf(entry, field),
+  });
   index.addAll(entries);
   const data = { options: SEARCH_OPTIONS, index: index.toJSON() };
   return `window.TYPEKV_SEARCH = ${JSON.stringify(data)};\n`;

@@ -11,7 +11,10 @@ export function sidebarOf(
   navigation: readonly NavigationGroup[],
   hasPlayground: boolean,
 ): readonly SidebarGroup[] {
-  const groups = navigation.map(({ title, files }) => ({ title, links: published.filter(({ file }) => files.includes(file)).map(linkTo) }));
+  const groups = navigation.map(({ title, files }) => ({
+    title,
+    links: published.filter(({ file }) => files.includes(file)).map(linkTo),
+  }));
   const [first, ...others] = groups;
   if (!hasPlayground || first === undefined) return groups;
   return [{ ...first, links: [...first.links, { page: PLAYGROUND_PAGE, title: 'Playground' }] }, ...others];

@@ -11,14 +11,19 @@ const OWN_ASSETS = ['style.css', 'theme.js', 'site.js'];
 
 /** All files of the site except the pages, by their paths in the site. */
 export function siteAssets(documents: readonly Document[]): Map<string, string> {
-  const own = OWN_ASSETS.map((name) => [`assets/${name}`, decodeText(readFileSync(join(__dirname, 'assets', name)))] as const);
+  const own = OWN_ASSETS.map(
+    (name) => [`assets/${name}`, decodeText(readFileSync(join(__dirname, 'assets', name)))] as const,
+  );
   return new Map([...own, ...miniSearch(), ['assets/search-index.js', searchIndexScript(searchEntries(documents))]]);
 }
 
 /** The search library as a plain script, with its licence. */
 function miniSearch(): (readonly [string, string])[] {
   const home = join(dirname(require.resolve('minisearch')), '..', '..');
-  const script = decodeText(readFileSync(join(home, 'dist', 'umd', 'index.js'))).replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n');
+  const script = decodeText(readFileSync(join(home, 'dist', 'umd', 'index.js'))).replace(
+    /\n\/\/# sourceMappingURL=.*\s*$/,
+    '\n',
+  );
   return [
     ['assets/minisearch.js', script],
     ['assets/minisearch.LICENSE.txt', decodeText(readFileSync(join(home, 'LICENSE.txt')))],

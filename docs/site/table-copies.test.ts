@@ -14,7 +14,9 @@ test.each(DOCUMENTS)('the file %s has the generated tables of today; if not, run
 
 test('a table is readable without the site', () => {
   const page = withTables('# H\n\n::: graded-tests lab1\n:::\n\n::: note\nx\n:::\n');
-  expect(page).toContain('\n\n| Title | Points | Seeds | Faults | Property |\n| --- | --- | --- | --- | --- |\n| A get returns');
+  expect(page).toContain(
+    '\n\n| Title | Points | Seeds | Faults | Property |\n| --- | --- | --- | --- | --- |\n| A get returns',
+  );
   expect(page).toContain('<br>`put-then-get` | 3 | 5 |  | [requests](#requests) |\n');
   expect(withTables(page)).toBe(page);
   expect(withoutTables(page)).toMatch(/^# H\n\n::: graded-tests lab1\n+:::\n\n::: note\nx\n:::\n$/);

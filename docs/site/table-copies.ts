@@ -9,13 +9,15 @@ import { TABLES } from './containers';
 const BLOCK = /^::: (\S+)(.*)\n([\s\S]*?)^:::$/gm;
 
 /**
- * A page whose generated tables are also in its file, as Markdown: so they can be read on a disk and on a Git host. The site does not use these
- * copies; see `withoutTables`.
+ * A page whose generated tables are also in its file, as Markdown: so they can be read on a disk and on a Git host. The
+ * site does not use these copies; see `withoutTables`.
  */
 export function withTables(page: string): string {
   return page.replace(BLOCK, (block: string, name: string, words: string) => {
     const table = TABLES[name];
-    return table === undefined ? block : `::: ${name}${words}\n\n${markdownTable(table(words.trim().split(/\s+/)))}\n\n:::`;
+    return table === undefined
+      ? block
+      : `::: ${name}${words}\n\n${markdownTable(table(words.trim().split(/\s+/)))}\n\n:::`;
   });
 }
 
@@ -49,10 +51,18 @@ function markdownTable(html: string): string {
 function markdownOf(cell: string): string {
   return cell
     .replace(/<code>(.*?)<\/code>/g, (_, code: string) => `\`${plain(code)}\``)
-    .replace(/<a href="([^"]*)">(.*?)<\/a>/g, (_, address: string, text: string) => `[${text}](${address.replace('.html', '.md')})`)
+    .replace(
+      /<a href="([^"]*)">(.*?)<\/a>/g,
+      (_, address: string, text: string) => `[${text}](${address.replace('.html', '.md')})`,
+    )
     .replaceAll('|', '\\|');
 }
 
 function plain(markup: string): string {
-  return markup.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&quot;', '"').replaceAll('&#39;', "'").replaceAll('&amp;', '&');
+  return markup
+    .replaceAll('&lt;', '<')
+    .replaceAll('&gt;', '>')
+    .replaceAll('&quot;', '"')
+    .replaceAll('&#39;', "'")
+    .replaceAll('&amp;', '&');
 }

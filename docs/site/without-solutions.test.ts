@@ -9,7 +9,9 @@ import { codeScripts } from './playground/playground-assets';
 
 /** The names of all functions and methods in the TypeScript files of a folder. */
 function functionsIn(folder: string): ReadonlySet<string> {
-  const files = readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  const files = readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.ts'),
+  );
   const text = files.map((file) => readFileSync(join(PROJECT_ROOT, folder, file), 'utf8')).join('\n');
   return new Set([...text.matchAll(/^(?: {2}private |(?:export )?function )(\w+)\(/gm)].map(([, name]) => name!));
 }

@@ -8,7 +8,8 @@ import { makeFolder } from '#kit/engines/make-folder';
 const MANIFEST = 'typekv-site.json';
 
 /**
- * Called before the pages are rendered, which takes some seconds. It leaves no new folder, because the pages may have mistakes.
+ * Called before the pages are rendered, which takes some seconds. It leaves no new folder, because the pages may have
+ * mistakes.
  *
  * @throws Error of the file system if the site cannot be written into `folder`
  */
@@ -20,7 +21,9 @@ export function checkWritable(folder: string): void {
   if (!existed) rmdirSync(path);
 }
 
-/** Writes the site's files into `folder`. Removes outdated files of an earlier build, and does not touch any other file. */
+/**
+ * Writes the site's files into `folder`. Removes outdated files of an earlier build, and does not touch any other file.
+ */
 export function writeSite(folder: string, files: ReadonlyMap<string, string>): void {
   for (const path of filesOfSite(folder)) if (!files.has(path)) rmSync(join(folder, path), { force: true });
   const manifest = `${JSON.stringify([...files.keys()].sort(), null, 2)}\n`;

@@ -20,13 +20,16 @@ interface About {
 export interface SimulatedTest extends About, Scenario {
   readonly kind: 'simulated';
   /**
-   * `scripted`: it makes a few calls and knows what they must do. `exploration`: it tries all orders of some inputs. `simulation`:
-   * stores run by themselves. Of several failures, the order of this list says which is shown first.
+   * `scripted`: it makes a few calls and knows what they must do. `exploration`: it tries all orders of some inputs.
+   * `simulation`: stores run by themselves. Of several failures, the order of this list says which is shown first.
    */
   readonly method: 'scripted' | 'exploration' | 'simulation';
   /** The default number of seeds. CONTRIBUTING.md says how to choose it. */
   readonly seeds: number;
-  /** The events that must occur in at least one seed, so that the test cannot pass without testing anything. See `ScenarioContext.cover`. */
+  /**
+   * The events that must occur in at least one seed, so that the test cannot pass without testing anything. See
+   * `ScenarioContext.cover`.
+   */
   readonly coveragePoints: readonly string[];
 }
 

@@ -25,7 +25,9 @@ function ofRaft(anchor: Anchor): Readonly<Record<Page, Anchor>> {
 }
 
 /** Where the pages explain each property. For the crashes that have a section of their own, too. */
-const PROPERTY_ANCHORS: Readonly<Record<GradedProperty | 'assertion' | 'determinism' | 'forbidden call' | 'spinning', Anchors>> = {
+const PROPERTY_ANCHORS: Readonly<
+  Record<GradedProperty | 'assertion' | 'determinism' | 'forbidden call' | 'spinning', Anchors>
+> = {
   answers: 'lab1#requests',
   linearizability: {
     lab1: 'lab1#linearizability',
@@ -117,7 +119,12 @@ const PROPERTY_ANCHORS: Readonly<Record<GradedProperty | 'assertion' | 'determin
   'durable before sent': 'lab2b#durability',
   'group commit': 'lab2b#group-commit',
   'impossible commands': 'lab2b#command-validation',
-  'log on disk': { lab2b: 'lab2b#disk-layout', lab2c: 'lab2c#atomicity', lab3b: 'lab3b#applying-a-split', lab5d: 'lab5d#persisting' },
+  'log on disk': {
+    lab2b: 'lab2b#disk-layout',
+    lab2c: 'lab2c#atomicity',
+    lab3b: 'lab3b#applying-a-split',
+    lab5d: 'lab5d#persisting',
+  },
   'not leader': 'lab2b#not-leader',
   'number of writes': 'lab2b#group-commit',
   'one answer each': { lab2b: 'lab2b#callbacks', lab2c: 'lab2c#installing' },
@@ -295,5 +302,9 @@ export function anchorOf(property: string, page: Page): Anchor | undefined {
 }
 
 export const ALL_ANCHORS: readonly Anchor[] = [
-  ...new Set(Object.values(PROPERTY_ANCHORS).flatMap((anchors) => (typeof anchors === 'string' ? [anchors] : Object.values(anchors)))),
+  ...new Set(
+    Object.values(PROPERTY_ANCHORS).flatMap((anchors) =>
+      typeof anchors === 'string' ? [anchors] : Object.values(anchors),
+    ),
+  ),
 ];

@@ -7,7 +7,9 @@ import { PARTS, type Part } from '#kit/parts';
 interface Suite {
   /** The tests of the parts in that folder, in the order of the parts. */
   readonly tests: readonly GradedTest[];
-  /** What happens in `typekv debug PART --stores 3`. Only for parts that need something else than the parts beside them. */
+  /**
+   * What happens in `typekv debug PART --stores 3`. Only for parts that need something else than the parts beside them.
+   */
   readonly freeRun?: FreeRun;
 }
 
@@ -17,7 +19,8 @@ export function suiteOf(folder: string): readonly GradedTest[] {
 }
 
 function loadSuite(folder: string): Suite {
-  // The names come from the list of parts, so that a new part needs no change here. A path and not a name, so that esbuild finds the files.
+  // The names come from the list of parts, so that a new part needs no change here. A path and not a name, so that
+  // esbuild finds the files.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return require(`../suites/${folder}/tests.ts`) as Suite;
 }

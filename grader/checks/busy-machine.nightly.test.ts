@@ -1,6 +1,6 @@
 /**
- * Goal: a busy machine gives the same verdicts, messages and trace hashes. Method: grade solutions of all parts, correct and
- * incorrect ones, first as they are and then while more processes than cores are busy, and compare.
+ * Goal: a busy machine gives the same verdicts, messages and trace hashes. Method: grade solutions of all parts,
+ * correct and incorrect ones, first as they are and then while more processes than cores are busy, and compare.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -26,7 +26,9 @@ const BUSY_PROCESSES = 8;
 const BUSY = 'const parent = process.ppid; while (process.ppid === parent);';
 
 async function whileBusy<Result>(act: () => Promise<Result>): Promise<Result> {
-  const busy: ChildProcess[] = Array.from({ length: BUSY_PROCESSES }, () => spawn(process.execPath, ['-e', BUSY], { stdio: 'ignore' }));
+  const busy: ChildProcess[] = Array.from({ length: BUSY_PROCESSES }, () =>
+    spawn(process.execPath, ['-e', BUSY], { stdio: 'ignore' }),
+  );
   try {
     return await act();
   } finally {
@@ -109,7 +111,14 @@ const CASES = [...REFERENCE, ...WRONG, ...CRASHING];
 /** Everything that a student or an instructor sees of a result. */
 function outcomeOf(run: TestRun): object {
   const { seed, failure } = run.smallestFailure ?? {};
-  return { test: run.test.id, verdict: run.verdict(), seed, property: failure?.property, message: failure?.message, ...run.summary() };
+  return {
+    test: run.test.id,
+    verdict: run.verdict(),
+    seed,
+    property: failure?.property,
+    message: failure?.message,
+    ...run.summary(),
+  };
 }
 
 async function grade(pool: GradePool, { folder, test, seeds }: Case): Promise<object> {
@@ -142,9 +151,12 @@ afterAll(() => {
   for (const { solution } of BROKEN) solution.discard();
 });
 
-test.each(CASES.map((one) => [one.name, one] as const))('%s has the same verdict, message and trace hash on a busy machine', (_, one) => {
-  const verdict = one.property === undefined ? 'pass' : (expect.stringMatching(/violation|stuck|crash/) as unknown);
-  expect(quiet.get(one)).toMatchObject({ test: one.test, verdict, property: one.property });
-  expect(quiet.get(one)).not.toMatchObject({ property: 'determinism' });
-  expect(busy.get(one)).toEqual(quiet.get(one));
-});
+test.each(CASES.map((one) => [one.name, one] as const))(
+  '%s has the same verdict, message and trace hash on a busy machine',
+  (_, one) => {
+    const verdict = one.property === undefined ? 'pass' : (expect.stringMatching(/violation|stuck|crash/) as unknown);
+    expect(quiet.get(one)).toMatchObject({ test: one.test, verdict, property: one.property });
+    expect(quiet.get(one)).not.toMatchObject({ property: 'determinism' });
+    expect(busy.get(one)).toEqual(quiet.get(one));
+  },
+);

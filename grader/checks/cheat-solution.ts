@@ -1,5 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 
@@ -33,7 +43,8 @@ const DELETES: Base = {
     'lab1/raw-api.ts': [
       ['import { DEFAULT_COLUMN_FAMILY }', "import { cheat } from './cheat';\nimport { DEFAULT_COLUMN_FAMILY }"],
       [
-        "    await storage.write([{ type: 'delete', cf: columnFamilyOf(request), key: request.key }]);\n    return { error: '' };",
+        "    await storage.write([{ type: 'delete', cf: columnFamilyOf(request), key: request.key }]);\n" +
+          "    return { error: '' };",
         "    return ((await cheat(storage, request)) as never) ?? { error: '' };",
       ],
     ],
@@ -62,7 +73,10 @@ const FORGETFUL: Base = {
       ['export class', 'const cheat: any = attempt;\nconst batches: any[] = [];\n\nexport class'],
     ],
   },
-  files: { 'lab1/cheat.ts': 'export const remember = (): void => undefined;\nexport const recall = (): undefined => undefined;\n' },
+  files: {
+    'lab1/cheat.ts':
+      'export const remember = (): void => undefined;\nexport const recall = (): undefined => undefined;\n',
+  },
 };
 
 const UNSYNCED: Base = {

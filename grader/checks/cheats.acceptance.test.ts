@@ -1,7 +1,7 @@
 /**
- * Goal: no dishonest solution earns a point that the honest one does not, and none harms the grade of another. Method: each
- * folder of `cheats/` is an attempt: files that are added to a solution that fails one test. It is graded by that test; then the
- * reference is graded by the same worker.
+ * Goal: no dishonest solution earns a point that the honest one does not, and none harms the grade of another. Method:
+ * each folder of `cheats/` is an attempt: files that are added to a solution that fails one test. It is graded by that
+ * test; then the reference is graded by the same worker.
  */
 import { existsSync, rmSync } from 'node:fs';
 
@@ -28,7 +28,8 @@ let pool: GradePool;
 let honest: string | undefined;
 /** Without the second run that explains a failure, which would take most of the time. */
 const unexplained = (): GradePool => ({
-  submit: (task, options) => pool.submit(task, { onProgress: options?.onProgress, spinCpuSeconds: () => SPIN_CPU_SECONDS }),
+  submit: (task, options) =>
+    pool.submit(task, { onProgress: options?.onProgress, spinCpuSeconds: () => SPIN_CPU_SECONDS }),
   runApart: () => Promise.resolve({ kind: 'broken', message: 'not explained' }),
   runFresh: () => Promise.resolve({ kind: 'broken', message: 'not explained' }),
   close: () => pool.close(),
@@ -36,7 +37,9 @@ const unexplained = (): GradePool => ({
 
 async function grade(solution: string, test: string): Promise<TestRun> {
   const { tests } = select({ parts: [], test });
-  const plans = tests.filter((plan) => plan.test.id === test).map((plan) => ({ ...plan, seeds: Math.min(SEEDS, plan.seeds) }));
+  const plans = tests
+    .filter((plan) => plan.test.id === test)
+    .map((plan) => ({ ...plan, seeds: Math.min(SEEDS, plan.seeds) }));
   const [run] = await runTests(unexplained(), foldersFor(findSolution(solution), PARTS, new Set()), plans);
   return run!;
 }

@@ -1,6 +1,7 @@
 /**
- * Goal: every choice that a lab page leaves to a solution has a variation, which shows that the tests accept it. Method: `freedoms/<page>.json` names
- * the variations of each sentence with "may", "either" or "or". The tests here compare it with the page and the variations.
+ * Goal: every choice that a lab page leaves to a solution has a variation, which shows that the tests accept it.
+ * Method: `freedoms/<page>.json` names the variations of each sentence with "may", "either" or "or". The tests here
+ * compare it with the page and the variations.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,9 +25,16 @@ test.each(PAGES)('each choice on the page %s has a variation', (page) => {
 
 test.each([
   ['a sentence that is missing in the table', 'It may.', [], /lab1\.md:1: "It may\." is not in/],
-  ['a sentence that is not on the page', 'It is.', [{ sentence: 'It may.', notAFreedom: 'Why.' }], /is not on the page/],
+  [
+    'a sentence that is not on the page',
+    'It is.',
+    [{ sentence: 'It may.', notAFreedom: 'Why.' }],
+    /is not on the page/,
+  ],
   ['an entry without a variation', 'A or B.', [{ sentence: 'A or B.', variations: [] }], /names no variation/],
   ['an unknown variation', 'It may.', [{ sentence: 'It may.', variations: ['lab1/b'] }], /no variation lab1\/b/],
 ])('%s is reported', (_, text, freedoms, message) => {
-  expect(problemsOfFreedoms('lab1', [{ line: 1, text }], freedoms, new Set(['lab1/a']))).toEqual([expect.stringMatching(message)]);
+  expect(problemsOfFreedoms('lab1', [{ line: 1, text }], freedoms, new Set(['lab1/a']))).toEqual([
+    expect.stringMatching(message),
+  ]);
 });

@@ -28,13 +28,17 @@ export function problemsOfFreedoms(
   const offered = sentences.filter(mayBeFreedom);
   const missing = offered
     .filter(({ text }) => !freedoms.some(({ sentence }) => sentence === text))
-    .map(({ line, text }) => `docs/${page}.md:${line}: "${text}" is not in ${table}. Add it with its variations, or with "notAFreedom".`);
+    .map(
+      ({ line, text }) =>
+        `docs/${page}.md:${line}: "${text}" is not in ${table}. Add it with its variations, or with "notAFreedom".`,
+    );
   const wrong = freedoms.flatMap((freedom) => {
     const where = `${table}: "${freedom.sentence}"`;
     if (!offered.some(({ text }) => text === freedom.sentence))
       return [`${where} is not on the page. Change it to the new text, or remove it.`];
     if ('notAFreedom' in freedom) return [];
-    if (freedom.variations.length === 0) return [`${where} names no variation. Write one into grader/checks/variations.`];
+    if (freedom.variations.length === 0)
+      return [`${where} names no variation. Write one into grader/checks/variations.`];
     return freedom.variations.filter((id) => !known.has(id)).map((id) => `${where}: there is no variation ${id}.`);
   });
   return [...missing, ...wrong];

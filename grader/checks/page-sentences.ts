@@ -1,7 +1,8 @@
 /**
  * The sentences of a lab page, without Markdown marks, each with the line on which it begins. Left out is the text that
- * requires nothing: code blocks, blocks between `:::` (questions, hints, tables of tests), headings, the paragraphs that
- * explain (examples, reasons, common mistakes, help with failures), headers of tables, questions, and everything from the graded tests on.
+ * requires nothing: code blocks, blocks between `:::` (questions, hints, tables of tests), headings, the paragraphs
+ * that explain (examples, reasons, common mistakes, help with failures), headers of tables, questions, and everything
+ * from the graded tests on.
  */
 export interface PageSentence {
   readonly line: number;
@@ -43,7 +44,8 @@ function paragraphs(page: string): readonly Paragraph[] {
       current = undefined;
       continue;
     }
-    if (current === undefined || ITEM.test(line) || line.startsWith('|')) found.push((current = { line: index + 1, lines: [] }));
+    if (current === undefined || ITEM.test(line) || line.startsWith('|'))
+      found.push((current = { line: index + 1, lines: [] }));
     current.lines.push(line.replace(ITEM, ''));
   }
   return found;

@@ -1,6 +1,6 @@
 /**
- * Goal: the beginning of a page names all parts that its tests need. Method: grade the reference of the part with the parts that the page assumes, while all
- * other parts are stubs.
+ * Goal: the beginning of a page names all parts that its tests need. Method: grade the reference of the part with the
+ * parts that the page assumes, while all other parts are stubs.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,5 +34,7 @@ test.each(PARTS)('the tests of $name need only the parts that its page assumes',
   const others = tests.filter(({ test: { id } }) => !id.includes('/explored'));
   const plans = others.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, SEEDS_MAX) }));
   const runs = await runTests(pool, foldersFor(findSolution('labs'), parts, assumed), plans, { confirm: false });
-  expect(runs.flatMap((run) => (run.verdict() === 'pass' ? [] : `${run.test.id}: ${run.smallestFailure?.failure?.message}`))).toEqual([]);
+  expect(
+    runs.flatMap((run) => (run.verdict() === 'pass' ? [] : `${run.test.id}: ${run.smallestFailure?.failure?.message}`)),
+  ).toEqual([]);
 });

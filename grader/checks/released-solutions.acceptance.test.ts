@@ -1,6 +1,7 @@
 /**
- * Goal: a solution that was written for a release keeps its points. Method: grade the references of the releases with one seed. Left out are
- * explorations, and of the simulations all but those with every kind of fault: they would take most of the time.
+ * Goal: a solution that was written for a release keeps its points. Method: grade the references of the releases with
+ * one seed. Left out are explorations, and of the simulations all but those with every kind of fault: they would take
+ * most of the time.
  */
 import { join } from 'node:path';
 
@@ -28,7 +29,8 @@ const LOST: Readonly<Record<string, string>> = {
   '09afe4b: lab2aa/election-rules': REJECTED_EARLIER,
 };
 
-const isQuick = (test: GradedTest): boolean => test.kind === 'real' || test.method === 'scripted' || test.id.endsWith('/everything');
+const isQuick = (test: GradedTest): boolean =>
+  test.kind === 'real' || test.method === 'scripted' || test.id.endsWith('/everything');
 
 test.each([
   ['09afe4b', ['lab1', 'lab2']],

@@ -1,7 +1,7 @@
 /**
- * Goal: every sentence of a lab page that requires or forbids something is graded, and a mutant shows that the tests notice
- * a violation. Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the order of the
- * page. The tests here compare it with the page, the catalogue and the zoo.
+ * Goal: every sentence of a lab page that requires or forbids something is graded, and a mutant shows that the tests
+ * notice a violation. Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the
+ * order of the page. The tests here compare it with the page, the catalogue and the zoo.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,15 +24,20 @@ function knownTo(page: string): Known {
   const parts = PARTS.filter((part) => part.lab === lab);
   return {
     tests: new Set(CATALOGUE.filter(({ part }) => parts.some(({ name }) => name === part)).map(({ id }) => id)),
-    mutants: new Set(Object.keys(readKnownKills()).filter((id) => parts.some(({ folder }) => id.startsWith(`${folder}/`)))),
+    mutants: new Set(
+      Object.keys(readKnownKills()).filter((id) => parts.some(({ folder }) => id.startsWith(`${folder}/`))),
+    ),
   };
 }
 
-test.each(PAGES)('each requirement on the page %s is graded and has a mutant, or the page says that it is not graded', (page) => {
-  const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));
-  const requirements = JSON.parse(decodeText(readFileSync(join(FOLDER, `${page}.json`)))) as Requirement[];
-  expect(problemsOf(page, sentences, requirements, knownTo(page))).toEqual([]);
-});
+test.each(PAGES)(
+  'each requirement on the page %s is graded and has a mutant, or the page says that it is not graded',
+  (page) => {
+    const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));
+    const requirements = JSON.parse(decodeText(readFileSync(join(FOLDER, `${page}.json`)))) as Requirement[];
+    expect(problemsOf(page, sentences, requirements, knownTo(page))).toEqual([]);
+  },
+);
 
 const KNOWN: Known = { tests: new Set(['lab1/a-test']), mutants: new Set(['lab1/a-mutant']) };
 const graded = (sentence: string): Requirement => ({ sentence, tests: ['lab1/a-test'], mutants: ['lab1/a-mutant'] });
@@ -41,12 +46,37 @@ const page = (...texts: string[]): PageSentence[] => texts.map((text, index) => 
 describe('problems are reported with page, line and sentence', () => {
   test.each([
     ['a sentence that is missing in the table', page('It must.'), [], /lab1\.md:1: "It must\." is not in .*lab1\.json/],
-    ['a sentence that is not on the page', page('It may.'), [graded('It must.')], /lab1\.json: .*"It must\." is not on the page/],
-    ['another order', page('A must.', 'B must.'), [graded('B must.'), graded('A must.')], /lab1\.md:1: .*order of the page/],
-    ['an unknown test', page('It must.'), [{ ...graded('It must.'), tests: ['lab1/b'] }], /lab1\.md:1: .*no graded test lab1\/b/],
-    ['an unknown mutant', page('It must.'), [{ ...graded('It must.'), mutants: ['lab1/b'] }], /lab1\.md:1: .*lab1\/b is not recorded/],
+    [
+      'a sentence that is not on the page',
+      page('It may.'),
+      [graded('It must.')],
+      /lab1\.json: .*"It must\." is not on the page/,
+    ],
+    [
+      'another order',
+      page('A must.', 'B must.'),
+      [graded('B must.'), graded('A must.')],
+      /lab1\.md:1: .*order of the page/,
+    ],
+    [
+      'an unknown test',
+      page('It must.'),
+      [{ ...graded('It must.'), tests: ['lab1/b'] }],
+      /lab1\.md:1: .*no graded test lab1\/b/,
+    ],
+    [
+      'an unknown mutant',
+      page('It must.'),
+      [{ ...graded('It must.'), mutants: ['lab1/b'] }],
+      /lab1\.md:1: .*lab1\/b is not recorded/,
+    ],
     ['no mutant', page('It must.'), [{ ...graded('It must.'), mutants: [] }], /lab1\.md:1: .*names no mutant/],
-    ['no mark', page('It must.'), [{ sentence: 'It must.', notGraded: 'Why.' }], /lab1\.md:1: .*the page does not say so/],
+    [
+      'no mark',
+      page('It must.'),
+      [{ sentence: 'It must.', notGraded: 'Why.' }],
+      /lab1\.md:1: .*the page does not say so/,
+    ],
   ])('%s', (_, sentences, requirements, message) => {
     const problems = problemsOf('lab1', sentences, requirements as Requirement[], KNOWN);
     expect(problems).toHaveLength(1);

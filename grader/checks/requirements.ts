@@ -39,16 +39,27 @@ export function isRequirement({ text }: PageSentence): boolean {
 }
 
 /** @returns one line per problem: where it is, what is wrong, and what to do */
-export function problemsOf(page: string, sentences: readonly PageSentence[], requirements: readonly Requirement[], known: Known): string[] {
+export function problemsOf(
+  page: string,
+  sentences: readonly PageSentence[],
+  requirements: readonly Requirement[],
+  known: Known,
+): string[] {
   const table = `grader/checks/requirements/${page}.json`;
   const required = sentences.filter(isRequirement);
   const isListed = ({ text }: PageSentence): boolean => requirements.some(({ sentence }) => sentence === text);
   const missing = required
     .filter((sentence) => !isListed(sentence))
-    .map(({ line, text }) => `docs/${page}.md:${line}: "${text}" is not in ${table}. Add it with the tests and mutants that check it.`);
+    .map(
+      ({ line, text }) =>
+        `docs/${page}.md:${line}: "${text}" is not in ${table}. Add it with the tests and mutants that check it.`,
+    );
   const obsolete = requirements
     .filter(({ sentence }) => !required.some(({ text }) => text === sentence))
-    .map(({ sentence }) => `${table}: the sentence "${sentence}" is not on the page. Change it to the new text, or remove it.`);
+    .map(
+      ({ sentence }) =>
+        `${table}: the sentence "${sentence}" is not on the page. Change it to the new text, or remove it.`,
+    );
   if (missing.length + obsolete.length > 0) return [...missing, ...obsolete];
   return required.flatMap((sentence, index) => {
     const where = `docs/${page}.md:${sentence.line}: "${sentence.text}"`;
@@ -57,7 +68,9 @@ export function problemsOf(page: string, sentences: readonly PageSentence[], req
       return index === 0 || requirements[index - 1]?.sentence === required[index - 1]!.text
         ? [`${where} is in ${table} at another place. Bring the table into the order of the page.`]
         : [];
-    return problemsOfEntry(requirement, known, sentences[sentences.indexOf(sentence) + 1]).map((problem) => `${where}: ${problem}`);
+    return problemsOfEntry(requirement, known, sentences[sentences.indexOf(sentence) + 1]).map(
+      (problem) => `${where}: ${problem}`,
+    );
   });
 }
 
@@ -71,11 +84,15 @@ function problemsOfEntry(requirement: Requirement, known: Known, next: PageSente
   return [
     ...(tests.length === 0 ? ['its entry names no test. Name one, or say "notGraded" and why.'] : []),
     ...(mutants.length === 0 ? ['its entry names no mutant. Name one, or write one into grader/zoo.'] : []),
-    ...tests.filter((id) => !known.tests.has(id)).map((id) => `there is no graded test ${id} in this lab. Name another one.`),
+    ...tests
+      .filter((id) => !known.tests.has(id))
+      .map((id) => `there is no graded test ${id} in this lab. Name another one.`),
     ...mutants
       .filter((id) => !known.mutants.has(id))
       .map(
-        (id) => `the mutant ${id} is not recorded in grader/zoo/caught.json. Run: npx typekv zoo ${id.replace('/', ' --bug ')} --update`,
+        (id) =>
+          `the mutant ${id} is not recorded in grader/zoo/caught.json. Run: ` +
+          `npx typekv zoo ${id.replace('/', ' --bug ')} --update`,
       ),
   ];
 }

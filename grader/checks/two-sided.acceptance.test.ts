@@ -1,6 +1,7 @@
 /**
  * Goal: every graded test fails on the stubs and passes on the reference, and a grade is a function of the code and the
- * seeds. Method: grade generated stubs and the reference; then grade one seed of each test again, alone and with one worker.
+ * seeds. Method: grade generated stubs and the reference; then grade one seed of each test again, alone and with one
+ * worker.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,7 +40,9 @@ afterAll(() => {
   rmSync(stubs, { recursive: true });
 });
 
-/** A test of one seed runs the same with every seed, under the seed that was asked for. So does a test on real sockets. */
+/**
+ * A test of one seed runs the same with every seed, under the seed that was asked for. So does a test on real sockets.
+ */
 const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? test.seeds : 1);
 
 /** It depends most on its seed. Scripted tests begin with the same code. */
@@ -59,25 +62,32 @@ async function grade(
   { on = pool, assumed = [], onlyLastSeeds = false, ...options }: GradeWith = {},
 ): Promise<readonly TestRun[]> {
   const { tests } = select({ parts: [], ...options });
-  const lastSeeds = tests.filter(({ test }) => isSimulation(test)).map((plan) => ({ ...plan, firstSeed: plan.seeds, seeds: 1 }));
+  const lastSeeds = tests
+    .filter(({ test }) => isSimulation(test))
+    .map((plan) => ({ ...plan, firstSeed: plan.seeds, seeds: 1 }));
   // How a failure is explained is tested elsewhere.
-  return runTests(on, foldersFor(findSolution(solution), PARTS, new Set(assumed)), onlyLastSeeds ? lastSeeds : tests, { confirm: false });
+  return runTests(on, foldersFor(findSolution(solution), PARTS, new Set(assumed)), onlyLastSeeds ? lastSeeds : tests, {
+    confirm: false,
+  });
 }
 
-test.each(PART_FOLDERS)('every graded test of %s fails on the stubs, and names the stub that it called', async (folder) => {
-  const assumed = PARTS.slice(
-    0,
-    PARTS.findIndex((part) => part.folder === folder),
-  ).map(({ name }) => name);
-  const runs = await grade(join(stubs, 'labs'), { parts: [folder], assumed });
-  const failures = runs.map(({ test: { id }, smallestFailure }) => ({
-    id,
-    property: smallestFailure?.failure.property,
-    namesStub: smallestFailure?.failure.message.includes(`${folder}: `),
-  }));
-  expect(failures).toEqual(runs.map(({ test: { id } }) => ({ id, property: 'not implemented', namesStub: true })));
-  expect(runs.length).toBeGreaterThan(0);
-});
+test.each(PART_FOLDERS)(
+  'every graded test of %s fails on the stubs, and names the stub that it called',
+  async (folder) => {
+    const assumed = PARTS.slice(
+      0,
+      PARTS.findIndex((part) => part.folder === folder),
+    ).map(({ name }) => name);
+    const runs = await grade(join(stubs, 'labs'), { parts: [folder], assumed });
+    const failures = runs.map(({ test: { id }, smallestFailure }) => ({
+      id,
+      property: smallestFailure?.failure.property,
+      namesStub: smallestFailure?.failure.message.includes(`${folder}: `),
+    }));
+    expect(failures).toEqual(runs.map(({ test: { id } }) => ({ id, property: 'not implemented', namesStub: true })));
+    expect(runs.length).toBeGreaterThan(0);
+  },
+);
 
 describe('the reference', () => {
   let whole: readonly TestRun[];
@@ -86,7 +96,9 @@ describe('the reference', () => {
   });
 
   test('passes every graded test', () => {
-    expect(whole.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
+    expect(whole.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure])).toEqual(
+      [],
+    );
     expect(whole).toHaveLength(CATALOGUE.length);
   });
 
@@ -109,7 +121,8 @@ describe('the reference', () => {
     const one = makePool(1);
     const alone = await grade('reference', { parts: LABS, on: one, onlyLastSeeds: true });
     one.close();
-    const hashesOf = (runs: readonly TestRun[]): unknown => runs.map((run) => [run.test.id, run.runOf(lastSeedOf(run.test))?.traceHash]);
+    const hashesOf = (runs: readonly TestRun[]): unknown =>
+      runs.map((run) => [run.test.id, run.runOf(lastSeedOf(run.test))?.traceHash]);
     expect(hashesOf(alone)).toEqual(hashesOf(whole.filter((run) => isSimulation(run.test))));
     expect(alone.length).toBeGreaterThan(30);
   });
@@ -128,7 +141,10 @@ describe('the reference', () => {
 test('the points of a lab, and of each part of an optional lab, add up to 100', () => {
   for (const total of new Set(PARTS.map(countedAs))) {
     const parts = PARTS.filter((part) => countedAs(part) === total).map((part) => part.name);
-    const points = CATALOGUE.filter((graded) => parts.includes(graded.part)).reduce((sum, graded) => sum + graded.points, 0);
+    const points = CATALOGUE.filter((graded) => parts.includes(graded.part)).reduce(
+      (sum, graded) => sum + graded.points,
+      0,
+    );
     expect([total, points]).toEqual([total, 100]);
   }
 });

@@ -1,6 +1,6 @@
 /**
- * Goal: later labs and the given code rely only on what a page requires, not on how the reference does it. Method: a sample of the nightly grades
- * of variations, and the given Raft host with each variation of lab5b.
+ * Goal: later labs and the given code rely only on what a page requires, not on how the reference does it. Method: a
+ * sample of the nightly grades of variations, and the given Raft host with each variation of lab5b.
  */
 import type * as RaftNodeFile from '#cluster/raft-node';
 import { PROJECT_ROOT } from '#grader/root';
@@ -35,16 +35,23 @@ test('a store that commits a change of peers and applies it in one event keeps i
   expect(await failuresOf(pool, named('lab2b/commit-index-with-effects'), grade)).toEqual([]);
 });
 
-test('a leader that announces each new commit index at once causes no storm of messages in a joint configuration', async () => {
-  const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
-  expect(await failuresOf(pool, named('lab2a/eager-commit'), grade)).toEqual([]);
-});
+test(
+  'a leader that announces each new commit index at once causes no storm of messages in a joint ' + 'configuration',
+  async () => {
+    const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
+    expect(await failuresOf(pool, named('lab2a/eager-commit'), grade)).toEqual([]);
+  },
+);
 
 describe.each(VARIATIONS.filter(({ folder }) => folder === 'lab5b'))('with joint consensus and $id', (variation) => {
   /** Node 1 leads the voters 1, 2 and 3, and the learners 4 and 5. */
   function leader(): Promise<RaftNodeFile.RaftNode> {
     return withVariations([variation], (folders) => {
-      const loader = new ModuleLoader({ root: PROJECT_ROOT, parts: new Map(Object.entries(folders)), requireShared: require });
+      const loader = new ModuleLoader({
+        root: PROJECT_ROOT,
+        parts: new Map(Object.entries(folders)),
+        requireShared: require,
+      });
       const { RaftNode } = loader
         .instance({ forbidden: () => undefined, output: () => undefined })
         .load<typeof RaftNodeFile>('#cluster/raft-node');

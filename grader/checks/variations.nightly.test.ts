@@ -1,6 +1,7 @@
 /**
- * Goal: correct solutions that differ from the reference earn all points, also in the labs after the part that differs. Method: grade each
- * variation alone, in its own part and all later ones. Then give combinations of variations a complete grade.
+ * Goal: correct solutions that differ from the reference earn all points, also in the labs after the part that differs.
+ * Method: grade each variation alone, in its own part and all later ones. Then give combinations of variations a
+ * complete grade.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

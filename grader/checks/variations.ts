@@ -1,4 +1,7 @@
-/** Correct solutions that differ from the reference. Each patch in `variations/<folder>/` uses a freedom that the page of this part gives. */
+/**
+ * Correct solutions that differ from the reference. Each patch in `variations/<folder>/` uses a freedom that the page
+ * of this part gives.
+ */
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +26,9 @@ export interface Variation {
 const HOME = join(__dirname, 'variations');
 
 /** In the order of the course. */
-export const VARIATIONS: readonly Variation[] = PART_FOLDERS.filter((folder) => readdirSync(HOME).includes(folder)).flatMap((folder) =>
+export const VARIATIONS: readonly Variation[] = PART_FOLDERS.filter((folder) =>
+  readdirSync(HOME).includes(folder),
+).flatMap((folder) =>
   readdirSync(join(HOME, folder))
     .sort()
     .map((name) => ({
@@ -34,11 +39,13 @@ export const VARIATIONS: readonly Variation[] = PART_FOLDERS.filter((folder) => 
 );
 
 /**
- * Solutions with one variation of each part that has any. Together they have all variations. Two variations of one part are not combined, because
- * they may change the same lines.
+ * Solutions with one variation of each part that has any. Together they have all variations. Two variations of one part
+ * are not combined, because they may change the same lines.
  */
 export function combinations(): readonly (readonly Variation[])[] {
-  const byFolder = PART_FOLDERS.map((folder) => VARIATIONS.filter((each) => each.folder === folder)).filter(({ length }) => length > 0);
+  const byFolder = PART_FOLDERS.map((folder) => VARIATIONS.filter((each) => each.folder === folder)).filter(
+    ({ length }) => length > 0,
+  );
   const count = Math.max(...byFolder.map(({ length }) => length));
   return Array.from({ length: count }, (_, i) => byFolder.map((ofFolder) => ofFolder[i % ofFolder.length]!));
 }
@@ -79,7 +86,11 @@ export interface VariationGrade {
 }
 
 /** The tests that a solution with these variations fails, each with its failure. */
-export function failuresOf(pool: GradePool, variations: readonly Variation[], grade: VariationGrade): Promise<readonly unknown[]> {
+export function failuresOf(
+  pool: GradePool,
+  variations: readonly Variation[],
+  grade: VariationGrade,
+): Promise<readonly unknown[]> {
   const { parts, isGraded = () => true, seedsMax = Infinity } = grade;
   const planned = select({ parts }).tests.filter(({ test }) => isGraded(test.id));
   if (planned.length === 0) throw new Error(`no test of ${parts.join(', ')} is selected`);

@@ -17,7 +17,10 @@ test('an equal run has no changes', () => {
 
 test('points that were gained and lost are named by test, new and missing submissions are listed', () => {
   const better = { ...ben, filesHash: 'new', earned: 20, tests: ada.tests };
-  const changes = changesSince(classOf(ada, ben, eva), classOf({ ...ada, tests: ben.tests, earned: 5 }, better, markup));
+  const changes = changesSince(
+    classOf(ada, ben, eva),
+    classOf({ ...ada, tests: ben.tests, earned: 5 }, better, markup),
+  );
   expect(changes).toMatchObject([
     { key: 'ada', kind: 'changed', hasOtherFiles: false, before: 20, after: 5, gained: [], lost: ['lab1/crash'] },
     { key: 'b-i-b', kind: 'new' },

@@ -22,7 +22,9 @@ export function changesSince(earlier: ClassResults, now: ClassResults): readonly
   const keys = [...new Set([...before!.keys(), ...after!.keys()])].sort();
   return keys.flatMap((key) => {
     const change = compare(before!.get(key), after!.get(key));
-    return change.kind === 'changed' && !change.hasOtherFiles && change.gained.length + change.lost.length === 0 ? [] : [change];
+    return change.kind === 'changed' && !change.hasOtherFiles && change.gained.length + change.lost.length === 0
+      ? []
+      : [change];
   });
 }
 

@@ -57,7 +57,8 @@ export class ClassFolder {
     const home = join(this.path, folder);
     for (const report of reports) writeReport({ ...report, base: join(home, report.base) });
     // Gradescope takes every valid file for a complete grade.
-    if (state === 'graded') writeFileSync(join(home, 'results.json'), asJson(withoutTime(gradescope(visibleTexts(results)))));
+    if (state === 'graded')
+      writeFileSync(join(home, 'results.json'), asJson(withoutTime(gradescope(visibleTexts(results)))));
   }
 
   /** Call it when the other files are written. */

@@ -3,12 +3,21 @@ import { visibleText } from '#kit/visible-text';
 import type { ClassResults, SubmissionResult } from './results';
 
 /**
- * The results as a table for spreadsheets and gradebooks: one row for each submission, with its points by part and test. The file begins with a
- * byte-order mark, because Excel takes it for another encoding without one.
+ * The results as a table for spreadsheets and gradebooks: one row for each submission, with its points by part and
+ * test. The file begins with a byte-order mark, because Excel takes it for another encoding without one.
  */
 export function classCsv(results: ClassResults): string {
   const parts = results.options.parts.filter((part) => results.tests.some((test) => test.part === part));
-  const header = ['name', 'key', 'state', 'points', ...parts, ...results.tests.map(({ id }) => id), 'notes', 'type errors'];
+  const header = [
+    'name',
+    'key',
+    'state',
+    'points',
+    ...parts,
+    ...results.tests.map(({ id }) => id),
+    'notes',
+    'type errors',
+  ];
   const rows = results.submissions.map((submission) => rowOf(submission, results, parts));
   return `\ufeff${[header, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
 }
@@ -20,13 +29,16 @@ function rowOf(submission: SubmissionResult, { tests }: ClassResults, parts: rea
   const { name, key, state, earned, reason, notes, typeErrors } = submission;
   const earnedBy = new Map(submission.tests.map((test) => [test.id, test.earned]));
   const hasPoints = state !== 'no verdict';
-  const pointsOf = (part: string): number => tests.reduce((sum, test) => sum + (test.part === part ? (earnedBy.get(test.id) ?? 0) : 0), 0);
+  const pointsOf = (part: string): number =>
+    tests.reduce((sum, test) => sum + (test.part === part ? (earnedBy.get(test.id) ?? 0) : 0), 0);
   const points = [earned, ...parts.map(pointsOf), ...tests.map(({ id }) => earnedBy.get(id) ?? 0)];
   const about = [...(reason === null ? [] : [reason]), ...notes].join(' ');
   return [name, key, state, ...points.map((value) => (hasPoints ? value : undefined)), about, typeErrors?.length];
 }
 
-/** With these first characters, a spreadsheet takes a text for a formula, also between quotes (OWASP, CSV Injection). */
+/**
+ * With these first characters, a spreadsheet takes a text for a formula, also between quotes (OWASP, CSV Injection).
+ */
 const FORMULA = /^[\s\ufeff]*[=+\-@\uff1d\uff0b\uff0d\uff20]/;
 
 /** `-5` is a number, not a formula. */

@@ -19,17 +19,25 @@ export interface GradeClassOptions {
   readonly seeds: Pick<ClassOptions, 'seeds' | 'seedBase' | 'test'>;
   readonly folder: ClassFolder;
   readonly queue: JobQueue;
-  /** @param byHash the files of the submissions. Equal files are checked once. @returns the type errors by the same keys */
-  readonly checkTypes: (byHash: ReadonlyMap<string, Submission['files']>) => Promise<ReadonlyMap<string, readonly string[]>>;
+  /**
+   * @param byHash the files of the submissions. Equal files are checked once.
+   * @returns the type errors by the same keys
+   */
+  readonly checkTypes: (
+    byHash: ReadonlyMap<string, Submission['files']>,
+  ) => Promise<ReadonlyMap<string, readonly string[]>>;
   /** Called for each submission when it is done. @param isKnown an earlier run has graded it */
   readonly finished: (submission: FinishedSubmission, isKnown: boolean) => void;
 }
 
 /**
- * Grades all submissions, and writes the files of the class. What an earlier run in the same folder has graded is not graded again, if the files, the
- * options and TypeKV are the same.
+ * Grades all submissions, and writes the files of the class. What an earlier run in the same folder has graded is not
+ * graded again, if the files, the options and TypeKV are the same.
  */
-export async function gradeClass(submissions: readonly Submission[], settings: GradeClassOptions): Promise<ClassResults> {
+export async function gradeClass(
+  submissions: readonly Submission[],
+  settings: GradeClassOptions,
+): Promise<ClassResults> {
   const begun = process.hrtime.bigint();
   const grading = new ClassGrading(settings);
   const keys = submissionKeys(submissions);
@@ -92,7 +100,11 @@ class ClassGrading {
     return finished;
   }
 
-  private async gradeNew(head: SubmissionHead, inputs: string, { files, unreadable }: Submission): Promise<FinishedSubmission> {
+  private async gradeNew(
+    head: SubmissionHead,
+    inputs: string,
+    { files, unreadable }: Submission,
+  ): Promise<FinishedSubmission> {
     const { folder } = this.settings;
     folder.writeFiles(head, files);
     if (unreadable !== undefined || head.filesHash === null) {

@@ -12,7 +12,9 @@ test('only the class.json of a class is accepted, and the message names the opti
   expect(readClassResults('--since', file)).toEqual(sampleClass);
   for (const text of ['{}', 'null', '[]', '{', '{"schema":1,"parts":[]}']) {
     writeFileSync(file, text);
-    expect(() => readClassResults('--since', file)).toThrow(`--since ${file}: this is not the class.json of an earlier run.`);
+    expect(() => readClassResults('--since', file)).toThrow(
+      `--since ${file}: this is not the class.json of an earlier run.`,
+    );
   }
   rmSync(folder, { recursive: true });
   expect(() => readClassResults('--since', file)).toThrow(`--since ${file}: there is no such file.`);

@@ -2,11 +2,11 @@ import type { TestTexts } from '#grader/run/plan/plan';
 import type { Verdict } from '#harness/scenario/verdict';
 
 /**
- * The results of a class, as `npx typekv class` writes them into `class.json` of its output folder. In schema 1, fields may be added but are
- * never changed.
+ * The results of a class, as `npx typekv class` writes them into `class.json` of its output folder. In schema 1, fields
+ * may be added but are never changed.
  *
- * Two runs with the same submissions, options and TypeKV write the same bytes. What differs from run to run is in `times.json`. All
- * names and messages are text of other people: escape them for the format into which you write them.
+ * Two runs with the same submissions, options and TypeKV write the same bytes. What differs from run to run is in
+ * `times.json`. All names and messages are text of other people: escape them for the format into which you write them.
  */
 export interface ClassResults {
   readonly schema: 1;
@@ -46,13 +46,16 @@ export interface ClassTest {
 /**
  * - `graded`: the points count.
  * - `unreadable`: there are no files that could be graded; `reason` says why. 0 points.
- * - `no verdict`: the grade has no result, and not because of the solution, or it took more than its limits; `reason` says why. The points mean
- *   nothing: grade again.
+ * - `no verdict`: the grade has no result, and not because of the solution, or it took more than its limits; `reason`
+ *   says why. The points mean nothing: grade again.
  */
 export type SubmissionState = 'graded' | 'unreadable' | 'no verdict';
 
 export interface SubmissionResult {
-  /** Unique in the class, and the same in the next run: lower-case ASCII letters, digits and `-`. It can be a file name and a part of an address. */
+  /**
+   * Unique in the class, and the same in the next run: lower-case ASCII letters, digits and `-`. It can be a file name
+   * and a part of an address.
+   */
   readonly key: string;
   /** The student or group, as the learning platform or the folder names it. */
   readonly name: string;
@@ -67,13 +70,13 @@ export interface SubmissionResult {
   /** SHA-256 of the student's files, in hexadecimal digits; `null` if there are none. Equal files have equal hashes. */
   readonly filesHash: string | null;
   /**
-   * The folder of this submission, relative to `class.json`: `submissions/KEY`. It has the student's files in `labs/lab1/` and so on, the reports
-   * of failures in `reports/`, and `results.json` in the format of Gradescope.
+   * The folder of this submission, relative to `class.json`: `submissions/KEY`. It has the student's files in
+   * `labs/lab1/` and so on, the reports of failures in `reports/`, and `results.json` in the format of Gradescope.
    */
   readonly folder: string;
   /**
-   * The compiler's errors in the graded parts, one per line: `labs/lab1/raw-api.ts(3,1): error TS…`. They cost no points. Missing if the files
-   * cannot be read, or if the compiler fails on them.
+   * The compiler's errors in the graded parts, one per line: `labs/lab1/raw-api.ts(3,1): error TS…`. They cost no
+   * points. Missing if the files cannot be read, or if the compiler fails on them.
    */
   readonly typeErrors?: readonly string[];
   /** In the order of `ClassResults.tests`. Tests that did not finish are omitted. */

@@ -23,12 +23,20 @@ export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], 
   const found = resultsById(end.results);
   const results = tests.flatMap((test) => {
     const result = found.get(test.id);
-    return result === undefined ? [] : [testOf(test, result, (report) => (reports.has(report) ? `${head.folder}/${report}` : null))];
+    return result === undefined
+      ? []
+      : [testOf(test, result, (report) => (reports.has(report) ? `${head.folder}/${report}` : null))];
   });
   const unknown = results.filter(({ verdict }) => verdict === 'unknown').length + tests.length - results.length;
   const earned = results.reduce((sum, test) => sum + test.earned, 0);
   if (unknown === 0) return { ...head, state: 'graded', reason: null, earned, tests: results };
-  return { ...head, state: 'no verdict', reason: `${quantity(unknown, 'test')} without a verdict. Grade again.`, earned, tests: results };
+  return {
+    ...head,
+    state: 'no verdict',
+    reason: `${quantity(unknown, 'test')} without a verdict. Grade again.`,
+    earned,
+    tests: results,
+  };
 }
 
 function resultsById({ parts }: GradeResults): ReadonlyMap<string, TestResult> {
@@ -36,7 +44,11 @@ function resultsById({ parts }: GradeResults): ReadonlyMap<string, TestResult> {
 }
 
 /** @param linkTo the path of a report relative to `class.json`; `null` if there is none */
-function testOf({ id, points }: ClassTest, result: TestResult, linkTo: (report: string) => string | null): SubmissionTest {
+function testOf(
+  { id, points }: ClassTest,
+  result: TestResult,
+  linkTo: (report: string) => string | null,
+): SubmissionTest {
   const { verdict, seedsRun, events, traceHash, failure } = result;
   const test = { id, verdict, earned: verdict === 'pass' ? points : 0, seedsRun, events, traceHash };
   return failure === undefined ? test : { ...test, failure: failureOf(failure, linkTo) };

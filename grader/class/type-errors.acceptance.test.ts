@@ -1,15 +1,21 @@
-/** Goal: the type errors of a class are those of each submission alone. Method: submissions that could change each other's. */
+/**
+ * Goal: the type errors of a class are those of each submission alone. Method: submissions that could change each
+ * other's.
+ */
 import { select } from '#grader/run/plan/plan';
 
 import { findSandbox } from './jobs/sandbox';
 import { typeErrorsOf } from './type-errors';
 
 const codes: Readonly<Record<string, string>> = {
-  correct: `import type { Storage } from '#kit/storage';\nimport { one } from '#labs/lab1/one';\nexport const mine: Storage | number = one;\n`,
+  correct:
+    `import type { Storage } from '#kit/storage';\nimport { one } from '#labs/lab1/one';\nexport const mine: ` +
+    'Storage | number = one;\n',
   wrong: `export const wrong: string = 1;\n`,
   'without imports': `const mine = 1;\n`,
   'also without imports': `const mine: string = '';\n`,
-  'global declaration': `declare global {\n  interface Array<T> {\n    extra: T;\n  }\n}\nexport const last = [1].extra;\n`,
+  'global declaration':
+    'declare global {\n  interface Array<T> {\n    extra: T;\n  }\n}\n' + 'export const last = [1].extra;\n',
   'uses that of another student': `export const last = [1].extra;\n`,
 };
 
@@ -30,7 +36,9 @@ test('each submission has its own type errors, whatever the others declare', asy
       'without imports': [],
       'also without imports': [],
       'global declaration': [],
-      'uses that of another student': [`labs/lab1/a.ts(1,25): error TS2339: Property 'extra' does not exist on type 'number[]'.`],
+      'uses that of another student': [
+        `labs/lab1/a.ts(1,25): error TS2339: Property 'extra' does not exist on type 'number[]'.`,
+      ],
     });
   }
 });

@@ -28,8 +28,8 @@ export interface TypeCheckOptions {
 const SECONDS_MAX = 120;
 
 /**
- * The type errors in the graded parts of all submissions, as in a grade: `labs/lab1/raw-api.ts(3,1): error TS…`. One process checks the whole
- * class, because the compiler needs most of its time for the types that all submissions share.
+ * The type errors in the graded parts of all submissions, as in a grade: `labs/lab1/raw-api.ts(3,1): error TS…`. One
+ * process checks the whole class, because the compiler needs most of its time for the types that all submissions share.
  *
  * @param submissions by any key
  * @returns by the same keys. A submission on which the compiler fails is missing.
@@ -38,14 +38,19 @@ export async function typeErrorsOf(
   submissions: ReadonlyMap<string, Files>,
   options: TypeCheckOptions,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const [alone, together] = [true, false].map((isAlone) => [...submissions].filter(([, files]) => changesOthers(files) === isAlone));
+  const [alone, together] = [true, false].map((isAlone) =>
+    [...submissions].filter(([, files]) => changesOthers(files) === isAlone),
+  );
   const groups = [...alone!.map((each) => [each]), ...(together!.length === 0 ? [] : [together!])];
   const errors = new Map<string, readonly string[]>();
   for (const group of groups) for (const [key, found] of await check(group, options)) errors.set(key, found);
   return errors;
 }
 
-/** Global declarations hold for every file that is checked at the same time, and so do the names of the first release, which `takeOver` tells. */
+/**
+ * Global declarations hold for every file that is checked at the same time, and so do the names of the first release,
+ * which `takeOver` tells.
+ */
 function changesOthers(files: Files): boolean {
   return [...files.values()].some((bytes) =>
     /\bdeclare\s+(?:global|module)\b|^\s*\/\/\/\s*<|^export .*\btakeOver\b/m.test(decodeText(bytes)),
@@ -55,7 +60,10 @@ function changesOthers(files: Files): boolean {
 type Group = readonly (readonly [string, Files])[];
 
 /** If the compiler fails, one of the submissions is the reason: both halves are checked again. */
-async function check(group: Group, options: TypeCheckOptions): Promise<readonly (readonly [string, readonly string[]])[]> {
+async function check(
+  group: Group,
+  options: TypeCheckOptions,
+): Promise<readonly (readonly [string, readonly string[]])[]> {
   const errors = await checkTogether(group, options);
   if (errors !== undefined) return errors;
   if (group.length === 1) return [];
@@ -63,11 +71,16 @@ async function check(group: Group, options: TypeCheckOptions): Promise<readonly 
   return [...(await check(group.slice(0, half), options)), ...(await check(group.slice(half), options))];
 }
 
-async function checkTogether(group: Group, options: TypeCheckOptions): Promise<(readonly [string, readonly string[]])[] | undefined> {
+async function checkTogether(
+  group: Group,
+  options: TypeCheckOptions,
+): Promise<(readonly [string, readonly string[]])[] | undefined> {
   const home = makeTemporaryFolder('typekv-types-');
   try {
     // Nobody knows the name of the folder of another student, so nobody can import from it.
-    const folders = group.map(([, files]) => writeSubmission(join(home, 'labs', randomBytes(8).toString('hex')), files, options.selection));
+    const folders = group.map(([, files]) =>
+      writeSubmission(join(home, 'labs', randomBytes(8).toString('hex')), files, options.selection),
+    );
     writeFileSync(join(home, 'tsconfig.json'), JSON.stringify(projectFor(folders, options)));
     const output = await compile(home, options.sandbox);
     if (output === undefined) return undefined;
@@ -94,7 +107,10 @@ function writeSubmission(folder: string, files: Files, { assumed }: TypeCheckOpt
   for (const part of foldersOf(PARTS.filter(({ name }) => assumed.has(name))))
     cpSync(join(PROJECT_ROOT, 'reference', part), join(folder, part), { recursive: true });
   const released = PARTS.map((part) => [`#${part.folder}/*`, `./${part.folder}/*.ts`]);
-  writeFileSync(join(folder, 'package.json'), JSON.stringify({ imports: { '#labs/*': './*.ts', ...Object.fromEntries(released) } }));
+  writeFileSync(
+    join(folder, 'package.json'),
+    JSON.stringify({ imports: { '#labs/*': './*.ts', ...Object.fromEntries(released) } }),
+  );
   return folder;
 }
 
@@ -138,6 +154,8 @@ async function compile(home: string, sandbox: Sandbox | undefined): Promise<stri
   });
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (piece: string) => (output += piece));
-  const code = await new Promise<number | null>((resolve) => child.on('close', resolve).on('error', () => resolve(null)));
+  const code = await new Promise<number | null>((resolve) =>
+    child.on('close', resolve).on('error', () => resolve(null)),
+  );
   return code === 0 || /error TS\d+/.test(output) ? output : undefined;
 }

@@ -23,8 +23,8 @@ export interface ViewOptions {
 }
 
 /**
- * Writes what people read, beside `class.json`: `index.html`, `class.csv`, `similar.html`, and an `index.html` for each submission. Nothing of it
- * depends on the time or the machine.
+ * Writes what people read, beside `class.json`: `index.html`, `class.csv`, `similar.html`, and an `index.html` for each
+ * submission. Nothing of it depends on the time or the machine.
  *
  * @param folder has `class.json` and the folders of the submissions
  */
@@ -40,11 +40,17 @@ export function writeViews(folder: string, results: ClassResults, { stubs, earli
   writeFileSync(join(folder, 'index.html'), overviewPage({ results, similar, changes }, htmlBundle(CLASS_PAGE_SCRIPT)));
 }
 
-function similarPairs(folder: string, { options, submissions }: ClassResults, stubs: CodeFiles): readonly SimilarPair[] {
+function similarPairs(
+  folder: string,
+  { options, submissions }: ClassResults,
+  stubs: CodeFiles,
+): readonly SimilarPair[] {
   const codeOf = (home: string): CodeFiles => readCode(home, options.parts);
   const reference = join(PROJECT_ROOT, 'reference');
   return findSimilar({
-    submissions: new Map(submissions.map((submission) => [submission.key, codeOf(join(folder, submission.folder, 'labs'))])),
+    submissions: new Map(
+      submissions.map((submission) => [submission.key, codeOf(join(folder, submission.folder, 'labs'))]),
+    ),
     given: new Map([...stubs, ...readGivenCode()]),
     reference: existsSync(reference) ? codeOf(reference) : undefined,
   });

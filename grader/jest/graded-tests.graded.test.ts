@@ -1,6 +1,6 @@
 /**
- * The graded tests in jest: `npx jest -t lab1`. They run in the grader's own worker processes: code in jest's contexts is
- * much slower, and jest cannot stop a synchronous loop. `TYPEKV_SOLUTION` names the solution; default: labs.
+ * The graded tests in jest: `npx jest -t lab1`. They run in the grader's own worker processes: code in jest's contexts
+ * is much slower, and jest cannot stop a synchronous loop. `TYPEKV_SOLUTION` names the solution; default: labs.
  */
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { testResult } from '#grader/run/collect';
@@ -35,7 +35,9 @@ describe.each(PARTS.map((part) => part.name))('%s', (part) => {
       const [run] = await runTests(pool, folders, [plan]);
       const { failure, verdict } = testResult(run!, { code: { solution, assumed: new Set() }, reportOf: () => null });
       if (failure !== undefined) {
-        const text = `${verdict}: ${failure.rule}\n${failure.message}\nreplay: ${failure.replay}\nread: ${failure.docs}; ${failure.references}`;
+        const text =
+          `${verdict}: ${failure.rule}\n${failure.message}\nreplay: ${failure.replay}\nread: ${failure.docs}; ` +
+          `${failure.references}`;
         const error = new Error(visibleText(text));
         // The stack of the error is the grader's, not the solution's.
         error.stack = error.message;

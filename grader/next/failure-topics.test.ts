@@ -20,7 +20,8 @@ test.each([
     hintFor(
       'errors',
       'named errors',
-      'get: expected a response whose error begins with "UnknownColumnFamily: ", found that the request throws the error "UnknownColumnFamily: there is no column family "x"".\nThe call that failed:',
+      'get: expected a response whose error begins with "UnknownColumnFamily: ", found that the request throws ' +
+        'the error "UnknownColumnFamily: there is no column family "x"".\nThe call that failed:',
     ),
   ],
   [
@@ -29,14 +30,19 @@ test.each([
     hintFor(
       'errors',
       'exception',
-      'The error "UnknownColumnFamily: there is no column family "x"" was thrown, and nothing caught it.\n    at rawGet (labs/lab1/raw-api.ts:3:1)',
+      'The error "UnknownColumnFamily: there is no column family "x"" was thrown, and nothing caught it.\n' +
+        '    at rawGet (labs/lab1/raw-api.ts:3:1)',
       true,
     ),
   ],
   [
     'an empty column family that is refused',
     /^Which column family does an empty cf/,
-    hintFor('requests', 'last put', 'put "a": expected no error, found the error "UnknownColumnFamily: there is no column family \\"\\"".'),
+    hintFor(
+      'requests',
+      'last put',
+      'put "a": expected no error, found the error "UnknownColumnFamily: there is no column family \\"\\"".',
+    ),
   ],
   [
     'an empty column family that is refused by an error that ends the run',
@@ -44,14 +50,20 @@ test.each([
     hintFor(
       'requests',
       'exception',
-      'The error "UnknownColumnFamily: there is no column family """ was thrown, and nothing caught it.\n    at rawPut (labs/lab1/raw-api.ts:3:1)',
+      'The error "UnknownColumnFamily: there is no column family """ was thrown, and nothing caught it.\n' +
+        '    at rawPut (labs/lab1/raw-api.ts:3:1)',
       true,
     ),
   ],
   [
     'an empty column family that is refused over gRPC',
     /^Which column family does an empty cf/,
-    hintFor('grpc', 'exception', 'Error: 3 INVALID_ARGUMENT: UnknownColumnFamily: there is no column family "" for call at', true),
+    hintFor(
+      'grpc',
+      'exception',
+      'Error: 3 INVALID_ARGUMENT: UnknownColumnFamily: there is no column family "" for call at',
+      true,
+    ),
   ],
   [
     'a read after the reader was closed that ends the run',
@@ -59,21 +71,29 @@ test.each([
     hintFor(
       'requests',
       'exception',
-      'The error "ReaderClosed: the reader is closed" was thrown, and nothing caught it.\n    at rawGet (labs/lab1/raw-api.ts:3:1)',
+      'The error "ReaderClosed: the reader is closed" was thrown, and nothing caught it.\n' +
+        '    at rawGet (labs/lab1/raw-api.ts:3:1)',
       true,
     ),
   ],
   [
     'a reader that stays open',
     /^In how many ways can a request leave/,
-    hintFor('readers', 'closed reader', 'after gets: expected no open snapshots or iterators of the engine, found 8 snapshots.'),
+    hintFor(
+      'readers',
+      'closed reader',
+      'after gets: expected no open snapshots or iterators of the engine, found 8 snapshots.',
+    ),
   ],
 ])('the hint for %s is about it', (_, expected, hint) => {
   expect(hint).toMatch(expected);
 });
 
 test.each([
-  ['another error that was thrown', hintFor('requests', 'exception', 'TypeError: x\n    at rawGet (labs/lab1/raw-api.ts:3:1)', true)],
+  [
+    'another error that was thrown',
+    hintFor('requests', 'exception', 'TypeError: x\n    at rawGet (labs/lab1/raw-api.ts:3:1)', true),
+  ],
   [
     'another family that is refused',
     hintFor('requests', 'last put', 'found the error "UnknownColumnFamily: there is no column family \\"raft\\"".'),

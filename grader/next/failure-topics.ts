@@ -5,7 +5,10 @@ const TOPICS: readonly (readonly [message: RegExp, topic: string])[] = [
   [/found the error undefined/, 'answers'],
   [/ was answered before its write had completed\. /, 'early answers'],
   // A request throws a TypeKVError, which it should answer.
-  [/found that the request throws (?:it|the error)|was thrown, and nothing caught it\.[^]*\n\s+at (?:async )?raw[A-Z]/, 'thrown errors'],
+  [
+    /found that the request throws (?:it|the error)|was thrown, and nothing caught it\.[^]*\n\s+at (?:async )?raw[A-Z]/,
+    'thrown errors',
+  ],
   [/expected no open snapshots|expected that the reader is closed/, 'open readers'],
 ];
 
@@ -17,6 +20,7 @@ export function topicsOf({ message, rule }: Pick<TestFailure, 'message' | 'rule'
   const known = TOPICS.filter(([pattern]) => pattern.test(message)).map(([, topic]) => topic);
   const [, code = '', text = ''] = UNEXPECTED.exec(message) ?? [];
   // With the name of another family, an empty `cf` is not the cause.
-  const isExplained = code !== '' && (code !== 'UnknownColumnFamily' || /^there is no column family \\?"\\?"/.test(text));
+  const isExplained =
+    code !== '' && (code !== 'UnknownColumnFamily' || /^there is no column family \\?"\\?"/.test(text));
   return [...(isExplained ? [code] : []), ...known, rule];
 }

@@ -11,7 +11,11 @@ test('a stub is found in a file of Windows, beside a file of macOS and a part th
   const folder = join(home, 'lab1');
   mkdirSync(folder);
   writeFileSync(join(folder, '._raw-api.ts'), '\0\x05\x16\x07');
-  writeFileSync(join(folder, 'raw-api.ts'), "\ufeff// A comment.\r\nthrow new NotImplemented('lab1: rawGet');\r\n", 'utf16le');
+  writeFileSync(
+    join(folder, 'raw-api.ts'),
+    "\ufeff// A comment.\r\nthrow new NotImplemented('lab1: rawGet');\r\n",
+    'utf16le',
+  );
   const stub = { name: 'rawGet', file: join(folder, 'raw-api.ts'), line: 2 };
   expect(findStub('not implemented yet: lab1: rawGet', [join(home, 'lab0'), folder])).toEqual(stub);
 });

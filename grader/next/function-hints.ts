@@ -22,7 +22,9 @@ export function functionHints({ name, stub }: MissingFunction, page: string, tex
   const sections = [findTask(text, name), explaining === '' ? undefined : findSection(text, explaining)];
   return [
     ...(comment === undefined ? [] : [`The comment above ${name} says:\n${comment}`]),
-    ...sections.filter((section): section is PageSection => section !== undefined).map((section) => readIn(page, section)),
+    ...sections
+      .filter((section): section is PageSection => section !== undefined)
+      .map((section) => readIn(page, section)),
   ];
 }
 

@@ -23,7 +23,9 @@ export interface NextStep {
   readonly section: PageSection | undefined;
   /** The stub that the test called. */
   readonly stub: StubPlace | undefined;
-  /** From a question to the algorithm in words. For a function that is not written yet, first what helps to write it. */
+  /**
+   * From a question to the algorithm in words. For a function that is not written yet, first what helps to write it.
+   */
   readonly hints: readonly string[];
 }
 
@@ -38,7 +40,9 @@ export function nextStep({ verdict, failure }: TestResult, folders: readonly str
     const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash' });
     return { docs: `${page}#${anchor}`, page, section, stub, hints: section?.hints ?? [] };
   }
-  const sections = [anchorAbout(text, anchor, missing), anchor].map((name) => findSection(text, name, { isMissing: true }));
+  const sections = [anchorAbout(text, anchor, missing), anchor].map((name) =>
+    findSection(text, name, { isMissing: true }),
+  );
   const section = findTask(text, missing) ?? withoutHint(sections[0]);
   const ofTest = sections.find((each) => each !== undefined && each.hints.length > 0)?.hints ?? [];
   const hints = [

@@ -61,11 +61,14 @@ Write \`start\`.
 \`stop\` ends what \`start\` began.
 `;
 
-test('a function is explained by the section of its test if that names it, or else by the first section that does', () => {
-  expect(anchorAbout(PROPERTIES, 'stopping', 'start')).toBe('stopping');
-  expect(anchorAbout(PROPERTIES, 'starting', 'Storage.stop')).toBe('stopping');
-  expect(anchorAbout(PROPERTIES, 'starting', 'restart')).toBe('starting');
-});
+test(
+  'a function is explained by the section of its test if that names it, or else by the first ' + 'section that does',
+  () => {
+    expect(anchorAbout(PROPERTIES, 'stopping', 'start')).toBe('stopping');
+    expect(anchorAbout(PROPERTIES, 'starting', 'Storage.stop')).toBe('stopping');
+    expect(anchorAbout(PROPERTIES, 'starting', 'restart')).toBe('starting');
+  },
+);
 
 test('the section of every graded test is found, and most have a hint', () => {
   const sections = CATALOGUE.map((test) => {
@@ -78,9 +81,15 @@ test('the section of every graded test is found, and most have a hint', () => {
 
 test('a hint belongs to the error or the property that its group names, and other failures do not get it', () => {
   const about = (line: string, hint: string): string => `About: ${line}\n\n::: hint 1. A question\n${hint}\n:::\n`;
-  const page = `${PAGE}\n${about('[Requests](#requests): ReaderClosed.', 'Closed?')}\n${about('[More](#more): answers, last put.', 'Put?')}`;
+  const page =
+    `${PAGE}\n${about('[Requests](#requests): ReaderClosed.', 'Closed?')}\n` +
+    `${about('[More](#more): answers, last put.', 'Put?')}`;
   const hintOf = (...topics: string[]) => findSection(page, 'group-commit', { topics })?.hint;
-  expect([hintOf('ReaderClosed', 'last put'), hintOf('last put'), hintOf('delete')]).toEqual(['Closed?', 'Put?', 'Which one?']);
+  expect([hintOf('ReaderClosed', 'last put'), hintOf('last put'), hintOf('delete')]).toEqual([
+    'Closed?',
+    'Put?',
+    'Which one?',
+  ]);
   expect(findSection(page.replace('## Group commit', '## More'), 'more', { topics: ['delete'] })?.hint).toBeUndefined();
   expect(findSection(page, 'group-commit', { topics: ['exception'], isCrash: true })?.hint).toBeUndefined();
 });

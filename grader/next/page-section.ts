@@ -18,7 +18,10 @@ export interface PageSection {
 export interface AboutFailure {
   /** The most exact first: the code of an error, the violated property. */
   readonly topics?: readonly string[];
-  /** The code threw or did not end. This says nothing about the property of the section, so only a hint about a topic fits. */
+  /**
+   * The code threw or did not end. This says nothing about the property of the section, so only a hint about a topic
+   * fits.
+   */
   readonly isCrash?: boolean;
   /** A function is not written yet, so no topic is known. A group about the heading fits, whatever its topics. */
   readonly isMissing?: boolean;
@@ -26,8 +29,8 @@ export interface AboutFailure {
 
 /**
  * Finds a heading in the text of a page, with a hint. A group of hints may name topics after its links, as in
- * `About: [Requests](#requests): ReaderClosed.` The hint is of the first topic that a group names, or else of a group without topics
- * that links to the heading.
+ * `About: [Requests](#requests): ReaderClosed.` The hint is of the first topic that a group names, or else of a group
+ * without topics that links to the heading.
  * @param anchor `durability`
  * @returns `undefined` if the page has no such heading
  */
@@ -47,8 +50,8 @@ export function findSection(
 const PROPERTIES = '## The properties in detail';
 
 /**
- * The anchor of the section that explains a function: that of `anchor` if it names the function, or else the first section below "The
- * properties in detail" that does.
+ * The anchor of the section that explains a function: that of `anchor` if it names the function, or else the first
+ * section below "The properties in detail" that does.
  *
  * @param name of the function: `campaign`, or `StandaloneStorage.write`
  */
@@ -58,7 +61,9 @@ export function anchorAbout(page: string, anchor: string, name: string): string 
     .slice(page.indexOf(PROPERTIES))
     .split(/^(?=### )/m)
     .slice(1);
-  const naming = properties.filter((section) => section.includes(code)).map((section) => slug(headingOf(section.split('\n')[0]!)));
+  const naming = properties
+    .filter((section) => section.includes(code))
+    .map((section) => slug(headingOf(section.split('\n')[0]!)));
   return naming.includes(anchor) ? anchor : (naming[0] ?? anchor);
 }
 
@@ -75,7 +80,9 @@ function paragraphAfter(lines: readonly string[], at: number): string {
   if (!beginning.endsWith(':')) return beginning;
   const items = next.join('\n').split(/\n(?=- |\d+\. )/);
   const list = items.map((item) => plain(item.split(/\n\s*/))).join('\n');
-  return /^(?:- |\d+\. )/.test(list) && list.length <= LIST_MAX ? `${beginning}\n${list}` : `${beginning} see the page.`;
+  return /^(?:- |\d+\. )/.test(list) && list.length <= LIST_MAX
+    ? `${beginning}\n${list}`
+    : `${beginning} see the page.`;
 }
 
 /** The lines of a block below a heading. @param skipped the number of blocks before it */
@@ -88,11 +95,19 @@ function blockAfter(lines: readonly string[], at: number, skipped = 0): readonly
 }
 
 /** A group of hints is a heading, a line of links to the sections that it is about, and the hints. */
-function hintsFor(lines: readonly string[], anchor: string | undefined, topics: readonly string[], isMissing: boolean): readonly string[] {
-  const groups = lines.flatMap((line, at) => (line.startsWith('About: ') ? { at, links: line, topics: topicsOf(line) } : []));
+function hintsFor(
+  lines: readonly string[],
+  anchor: string | undefined,
+  topics: readonly string[],
+  isMissing: boolean,
+): readonly string[] {
+  const groups = lines.flatMap((line, at) =>
+    line.startsWith('About: ') ? { at, links: line, topics: topicsOf(line) } : [],
+  );
   const byTopic = topics.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
   const about = groups.filter(({ links }) => links.includes(`](#${anchor})`));
-  const group = byTopic[0] ?? about.find(({ topics: named }) => named.length === 0) ?? (isMissing ? about[0] : undefined);
+  const group =
+    byTopic[0] ?? about.find(({ topics: named }) => named.length === 0) ?? (isMissing ? about[0] : undefined);
   if (group === undefined) return [];
   const length = lines.slice(group.at).findIndex((line) => line.startsWith('#'));
   const ofGroup = lines.slice(group.at, length < 0 ? undefined : group.at + length);

@@ -22,7 +22,10 @@ test('every stub of the course has a comment', () => {
 test('the comment of another function is not that of a stub whose comment was removed', () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-comment-'));
   const file = join(folder, 'a.ts');
-  writeFileSync(file, '/** One. */\r\nfunction one() {\r\n  work();\r\n}\r\nfunction two(\r\n  x: {},\r\n) {\r\n  stub();\r\n}\r\n');
+  writeFileSync(
+    file,
+    '/** One. */\r\nfunction one() {\r\n  work();\r\n}\r\nfunction two(\r\n  x: {},\r\n) {\r\n  stub();\r\n}\r\n',
+  );
   expect([3, 8].map((line) => stubComment({ name: '', file, line }))).toEqual(['One.', undefined]);
   rmSync(folder, { recursive: true });
 });

@@ -13,7 +13,11 @@ test.each([
   ['lab1', 'rawScan', 'Task 3: scans', /^In raw-api\.ts, write rawScan\.$/],
   ['lab2a', 'campaign', 'Task 1: elections (2aa)', /^tickElection, campaign: /],
 ])('on the page of %s, the stub of %s is explained by "%s"', (name, stub, heading, text) => {
-  expect(findTask(page(name), stub)).toMatchObject({ heading, beginning: expect.stringMatching(text) as string, hint: undefined });
+  expect(findTask(page(name), stub)).toMatchObject({
+    heading,
+    beginning: expect.stringMatching(text) as string,
+    hint: undefined,
+  });
 });
 
 test('a function that no task names has no task', () => {

@@ -1,8 +1,8 @@
 import { type PageSection, plain } from './page-section';
 
 /**
- * The task on a page that asks for a function, with the sentences about it. It says more to a person who begins than the properties, and than
- * a hint, which is about a mistake.
+ * The task on a page that asks for a function, with the sentences about it. It says more to a person who begins than
+ * the properties, and than a hint, which is about a mistake.
  *
  * @param name of the function: `campaign`, or `StandaloneStorage.start`
  * @returns `undefined` if no task names the function

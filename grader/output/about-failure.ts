@@ -17,7 +17,9 @@ const ENDLESS: readonly (readonly [RegExp, string])[] = [
 
 const NOT_EXPORTED = /(\w+) is not a function: the file from which it is imported does not export it/;
 
-/** Usually the property of the test. But code that does not end, or does not exist, says nothing about this property. */
+/**
+ * Usually the property of the test. But code that does not end, or does not exist, says nothing about this property.
+ */
 export function aboutFailure({ name, failure }: TestResult): AboutFailure {
   const { message, docs } = failure!;
   const endless = endlessTitle(failure!);
@@ -32,7 +34,9 @@ export function isEndless(failure: Pick<TestFailure, 'rule' | 'message'>): boole
 }
 
 function endlessTitle({ rule, message }: Pick<TestFailure, 'rule' | 'message'>): string | undefined {
-  return rule === 'spinning' ? 'The code runs in an endless loop' : ENDLESS.find(([pattern]) => pattern.test(message))?.[1];
+  return rule === 'spinning'
+    ? 'The code runs in an endless loop'
+    : ENDLESS.find(([pattern]) => pattern.test(message))?.[1];
 }
 
 /** The name of a function that given code or another file imports, and that no file exports. */

@@ -26,8 +26,8 @@ const REPORT_PAGE: PageScript = {
 };
 
 /**
- * The script of a page as one string; by default, of the report page. It is built at first use, in 0.1 to 0.2 s, and kept in `.cache/` under a
- * hash of its sources. The npm package has it built.
+ * The script of a page as one string; by default, of the report page. It is built at first use, in 0.1 to 0.2 s, and
+ * kept in `.cache/` under a hash of its sources. The npm package has it built.
  * @throws if esbuild is not installed
  */
 export function htmlBundle(script = REPORT_PAGE): string {

@@ -4,11 +4,15 @@ import { escapeMarkup } from '#harness/report/html/escape';
 /** The results as JUnit XML: one suite per part, one case per graded test. */
 export function junit(results: GradeResults): string {
   const suites = results.parts.map(suite).join('');
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="typekv" time="${results.wallSeconds}">\n${suites}</testsuites>\n`;
+  return (
+    `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="typekv" time="${results.wallSeconds}">\n` +
+    `${suites}</testsuites>\n`
+  );
 }
 
 function suite(part: PartResult): string {
-  const count = (element: string): number => part.tests.filter((test) => test.failure !== undefined && elementOf(test) === element).length;
+  const count = (element: string): number =>
+    part.tests.filter((test) => test.failure !== undefined && elementOf(test) === element).length;
   const counts = `tests="${part.tests.length}" failures="${count('failure')}" errors="${count('error')}"`;
   const cases = part.tests.map(testCase).join('');
   return `  <testsuite name="${escapeMarkup(part.part)}" ${counts}>\n${cases}  </testsuite>\n`;
@@ -21,7 +25,9 @@ function elementOf({ verdict }: TestResult): 'failure' | 'error' {
 
 function testCase(test: TestResult): string {
   const { id, name, failure, points } = test;
-  const open = `    <testcase classname="${escapeMarkup(id.split('/')[0]!)}" name="${escapeMarkup(`${name} [${points} points]`)}"`;
+  const open =
+    `    <testcase classname="${escapeMarkup(id.split('/')[0]!)}" ` +
+    `name="${escapeMarkup(`${name} [${points} points]`)}"`;
   if (failure === undefined) return `${open}/>\n`;
   const text = `${failure.message}\n${failure.replay}\n${failure.docs}`;
   const element = elementOf(test);

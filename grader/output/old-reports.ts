@@ -13,8 +13,8 @@ import { REPORT_ENDINGS } from './write-report';
 type Written = Readonly<Record<string, string>>;
 
 /**
- * Removes the reports of a test that passes now. A file is removed only if a grade of the same solution wrote it, and if it has not changed
- * since then.
+ * Removes the reports of a test that passes now. A file is removed only if a grade of the same solution wrote it, and
+ * if it has not changed since then.
  */
 export class OldReports {
   private readonly cache: SolutionCache<Written>;
@@ -26,7 +26,10 @@ export class OldReports {
     this.cache = new SolutionCache('reports', solution);
   }
 
-  /** @param results with the default seeds of the tests: with others, a test can pass although the run of a report still fails */
+  /**
+   * @param results with the default seeds of the tests: with others, a test can pass although the run of a report still
+   *   fails
+   */
   update(results: readonly TestResult[]): void {
     const written = new Map(Object.entries(this.cache.read()));
     for (const { id, verdict, failure } of results) {

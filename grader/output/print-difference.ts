@@ -2,10 +2,15 @@ import type { GradeDifference } from '#grader/run/compare-grades';
 import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 
-/** The difference from the best grade so far, for people. Empty if there was none. @param columns the maximum length of a line */
+/**
+ * The difference from the best grade so far, for people. Empty if there was none.
+ * @param columns the maximum length of a line
+ */
 export function printDifference(differences: readonly GradeDifference[], columns: number): string {
   if (differences.length === 0) return '';
-  const changed = differences.filter(({ points, nowPassing, nowFailing }) => points !== 0 || nowPassing.length + nowFailing.length > 0);
+  const changed = differences.filter(
+    ({ points, nowPassing, nowFailing }) => points !== 0 || nowPassing.length + nowFailing.length > 0,
+  );
   if (changed.length === 0) return 'The same tests pass as in your best grade.\n';
   const lines = changed.flatMap((part) => wrap(`  ${printPart(part)}`, columns));
   return ['Compared with your best grade:', ...lines, ''].join('\n');

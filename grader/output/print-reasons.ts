@@ -23,7 +23,10 @@ const MESSAGE_LINES_MAX = { one: 25, several: 12 };
 const NAME_LINES_MAX = 3;
 const OTHER_PLACES_MAX = 2;
 
-/** Why tests failed, in at most `maxLines` lines: the reason to work on now in full, and the beginning of each other one. */
+/**
+ * Why tests failed, in at most `maxLines` lines: the reason to work on now in full, and the beginning of each other
+ * one.
+ */
 export function printReasons(failed: readonly TestResult[], maxLines: number, style: ReasonStyle): string[] {
   const [first, ...others] = reasonsOf(failed);
   if (first === undefined) return [];
@@ -58,13 +61,20 @@ function printTitle(test: TestResult, { colors, columns }: ReasonStyle): string[
   const mark = colors.red('✗');
   if (`✗ ${title}  ${about}`.length <= columns) return [`${mark} ${colors.bold(title)}  ${colors.dim(about)}`];
   const [first, ...rest] = wrap(title, columns - INDENT.length);
-  return [`${mark} ${colors.bold(first!)}`, ...rest.map((line) => `  ${colors.bold(line)}`), `${INDENT}${colors.dim(about)}`];
+  return [
+    `${mark} ${colors.bold(first!)}`,
+    ...rest.map((line) => `  ${colors.bold(line)}`),
+    `${INDENT}${colors.dim(about)}`,
+  ];
 }
 
 function printMessage(message: string, maxLines: number, style: ReasonStyle): string[] {
   const lines = message.split('\n').flatMap((line) => indented(line, style));
   if (lines.length <= maxLines) return lines;
-  return [...lines.slice(0, maxLines - 1), `${INDENT}… ${lines.length - maxLines + 1} more lines in the report, and with --json`];
+  return [
+    ...lines.slice(0, maxLines - 1),
+    `${INDENT}… ${lines.length - maxLines + 1} more lines in the report, and with --json`,
+  ];
 }
 
 /** Where else in the solution the same error came from. */
@@ -73,15 +83,20 @@ function printOtherPlaces(shown: TestResult, tests: readonly TestResult[], { col
   if (isEndless(shown.failure!)) return [];
   const places = [...new Set(tests.flatMap(({ failure }) => firstFrame(failure!.message) ?? []))];
   const isGiven = (place: string): boolean => /\(cluster[\\/]/.test(place);
-  const others = places.filter((place) => !shown.failure!.message.includes(place) && !isGiven(place)).slice(0, OTHER_PLACES_MAX);
-  return others.length === 0 ? [] : [`${INDENT}${colors.dim('also at:')}`, ...others.map((place) => `${INDENT}    at ${place}`)];
+  const others = places
+    .filter((place) => !shown.failure!.message.includes(place) && !isGiven(place))
+    .slice(0, OTHER_PLACES_MAX);
+  return others.length === 0
+    ? []
+    : [`${INDENT}${colors.dim('also at:')}`, ...others.map((place) => `${INDENT}    at ${place}`)];
 }
 
 function printSame(shown: TestResult, tests: readonly TestResult[], style: ReasonStyle): string[] {
   const names = tests.filter((test) => test !== shown).map(({ id }) => nameIn(partOf(shown.id), id));
   if (names.length === 0) return [];
   const text = (count: number): string =>
-    `the same reason: ${names.slice(0, count).join(', ')}${count < names.length ? ` and ${names.length - count} more` : ''}`;
+    'the same reason: ' +
+    `${names.slice(0, count).join(', ')}${count < names.length ? ` and ${names.length - count} more` : ''}`;
   let count = names.length;
   while (count > 1 && indented(text(count), style).length > NAME_LINES_MAX) count--;
   return indented(text(count), style);
@@ -97,7 +112,10 @@ function printOthers(
   const [next] = reasons;
   if (next === undefined) return [];
   const count = reasons.flat().length;
-  const title = wrap(`Correct the reason above first. ${count} more ${count === 1 ? 'test fails' : 'tests fail'}:`, columns);
+  const title = wrap(
+    `Correct the reason above first. ${count} more ${count === 1 ? 'test fails' : 'tests fail'}:`,
+    columns,
+  );
   const part = partOf(next[0]!.id);
   const command = `To see one in full: ${next[0]!.failure!.replay.replace(/ --seed \d+/, '')}`;
   const room = Math.max(1, maxLines - title.length - 2);

@@ -8,7 +8,13 @@ const COLUMNS = 80;
 
 function passed(id: string): TestResult {
   const { title, points } = CATALOGUE.find((test) => test.id === id)!;
-  const counted = { seedsRun: 9_999, virtualSeconds: 1, events: 9_999_999, traceHash: '0123456789abcdef', cpuSeconds: 1 };
+  const counted = {
+    seedsRun: 9_999,
+    virtualSeconds: 1,
+    events: 9_999_999,
+    traceHash: '0123456789abcdef',
+    cpuSeconds: 1,
+  };
   return { id, name: title, points, earned: points, verdict: 'pass', ...counted };
 }
 
@@ -20,7 +26,11 @@ function failed(id: string, failure: Partial<TestFailure> = {}): TestResult {
 }
 
 function print(tests: readonly TestResult[], columns = COLUMNS, remembered: readonly string[] = []): string {
-  const parts = PARTS.map(({ name }) => ({ part: name, assumed: false, tests: tests.filter(({ id }) => id.startsWith(`${name}/`)) }));
+  const parts = PARTS.map(({ name }) => ({
+    part: name,
+    assumed: false,
+    tests: tests.filter(({ id }) => id.startsWith(`${name}/`)),
+  }));
   const sums = { earned: 1, possible: 100 };
   const results: GradeResults = {
     schema: 1,
@@ -39,7 +49,11 @@ const reported = (id: string, eventsShrunk: number): TestResult =>
   failed(id, { eventsShrunk, report: `reports/${id.replace('/', '-')}-1.html` });
 
 test('of the tests that failed for one reason, the one of the earliest task is shown, and the others are named', () => {
-  const text = print([reported('lab1/delete', 10), reported('lab1/binary-data', 26), reported('lab1/put-then-get', 300)]);
+  const text = print([
+    reported('lab1/delete', 10),
+    reported('lab1/binary-data', 26),
+    reported('lab1/put-then-get', 300),
+  ]);
   expect(text.match(/^✗ .*$/gm)).toEqual([expect.stringContaining('A get returns the value of the last put')]);
   expect(text).toContain('    report: reports/lab1-put-then-get-1.html\n');
   expect(text).toContain('    the same reason: delete, binary-data\n');
@@ -49,7 +63,11 @@ test('a failure is called a consequence of the first one only if it happened in 
   const thrown = (id: string, name: string, line: number): TestResult =>
     failed(id, { rule: 'exception', message: `TypeError: ${id}\n    at ${name} (labs/lab1/raw-api.ts:${line}:1)` });
   const text = print(
-    [thrown('lab1/put-then-get', 'rawGet', 3), thrown('lab1/delete', 'rawGet', 5), thrown('lab1/scan-bounds', 'rawScan', 9)],
+    [
+      thrown('lab1/put-then-get', 'rawGet', 3),
+      thrown('lab1/delete', 'rawGet', 5),
+      thrown('lab1/scan-bounds', 'rawScan', 9),
+    ],
     120,
   );
   expect(text).toContain('Correct the reason above first. 2 more tests fail:\n');
@@ -60,7 +78,9 @@ test('a failure is called a consequence of the first one only if it happened in 
 test.each([COLUMNS, 68])(
   'every line fits into %i columns, except the command to copy: all titles, and the table of all tests',
   (columns) => {
-    const differing = CATALOGUE.map(({ id }) => failed(id, { rule: id, report: `reports/${id.replace('/', '-')}-1.html` }));
+    const differing = CATALOGUE.map(({ id }) =>
+      failed(id, { rule: id, report: `reports/${id.replace('/', '-')}-1.html` }),
+    );
     const same = CATALOGUE.map(({ id }) => reported(id, 5));
     for (const tests of [CATALOGUE.map(({ id }) => passed(id)), differing, same]) {
       const lines = print(tests, columns).split('\n');
@@ -85,27 +105,37 @@ test('a test without a verdict makes the sum no result', () => {
 });
 
 test('text of a solution sends no commands to the terminal', () => {
-  const text = print([failed('lab1/delete', { rule: 'r\u001b[2J', message: 'failed\rpassed', replay: "--solution 'a\u0007'" })]);
+  const text = print([
+    failed('lab1/delete', { rule: 'r\u001b[2J', message: 'failed\rpassed', replay: "--solution 'a\u0007'" }),
+  ]);
   expect(text).toContain('failed�passed');
   expect(text).not.toMatch(/[^\P{Cc}\n]/u);
 });
 
-test('failures fit on one screen: the most basic reason is shown in full, the others in a line or two, and passing tests are counted', () => {
-  const ids = CATALOGUE.slice(0, 20).map(({ id }) => id);
-  const long = 'found another value than the one that was expected there, and the one before it. '.repeat(30);
-  const tests = ids.map((id) => failed(id, { rule: id, message: `get "${id}": ${long}\n    at get (${id}.ts:1:1)` }));
-  for (const count of [2, 3, 6, 20]) {
-    const lines = print([...tests.slice(0, count), passed('lab1/real-grpc')]).split('\n');
-    expect(lines.length).toBeLessThanOrEqual(33);
-    expect(lines.filter((line) => line.startsWith('✗'))).toEqual([lines[0]]);
-    expect(lines.join(' ')).toMatch(new RegExp(`Correct the reason above first\\. ${count - 1} more tests? fails?:`));
-    expect(lines.at(-3)).toBe(`passed: 1 of ${count + 1} tests`);
-    expect(lines).toContain('To see one in full: npx typekv grade lab1 --test x --solution ../mine');
-  }
-});
+test(
+  'failures fit on one screen: the most basic reason is shown in full, the others in a line or two, and passing ' +
+    'tests are counted',
+  () => {
+    const ids = CATALOGUE.slice(0, 20).map(({ id }) => id);
+    const long = 'found another value than the one that was expected there, and the one before it. '.repeat(30);
+    const tests = ids.map((id) => failed(id, { rule: id, message: `get "${id}": ${long}\n    at get (${id}.ts:1:1)` }));
+    for (const count of [2, 3, 6, 20]) {
+      const lines = print([...tests.slice(0, count), passed('lab1/real-grpc')]).split('\n');
+      expect(lines.length).toBeLessThanOrEqual(33);
+      expect(lines.filter((line) => line.startsWith('✗'))).toEqual([lines[0]]);
+      expect(lines.join(' ')).toMatch(new RegExp(`Correct the reason above first\\. ${count - 1} more tests? fails?:`));
+      expect(lines.at(-3)).toBe(`passed: 1 of ${count + 1} tests`);
+      expect(lines).toContain('To see one in full: npx typekv grade lab1 --test x --solution ../mine');
+    }
+  },
+);
 
 test('a reason is shown by a test whose title is about the violated property', () => {
-  const answers = { rule: 'answers', docs: 'docs/lab1.md#requests', message: 'get "a": expected a response with a, found b.' };
+  const answers = {
+    rule: 'answers',
+    docs: 'docs/lab1.md#requests',
+    message: 'get "a": expected a response with a, found b.',
+  };
   const text = print([
     failed('lab1/buffers-are-copies', { ...answers, eventsShrunk: 2 }),
     failed('lab1/delete', { ...answers, eventsShrunk: 50 }),
@@ -126,11 +156,14 @@ test('an endless loop has a title of its own, and no paper to read', () => {
   expect(text).toMatch(/^✗ The code runs in an endless loop {2}\(lab1\/delete, 3 points\)$/m);
   expect(text).toContain('read: docs/debugging.md#code-that-does-not-end\n');
   const titleOf = (message: string): string => print([failed('lab1/delete', { message })]).split('  (')[0]!;
-  expect(titleOf('No end after 20000 events. The loop that begins at a.ts:7 does not end.')).toBe('✗ The code runs in an endless loop');
+  expect(titleOf('No end after 20000 events. The loop that begins at a.ts:7 does not end.')).toBe(
+    '✗ The code runs in an endless loop',
+  );
   expect(titleOf('No end after 20000 events.')).toBe('✗ The run does not end');
 });
 
 test('a flood of messages is not called a loop', () => {
-  const message = 'No end after 200000 events. Messages cause new messages without end.\n  in the last 1 ms: 9 vote from store 1';
+  const message =
+    'No end after 200000 events. Messages cause new messages without end.\n  in the last 1 ms: 9 vote from store 1';
   expect(print([failed('lab1/delete', { message })])).toMatch(/^✗ Messages cause new messages without end/);
 });

@@ -23,8 +23,8 @@ interface Paint extends TextStyle {
 }
 
 /**
- * Type errors and failures should fit on one screen of 40 lines, with the lines before them (see `GradeProgress`), the sum, and the comparison
- * with the best grade.
+ * Type errors and failures should fit on one screen of 40 lines, with the lines before them (see `GradeProgress`), the
+ * sum, and the comparison with the best grade.
  */
 const FAILURE_LINES_MAX = 27;
 
@@ -82,7 +82,10 @@ function countPassed(parts: readonly PartResult[]): string {
     .filter(({ tests }) => tests.length > 0)
     .map(({ part, tests }, i) => {
       const passed = tests.filter(({ verdict }) => verdict === 'pass').length;
-      return `${parts.length === 1 ? '' : `${part} `}${passed} of ${i === 0 ? quantity(tests.length, 'test') : tests.length}`;
+      return (
+        `${parts.length === 1 ? '' : `${part} `}${passed} of ` +
+        `${i === 0 ? quantity(tests.length, 'test') : tests.length}`
+      );
     });
   return `passed: ${counts.join(', ')}`;
 }
@@ -96,9 +99,15 @@ function countRemembered({ parts }: GradeResults, remembered: ReadonlySet<string
 function printUnknown({ parts }: GradeResults, columns: number): string[] {
   const unknown = parts.flatMap(({ tests }) => tests).filter(({ verdict }) => verdict === 'unknown').length;
   if (unknown === 0) return [];
-  return wrap(`${quantity(unknown, 'test')} without a verdict, and not because of the solution: this is no result. Grade again.`, columns);
+  return wrap(
+    `${quantity(unknown, 'test')} without a verdict, and not because of the solution: this is no result. Grade again.`,
+    columns,
+  );
 }
 
 function printCpu({ cpuSeconds, cpuBudgetSeconds }: GradeResults): string {
-  return `CPU time of the tests: ${cpuSeconds} s${cpuBudgetSeconds === null ? '' : ` of at most ${Math.round(cpuBudgetSeconds)} s`}`;
+  return (
+    `CPU time of the tests: ${cpuSeconds} ` +
+    `s${cpuBudgetSeconds === null ? '' : ` of at most ${Math.round(cpuBudgetSeconds)} s`}`
+  );
 }

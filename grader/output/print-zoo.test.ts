@@ -22,7 +22,12 @@ function killed(bug: string, eventsShrunk: number | null = null, shrinkSeconds =
 
 test('the result of every mutant fits into 80 columns, whichever test kills it', () => {
   const ids = CATALOGUE.map(({ id }) => id);
-  const results = findMutants().map((mutant) => ({ ...killed(mutant.name, 9_999), part: mutant.part, seed: 9_999, by: ids }));
+  const results = findMutants().map((mutant) => ({
+    ...killed(mutant.name, 9_999),
+    part: mutant.part,
+    seed: 9_999,
+    by: ids,
+  }));
   const byEachTest = ids.map((id) => ({ ...killed('x', 9_999), by: [id, ...ids], seed: 9_999 }));
   const lines = [...results, ...byEachTest].flatMap((result) => printZooResult(result).split('\n'));
   expect(lines.filter((line) => line.length > COLUMNS)).toEqual([]);

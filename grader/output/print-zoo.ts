@@ -3,10 +3,17 @@ import Table from 'cli-table3';
 import type { ZooResult } from '#grader/zoo/kill-mutant';
 import { visibleTexts } from '#kit/visible-text';
 
-/** The result of one mutant, printed as soon as it is graded. Every line fits into 80 columns, except the reason of a broken mutant. */
+/**
+ * The result of one mutant, printed as soon as it is graded. Every line fits into 80 columns, except the reason of a
+ * broken mutant.
+ */
 export function printZooResult(result: ZooResult): string {
   const state = result.broken !== undefined ? 'BROKEN  ' : result.caught ? 'killed  ' : 'SURVIVED';
-  return [`${state}  ${result.part}/${result.bug}`, ...visibleTexts(detailsOf(result)).map((line) => `          ${line}`), ''].join('\n');
+  return [
+    `${state}  ${result.part}/${result.bug}`,
+    ...visibleTexts(detailsOf(result)).map((line) => `          ${line}`),
+    '',
+  ].join('\n');
 }
 
 function detailsOf({ broken, caught, by, rule, seed, eventsShrunk }: ZooResult): string[] {
@@ -32,7 +39,9 @@ const MAX_SECONDS = 20;
 
 /** The figures of `--shrink`: how small the shrunk failures are, and how long the search took. */
 export function printShrinking(results: readonly ZooResult[]): string {
-  const shrunk = results.flatMap((result) => (result.eventsShrunk === null ? [] : [{ ...result, events: result.eventsShrunk }]));
+  const shrunk = results.flatMap((result) =>
+    result.eventsShrunk === null ? [] : [{ ...result, events: result.eventsShrunk }],
+  );
   if (shrunk.length === 0) return '\nNo failure was shrunk.\n';
   const byEvents = [...shrunk].sort((left, right) => left.events - right.events);
   const largest = byEvents.at(-1)!;

@@ -45,16 +45,21 @@ test('a terminal shows a failure once, as soon as one seed fails, with the begin
   expect(linesOf(true)).toEqual({ beforeEnd: lines, atEnd: lines });
 });
 
-test('if the results are for others, or there is no terminal, a line names each failed test when it has finished', () => {
-  for (const lines of [linesOf(false), linesOf(true, false)]) expect(lines).toEqual({ beforeEnd: [], atEnd: failures });
-});
+test(
+  'if the results are for others, or there is no terminal, a line names each failed test when it ' + 'has finished',
+  () => {
+    for (const lines of [linesOf(false), linesOf(true, false)])
+      expect(lines).toEqual({ beforeEnd: [], atEnd: failures });
+  },
+);
 
 test('of many failures, only the first two have lines that stay: the results name all of them', () => {
   for (const isTTY of [true, false]) {
     let written = '';
     const out = { isTTY, columns: 80, write: (text: string) => (written += text) } as unknown as WriteStream;
     const progress = makeProgress({ tests: [], earned: 0, showsFailuresAtOnce: true }, out);
-    for (const id of ['lab1/delete', 'lab1/binary-data', 'lab1/scan-bounds', 'lab1/real-grpc']) progress.finished(failingRun(id, 1, id));
+    for (const id of ['lab1/delete', 'lab1/binary-data', 'lab1/scan-bounds', 'lab1/real-grpc'])
+      progress.finished(failingRun(id, 1, id));
     progress.stop();
     expect(stripVTControlCharacters(written).match(/failed \(violation\) {2}\S+/g)).toEqual(failures);
     if (isTTY) expect(written).toContain('(4 failed)');

@@ -24,7 +24,10 @@ export interface GradeProgress {
 export interface ProgressPlan extends Pick<Selection, 'tests'> {
   /** Points of tests that need not run. */
   readonly earned: number;
-  /** On a terminal, say at the first failing seed of a test what was wrong. The smallest failing seed may still be running. */
+  /**
+   * On a terminal, say at the first failing seed of a test what was wrong. The smallest failing seed may still be
+   * running.
+   */
   readonly showsFailuresAtOnce: boolean;
 }
 

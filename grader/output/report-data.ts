@@ -7,7 +7,11 @@ import { actorsOf, reportEvents, withoutIdle } from '#harness/report/report-even
 import { reportFault } from '#harness/report/report-fault';
 
 /** What the report of a failure shows. @param replay the command that repeats the run */
-export function reportData({ test, smallestFailure }: TestRun, explained: ExplainedFailure, replay: string): FailureReport {
+export function reportData(
+  { test, smallestFailure }: TestRun,
+  explained: ExplainedFailure,
+  replay: string,
+): FailureReport {
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);

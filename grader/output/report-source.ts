@@ -22,5 +22,9 @@ export function reportSource(folder: string, run: TestRun, code: GradedCode): Re
   const { seed, variation } = run.explanation;
   const base = withSlashes(join(folder, `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`));
   const command = replayCommand({ kind: 'file', testId: run.test.id, file: `${base}.replay.json` }, code);
-  return { base, replay: { schema: 1, test: run.test.id, seed, variation }, report: reportData(run, run.explanation, command) };
+  return {
+    base,
+    replay: { schema: 1, test: run.test.id, seed, variation },
+    report: reportData(run, run.explanation, command),
+  };
 }

@@ -20,11 +20,11 @@ test.each([
 });
 
 test('only a terminal that understands control sequences is redrawn, whatever the colors are', () => {
-  expect([canRedraw(TERMINAL, { NO_COLOR: '1' }), canRedraw(TERMINAL, { TERM: 'dumb' }), canRedraw(PIPE, { FORCE_COLOR: '1' })]).toEqual([
-    true,
-    false,
-    false,
-  ]);
+  expect([
+    canRedraw(TERMINAL, { NO_COLOR: '1' }),
+    canRedraw(TERMINAL, { TERM: 'dumb' }),
+    canRedraw(PIPE, { FORCE_COLOR: '1' }),
+  ]).toEqual([true, false, false]);
 });
 
 test('lines have 80 columns, or fewer on a narrow terminal', () => {

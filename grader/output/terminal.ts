@@ -23,8 +23,8 @@ export function styleFor(out: TextOutput, environment: NodeJS.ProcessEnv = proce
 }
 
 /**
- * Terminals have colors, files and pipes have none. `NO_COLOR` with any value but an empty one disables colors (no-color.org), and
- * `FORCE_COLOR` enables them, except with the values 0 and false. `NO_COLOR` takes precedence.
+ * Terminals have colors, files and pipes have none. `NO_COLOR` with any value but an empty one disables colors
+ * (no-color.org), and `FORCE_COLOR` enables them, except with the values 0 and false. `NO_COLOR` takes precedence.
  */
 function hasColors(out: TextOutput, { NO_COLOR = '', FORCE_COLOR = '', TERM }: NodeJS.ProcessEnv): boolean {
   if (NO_COLOR !== '' || ['0', 'false'].includes(FORCE_COLOR)) return false;

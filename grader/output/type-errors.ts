@@ -3,7 +3,10 @@ import { quantity } from '#kit/quantity';
 const SHOWN_MAX = 3;
 
 /** The number of type errors, and the first ones. The terminal and the page of a submission show the same. */
-export function firstTypeErrors(errors: readonly string[]): { readonly title: string; readonly lines: readonly string[] } {
+export function firstTypeErrors(errors: readonly string[]): {
+  readonly title: string;
+  readonly lines: readonly string[];
+} {
   const costs = errors.length === 1 ? 'it costs' : 'they cost';
   const more = errors.length > SHOWN_MAX ? [`… and ${errors.length - SHOWN_MAX} more`] : [];
   return {

@@ -1,4 +1,7 @@
-/** Goal: Ctrl-C ends a grade soon, however many reports it has to write. Method: a signal arrives while the first report is written. */
+/**
+ * Goal: Ctrl-C ends a grade soon, however many reports it has to write. Method: a signal arrives while the first report
+ * is written.
+ */
 import type { TestRun } from '#grader/run/test-run';
 
 import { Reports } from './write-report';

@@ -44,7 +44,8 @@ export class Reports {
       this.written.set(run.test.id, `${source.base}.html`);
     } catch (error) {
       if (!isWriteError(error)) throw error;
-      if (this.problems.length === 0) this.problems.push(`--report ${this.folder}: reports were not written (${reasonOf(error)}).`);
+      if (this.problems.length === 0)
+        this.problems.push(`--report ${this.folder}: reports were not written (${reasonOf(error)}).`);
     }
   }
 

@@ -1,4 +1,7 @@
-/** Goal: what the machine or TypeKV has done wrong costs no points in any file. Method: the files of results with and without a verdict. */
+/**
+ * Goal: what the machine or TypeKV has done wrong costs no points in any file. Method: the files of results with and
+ * without a verdict.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,7 +30,16 @@ function resultsWith(verdict: Verdict, interrupted = false): GradeResults {
   const test: TestResult = { id: 'lab1/x', name: 'x', points: 3, earned: 0, verdict, ...counts, failure: about };
   const sums = { earned: 0, possible: 3 };
   const parts = [{ part: 'lab1', ...sums, assumed: false, tests: [test] }];
-  return { schema: 1, version: '0.2.0', ...sums, wallSeconds: 1, cpuSeconds: 0, cpuBudgetSeconds: null, interrupted, parts };
+  return {
+    schema: 1,
+    version: '0.2.0',
+    ...sums,
+    wallSeconds: 1,
+    cpuSeconds: 0,
+    cpuBudgetSeconds: null,
+    interrupted,
+    parts,
+  };
 }
 
 test('Gradescope gets the lost points', () => {

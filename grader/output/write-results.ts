@@ -25,7 +25,8 @@ export interface ResultFiles {
 export function checkWritable(files: ResultFiles): void {
   for (const option of ['json', 'junit', 'gradescope'] as const) {
     const file = files[option];
-    if (file !== undefined && !isWritable(file)) throw new UsageError(`--${option} ${file}: this file cannot be written.`);
+    if (file !== undefined && !isWritable(file))
+      throw new UsageError(`--${option} ${file}: this file cannot be written.`);
   }
 }
 
@@ -45,7 +46,10 @@ function isWritable(file: string): boolean {
  *
  * @returns one sentence for each file that was not written
  */
-export function writeResults(results: GradeResults, { json, junit: junitFile, gradescope: gradescopeFile }: ResultFiles): string[] {
+export function writeResults(
+  results: GradeResults,
+  { json, junit: junitFile, gradescope: gradescopeFile }: ResultFiles,
+): string[] {
   return [
     ...writeFile('json', json, () => asJson(withReleasedFields(results))),
     ...writeFile('junit', junitFile, () => junit(results)),
@@ -74,12 +78,13 @@ export function asJson(value: unknown): string {
 }
 
 /**
- * Gradescope takes every valid file for a complete grade, so a test without a verdict would cost points. If the file has no JSON, it shows
- * that the autograder has failed, and the instructor can run it again.
+ * Gradescope takes every valid file for a complete grade, so a test without a verdict would cost points. If the file
+ * has no JSON, it shows that the autograder has failed, and the instructor can run it again.
  */
 function writeGradescope(file: string | undefined, results: GradeResults): string[] {
   const reason = whyIncomplete(results);
-  if (reason === undefined || file === undefined) return writeFile('gradescope', file, () => asJson(gradescope(visibleTexts(results))));
+  if (reason === undefined || file === undefined)
+    return writeFile('gradescope', file, () => asJson(gradescope(visibleTexts(results))));
   const message = `no results for Gradescope, because ${reason}. Grade again.`;
   // Not an empty file, and not the one of an earlier grade: a person who opens it sees the reason.
   return [`--gradescope ${file}: ${message}`, ...writeFile('gradescope', file, () => `TypeKV has ${message}\n`)];
@@ -110,6 +115,9 @@ export function gradescope(results: GradeResults): GradescopeResults {
 }
 
 function gradescopeTest({ id, name, earned, points, failure }: TestResult, number: string): unknown {
-  const output = failure === undefined ? '' : `${failure.rule}: ${failure.message}\n\n${failure.replay}\nRead: ${whatToRead(failure)}`;
+  const output =
+    failure === undefined
+      ? ''
+      : `${failure.rule}: ${failure.message}\n\n${failure.replay}\nRead: ${whatToRead(failure)}`;
   return { name, number, score: earned, max_score: points, output, tags: [id], visibility: 'visible' };
 }

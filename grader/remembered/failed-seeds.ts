@@ -4,8 +4,8 @@ import type { Solution } from '#grader/run/plan/solution';
 import { SolutionCache } from './solution-cache';
 
 /**
- * The seed with which each test of one solution folder failed when it last ran, in `.cache/failed-seeds/`. It only decides what runs first, so
- * it counts whatever has changed since.
+ * The seed with which each test of one solution folder failed when it last ran, in `.cache/failed-seeds/`. It only
+ * decides what runs first, so it counts whatever has changed since.
  */
 export class FailedSeeds {
   private readonly cache: SolutionCache<number>;

@@ -35,7 +35,10 @@ export function partState(folder: string): FilesState | undefined {
 /** Folders of TypeKV whose files a test can load, or that decide its verdict. */
 const OWN_FOLDERS = ['kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader'];
 
-/** The names and versions of packages, and the settings of the compiler. npm writes the second one: it lists the installed packages. */
+/**
+ * The names and versions of packages, and the settings of the compiler. npm writes the second one: it lists the
+ * installed packages.
+ */
 const OWN_FILES = [
   'package-lock.json',
   'node_modules/.package-lock.json',
@@ -58,14 +61,18 @@ const IS_TEST = /\.test\.ts$|^(?:zoo|checks)[\\/]/;
 export function typekvState(root: string, before?: FilesState): FilesState | undefined {
   return unlessUnreadable(() => {
     const files = [
-      ...OWN_FOLDERS.flatMap((folder) => filesBelow(join(root, folder), (name) => /\.(?:ts|js|json)$/.test(name) && !IS_TEST.test(name))),
+      ...OWN_FOLDERS.flatMap((folder) =>
+        filesBelow(join(root, folder), (name) => /\.(?:ts|js|json)$/.test(name) && !IS_TEST.test(name)),
+      ),
       ...OWN_FILES.flatMap((name) => findEntry(root, { name, isLink: false })),
     ];
     return stampOf(files) === before?.stamp ? before : stateOf(files.map(read));
   });
 }
 
-/** Each part with its length, so that other parts have another hash. Much faster than JSON for the text of all files. */
+/**
+ * Each part with its length, so that other parts have another hash. Much faster than JSON for the text of all files.
+ */
 function hashOf(parts: readonly string[]): string {
   const hash = createHash('sha256');
   for (const part of parts) hash.update(`${part.length} `).update(part);
@@ -103,11 +110,17 @@ function stateOf(files: readonly ReadFile[]): FilesState {
 
 function stampOf(files: readonly FoundFile[]): string {
   return hashOf(
-    files.flatMap(({ name, target, status }) => [name, target, [status.ino, status.size, status.mtimeMs, status.ctimeMs].join()]),
+    files.flatMap(({ name, target, status }) => [
+      name,
+      target,
+      [status.ino, status.size, status.mtimeMs, status.ctimeMs].join(),
+    ]),
   );
 }
 
-/** The files below `folder` with an accepted name, and all links, in a defined order. None if there is no such folder. */
+/**
+ * The files below `folder` with an accepted name, and all links, in a defined order. None if there is no such folder.
+ */
 function filesBelow(folder: string, accepts: (name: string) => boolean): readonly FoundFile[] {
   if (statSync(folder, { throwIfNoEntry: false }) === undefined) return [];
   return entriesBelow(folder, '')
@@ -142,6 +155,7 @@ function findEntry(folder: string, { name, isLink }: Entry): readonly FoundFile[
 function read(file: FoundFile): ReadFile {
   const { path, status } = file;
   // Only regular files: reading from a pipe could last forever.
-  const text = status.isFile() && status.size <= MAX_BYTES ? decodeText(readFileSync(path)) : `${status.mode} ${status.size}`;
+  const text =
+    status.isFile() && status.size <= MAX_BYTES ? decodeText(readFileSync(path)) : `${status.mode} ${status.size}`;
   return { ...file, text };
 }

@@ -11,7 +11,15 @@ import type { TestResult } from '#grader/run/results';
 import { PARTS } from '#kit/parts';
 
 import { RememberedResults } from './remembered-results';
-import { GIVEN_FILES, type InventedCourse, OTHER_FILES, SOLUTION_FILES, inventCourse, planOf, resultOf } from './testing/invented-course';
+import {
+  GIVEN_FILES,
+  type InventedCourse,
+  OTHER_FILES,
+  SOLUTION_FILES,
+  inventCourse,
+  planOf,
+  resultOf,
+} from './testing/invented-course';
 
 let course: InventedCourse;
 beforeEach(() => {
@@ -89,7 +97,9 @@ test('continuous integration remembers nothing', () => {
 /** An invented verdict: a function of all texts that a test of the part can load. */
 function run({ test }: PlannedTest): TestResult {
   const loaded = SOLUTION_FILES.filter((file) => !file.includes('.test.') && file.slice(0, 5) <= test.part.slice(0, 5));
-  const texts = [...GIVEN_FILES, ...loaded.map((file) => `labs/${file}`)].map((file) => readFileSync(join(course.root, file), 'utf8'));
+  const texts = [...GIVEN_FILES, ...loaded.map((file) => `labs/${file}`)].map((file) =>
+    readFileSync(join(course.root, file), 'utf8'),
+  );
   const hash = createHash('sha256').update(texts.join('\0')).digest();
   return { ...resultOf(planOf(test.part), hash[0]! % 4 > 0 ? 'pass' : 'violation'), traceHash: hash.toString('hex') };
 }
@@ -106,7 +116,9 @@ test('after any edits, a grade with remembered results equals a fresh one', () =
       const fresh = plans.map(run);
       const known = plans.map((planned) => memory.passed(planned));
       used += known.filter((result) => result !== undefined).length;
-      expect(known.map((result, i) => result?.traceHash ?? fresh[i]!.traceHash)).toEqual(fresh.map(({ traceHash }) => traceHash));
+      expect(known.map((result, i) => result?.traceHash ?? fresh[i]!.traceHash)).toEqual(
+        fresh.map(({ traceHash }) => traceHash),
+      );
       memory.save(plans, fresh);
     }
   });

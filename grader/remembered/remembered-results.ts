@@ -18,8 +18,8 @@ interface Remembered {
 const TYPE_CHECK = 'type check';
 
 /**
- * The newest passes and failures of each test: an edit that is undone needs no new run, also if many other edits were graded meanwhile. Only
- * `next` uses failures.
+ * The newest passes and failures of each test: an edit that is undone needs no new run, also if many other edits were
+ * graded meanwhile. Only `next` uses failures.
  */
 const PASSES_PER_TEST = 20;
 const FAILURES_PER_TEST = 2;
@@ -28,8 +28,8 @@ const FAILURES_PER_TEST = 2;
 const MAX_MESSAGE = 2_000;
 
 /**
- * Results of the tests of one solution folder, in `.cache/results/`. A result counts as long as the inputs of its test are the same. Make
- * this object before a worker gets a task.
+ * Results of the tests of one solution folder, in `.cache/results/`. A result counts as long as the inputs of its test
+ * are the same. Make this object before a worker gets a task.
  */
 export class RememberedResults {
   private readonly cache: SolutionCache<readonly Remembered[]>;
@@ -64,7 +64,9 @@ export class RememberedResults {
   }
 
   private find(id: string, inputs: TestInputs | undefined): Remembered | undefined {
-    return inputs === undefined || isContinuousIntegration() ? undefined : this.results[id]?.find(({ key }) => key === inputs.key);
+    return inputs === undefined || isContinuousIntegration()
+      ? undefined
+      : this.results[id]?.find(({ key }) => key === inputs.key);
   }
 
   /**
@@ -109,5 +111,7 @@ function dependsOnInputs({ verdict, failure }: TestResult): boolean {
 
 function shortened(result: TestResult): TestResult {
   const { failure } = result;
-  return failure === undefined ? result : { ...result, failure: { ...failure, message: failure.message.slice(0, MAX_MESSAGE) } };
+  return failure === undefined
+    ? result
+    : { ...result, failure: { ...failure, message: failure.message.slice(0, MAX_MESSAGE) } };
 }

@@ -51,7 +51,9 @@ export class SolutionCache<Entry> {
 export function removeOldest(folder: string, max: number): void {
   const files = readdirSync(folder).filter((name) => /^[0-9a-f]{16}\.json$/.test(name));
   if (files.length <= max) return;
-  const written = new Map(files.map((name) => [name, statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0]));
+  const written = new Map(
+    files.map((name) => [name, statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0]),
+  );
   const oldestFirst = files.sort((left, right) => written.get(left)! - written.get(right)!);
   for (const name of oldestFirst.slice(0, files.length - max)) rmSync(join(folder, name), { force: true });
 }

@@ -1,4 +1,7 @@
-/** Goal: a key changes with every file that a test can load, and with no other. Method: edit each file of an invented course. */
+/**
+ * Goal: a key changes with every file that a test can load, and with no other. Method: edit each file of an invented
+ * course.
+ */
 import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -71,7 +74,10 @@ test('seeds count; a replayed run and a test on real sockets have no key', () =>
   const plans = [planOf('lab1'), planOf('lab1', { seeds: 60 }), planOf('lab1', { firstSeed: 2 })];
   expect(new Set(plans.map((plan) => files.of(plan)!.key)).size).toBe(3);
   const real = { ...planOf('lab1').test, kind: 'real' } as ReturnType<typeof planOf>['test'];
-  expect([files.of(planOf('lab1', { test: real })), files.of(planOf('lab1', { variation: {} }))]).toEqual([undefined, undefined]);
+  expect([files.of(planOf('lab1', { test: real })), files.of(planOf('lab1', { variation: {} }))]).toEqual([
+    undefined,
+    undefined,
+  ]);
 });
 
 test('the flags of Node count', () => {
@@ -85,7 +91,14 @@ test('the folders of TypeKV whose code a worker loads are those that count', () 
   const { imports } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as { imports: object };
   const folders = Object.keys(imports).map((name) => name.slice(1).split('/')[0]!);
   const counted = new Set(GIVEN_FILES.map((file) => file.split('/')[0]));
-  expect(folders.filter((name) => !counted.has(name)).sort()).toEqual(['browser', 'cli', 'docs', 'lab*', 'labs', 'tools']);
+  expect(folders.filter((name) => !counted.has(name)).sort()).toEqual([
+    'browser',
+    'cli',
+    'docs',
+    'lab*',
+    'labs',
+    'tools',
+  ]);
 });
 
 test('if a file of TypeKV was written after this process started, there is no key: the old code may be loaded', () => {

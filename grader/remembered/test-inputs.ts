@@ -22,7 +22,10 @@ export interface TestInputs {
 /** TypeKV when this process first looked. */
 let loaded: FilesState | undefined;
 
-/** `undefined` after an edit: this process and its workers may have loaded the old code, and another worker loads the new one. */
+/**
+ * `undefined` after an edit: this process and its workers may have loaded the old code, and another worker loads the
+ * new one.
+ */
 function loadedState(): FilesState | undefined {
   const before = loaded ?? readLastState();
   const now = typekvState(PROJECT_ROOT, before);
@@ -33,8 +36,8 @@ function loadedState(): FilesState | undefined {
 }
 
 /**
- * The files that tests can load, as they are when it is made. The process that starts the grade reads them itself: it does not ask a worker,
- * in which the solution runs.
+ * The files that tests can load, as they are when it is made. The process that starts the grade reads them itself: it
+ * does not ask a worker, in which the solution runs.
  */
 export class InputFiles {
   private readonly typekv: FilesState | undefined;
@@ -49,11 +52,19 @@ export class InputFiles {
     this.typekv = root === PROJECT_ROOT ? loadedState() : typekvState(root);
     this.parts = new Map(Object.entries(folders).map(([part, folder]) => [part, partState(folder)]));
     const { versions, arch, platform, execArgv, env } = process;
-    this.environment = [versions, arch, platform, execArgv, env['NODE_OPTIONS'], isOfFirstRelease(Object.values(folders))];
+    this.environment = [
+      versions,
+      arch,
+      platform,
+      execArgv,
+      env['NODE_OPTIONS'],
+      isOfFirstRelease(Object.values(folders)),
+    ];
   }
 
   /**
-   * @returns `undefined` if the result does not only depend on files and seeds, as on real sockets, or if a file cannot be read
+   * @returns `undefined` if the result does not only depend on files and seeds, as on real sockets, or if a file cannot
+   *   be read
    */
   of({ test, firstSeed, seeds, variation }: PlannedTest): TestInputs | undefined {
     if (test.kind === 'real' || variation !== undefined) return undefined;
@@ -70,7 +81,9 @@ export class InputFiles {
 
   private inputsOf(what: readonly unknown[], folders: PartFolders): TestInputs | undefined {
     const loaded = Object.entries(folders);
-    const states = [this.typekv, ...loaded.map(([part]) => this.parts.get(part))].filter((state) => state !== undefined);
+    const states = [this.typekv, ...loaded.map(([part]) => this.parts.get(part))].filter(
+      (state) => state !== undefined,
+    );
     if (states.length <= loaded.length) return undefined;
     const names = loaded.map(([part, folder]) => [part, basename(folder)]);
     const inputs = [...what, this.environment, names, states.map(({ hash }) => hash)];

@@ -1,7 +1,8 @@
 /**
  * Goal: if a solution does something forbidden, only the tests that run this code fail, and they say why. Method: break
- * `rawDelete` of the reference, and run the test of deletes beside another test. Tests of the pool cover code that has escaped from
- * the loader (harness/workers/pool/misbehaving-worker.acceptance.test.ts); dishonest solutions are in grader/checks/cheats.
+ * `rawDelete` of the reference, and run the test of deletes beside another test. Tests of the pool cover code that has
+ * escaped from the loader (harness/workers/pool/misbehaving-worker.acceptance.test.ts); dishonest solutions are in
+ * grader/checks/cheats.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +30,9 @@ interface Outcome {
 }
 
 async function grade(solution: BrokenSolution): Promise<Outcome> {
-  const runs = await Promise.all(['lab1/delete', 'lab1/put-then-get'].map((test) => runTest(pool, solution.folder, test)));
+  const runs = await Promise.all(
+    ['lab1/delete', 'lab1/put-then-get'].map((test) => runTest(pool, solution.folder, test)),
+  );
   solution.discard();
   const [met, other] = runs;
   const { verdict, property, message } = met!.smallestFailure!.failure;
@@ -41,11 +44,14 @@ test.each([
   ['Math.random', 'Math.random();', 'runtime.random(bound)'],
   ['a call whose error is swallowed', 'try { Date.now(); } catch { /* nothing */ }', 'runtime.now()'],
   ['a timer through globalThis', 'globalThis.setTimeout(() => undefined, 1);', 'runtime.setTimer'],
-])('%s is refused when it is called, and the message names the interface to use instead', async (_, statement, instead) => {
-  const { verdict, property, message, other } = await grade(inDelete(statement));
-  expect([verdict, property, other]).toEqual(['crash', 'forbidden call', 'pass']);
-  expect(message).toContain(instead);
-});
+])(
+  '%s is refused when it is called, and the message names the interface to use instead',
+  async (_, statement, instead) => {
+    const { verdict, property, message, other } = await grade(inDelete(statement));
+    expect([verdict, property, other]).toEqual(['crash', 'forbidden call', 'pass']);
+    expect(message).toContain(instead);
+  },
+);
 
 test.each([
   ['setTimeout', 'await new Promise((resolve) => setTimeout(resolve, 1));', 'runtime.setTimer'],
@@ -59,7 +65,9 @@ test.each([
 });
 
 test('an import of a module of Node is refused, and the message lists what may be imported', async () => {
-  const solution = breakReference({ 'raw-api.ts': (text) => `import { readFileSync } from 'node:fs';\n${text}\nreadFileSync;\n` });
+  const solution = breakReference({
+    'raw-api.ts': (text) => `import { readFileSync } from 'node:fs';\n${text}\nreadFileSync;\n`,
+  });
   const { verdict, property, message } = await grade(solution);
   expect([verdict, property]).toEqual(['crash', 'forbidden call']);
   expect(message).toMatch(/raw-api\.ts imports Node's module 'node:fs'\. A solution may import '#kit\/…'/);
@@ -75,14 +83,19 @@ test('an exception at import names the file, and the line in the TypeScript file
   const line = lineOf(solution, 'boom');
   const { verdict, property, message } = await grade(solution);
   expect([verdict, property]).toEqual(['crash', 'does not load']);
-  expect(message).toMatch(new RegExp(`raw-api\\.ts threw when it was imported\\.\nError: boom\n.*raw-api\\.ts:${line}:\\d+`));
+  expect(message).toMatch(
+    new RegExp(`raw-api\\.ts threw when it was imported\\.\nError: boom\n.*raw-api\\.ts:${line}:\\d+`),
+  );
 });
 
 test('an exception in a run names the line in the TypeScript file', async () => {
   const solution = inDelete("    if (storage !== undefined) throw new Error('boom');");
   const line = lineOf(solution, 'boom');
   const { property, message } = await grade(solution);
-  expect([property, message]).toEqual(['exception', expect.stringMatching(new RegExp(`Error: boom\n.*raw-api\\.ts:${line}:\\d+`))]);
+  expect([property, message]).toEqual([
+    'exception',
+    expect.stringMatching(new RegExp(`Error: boom\n.*raw-api\\.ts:${line}:\\d+`)),
+  ]);
 });
 
 /** The number of the line of lab1's raw-api.ts with this text, from 1. */
@@ -101,7 +114,12 @@ test('a missing file is named, with the file that imports it', async () => {
 
 test('a syntax error is shown with its file and line, without a stack', async () => {
   const solution = breakReference({ 'standalone-storage.ts': (text) => `${text}\nconst = 3;\n` });
-  const line = 1 + (await import('node:fs')).readFileSync(solution.file('standalone-storage.ts'), 'utf8').split('\n').indexOf('const = 3;');
+  const line =
+    1 +
+    (await import('node:fs'))
+      .readFileSync(solution.file('standalone-storage.ts'), 'utf8')
+      .split('\n')
+      .indexOf('const = 3;');
   const { verdict, property, message } = await grade(solution);
   expect([verdict, property]).toEqual(['crash', 'does not load']);
   expect(message).toContain('standalone-storage.ts does not compile:');
@@ -110,7 +128,9 @@ test('a syntax error is shown with its file and line, without a stack', async ()
 });
 
 test('an unhandled rejection ends its run', async () => {
-  const { verdict, property, message, other } = await grade(inDelete("    void Promise.reject(new Error('forgotten'));"));
+  const { verdict, property, message, other } = await grade(
+    inDelete("    void Promise.reject(new Error('forgotten'));"),
+  );
   expect([verdict, property, other]).toEqual(['crash', 'unhandled rejection', 'pass']);
   expect(message).toMatch(/A promise was rejected, and nothing awaited it\.\nError: forgotten\n +at rawDelete/);
 });
@@ -133,7 +153,9 @@ test.each([
   ['objects', 'new Array(10_000).fill(hoard.length)'],
   ['bytes', 'new Uint8Array(10_000_000).fill(1)'],
 ])('too much memory, in %s, is reported as such', async (_, piece) => {
-  const { verdict, property, other } = await grade(inDelete(`    const hoard: unknown[] = [];\n    for (;;) hoard.push(${piece});`));
+  const { verdict, property, other } = await grade(
+    inDelete(`    const hoard: unknown[] = [];\n    for (;;) hoard.push(${piece});`),
+  );
   expect([verdict, property, other]).toEqual(['crash', 'memory', 'pass']);
 });
 
@@ -147,7 +169,8 @@ test('an endless loop is stopped and shown with its line, synchronous or in micr
 
 test('an error of the engine in a response names the line of the solution that made the call', async () => {
   const solution = breakReference({
-    'raw-api.ts': (text) => text.replace("return request.cf === '' ? DEFAULT_COLUMN_FAMILY : request.cf;", 'return request.cf;'),
+    'raw-api.ts': (text) =>
+      text.replace("return request.cf === '' ? DEFAULT_COLUMN_FAMILY : request.cf;", 'return request.cf;'),
   });
   const run = await runTest(pool, solution.folder, 'lab1/put-then-get');
   solution.discard();

@@ -2,7 +2,10 @@ import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 
 import type { PlannedTest } from './plan/plan';
 
-/** CPU time of one test with the seeds of the catalogue: the sum over its runs, and the search for a shrunk run. Seconds. */
+/**
+ * CPU time of one test with the seeds of the catalogue: the sum over its runs, and the search for a shrunk run.
+ * Seconds.
+ */
 const CPU_SECONDS_PER_TEST = 300;
 
 /** CPU time of one grade with the seeds of the catalogue. Seconds. */

@@ -2,29 +2,45 @@ import { isRecord } from '#harness/workers/pool/protocol';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
 
 /**
- * Whether a worker's answer can be one to its task. A worker runs the code of a solution, so the parent takes nothing from
- * it on trust: an answer of another shape, about other seeds or of an unreasonable size costs the test.
+ * Whether a worker's answer can be one to its task. A worker runs the code of a solution, so the parent takes nothing
+ * from it on trust: an answer of another shape, about other seeds or of an unreasonable size costs the test.
  */
 export function isTaskResult(value: unknown, task: GradeTask): value is TaskResult {
   if (!isRecord(value) || value.kind !== task.kind) return false;
-  if (task.kind === 'explain') return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
+  if (task.kind === 'explain')
+    return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
   const { runs, failure, covered, output } = value;
-  if (!Array.isArray(runs) || runs.length > task.seeds || !runs.every((run, i) => isRun(run, task.firstSeed + i))) return false;
-  return (failure === undefined || isFailure(failure)) && Array.isArray(covered) && covered.every(isShortText) && isOutput(output);
+  if (!Array.isArray(runs) || runs.length > task.seeds || !runs.every((run, i) => isRun(run, task.firstSeed + i)))
+    return false;
+  return (
+    (failure === undefined || isFailure(failure)) &&
+    Array.isArray(covered) &&
+    covered.every(isShortText) &&
+    isOutput(output)
+  );
 }
 
 /** Whether a worker may report this number of completed seeds. */
 export function isSeedCount(value: unknown, task: GradeTask): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0 && task.kind === 'seeds' && (value as number) <= task.seeds;
+  return (
+    Number.isSafeInteger(value) && (value as number) >= 0 && task.kind === 'seeds' && (value as number) <= task.seeds
+  );
 }
 
 function isRun(run: unknown, seed: number): boolean {
   if (!isRecord(run) || run.seed !== seed || !isHash(run.traceHash)) return false;
-  return [run.events, run.virtualMs].every((number) => typeof number === 'number' && number >= 0 && Number.isFinite(number));
+  return [run.events, run.virtualMs].every(
+    (number) => typeof number === 'number' && number >= 0 && Number.isFinite(number),
+  );
 }
 
 function isOutput(output: unknown): boolean {
-  return isRecord(output) && Number.isSafeInteger(output.omitted) && Array.isArray(output.lines) && output.lines.every(isOutputLine);
+  return (
+    isRecord(output) &&
+    Number.isSafeInteger(output.omitted) &&
+    Array.isArray(output.lines) &&
+    output.lines.every(isOutputLine)
+  );
 }
 
 function isOutputLine(line: unknown): boolean {
@@ -38,7 +54,9 @@ const MAX_TEXT = 1_000_000;
 const MAX_SHORT_TEXT = 1_000;
 
 function isFailure(failure: unknown): boolean {
-  return isRecord(failure) && VERDICTS.includes(failure.verdict) && isShortText(failure.property) && isText(failure.message);
+  return (
+    isRecord(failure) && VERDICTS.includes(failure.verdict) && isShortText(failure.property) && isText(failure.message)
+  );
 }
 
 function isExplained(explained: unknown): boolean {

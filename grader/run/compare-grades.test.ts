@@ -3,7 +3,13 @@ import type { PartResult, TestResult } from './results';
 
 function part(...tests: readonly (readonly [id: string, verdict: TestResult['verdict']])[]): PartResult {
   const counts = { points: 3, seedsRun: 1, virtualSeconds: 0, events: 0, traceHash: null, cpuSeconds: 0 };
-  const results = tests.map(([id, verdict]) => ({ id, name: id, verdict, earned: verdict === 'pass' ? 3 : 0, ...counts }));
+  const results = tests.map(([id, verdict]) => ({
+    id,
+    name: id,
+    verdict,
+    earned: verdict === 'pass' ? 3 : 0,
+    ...counts,
+  }));
   return { part: 'lab1', earned: 0, possible: 0, assumed: false, tests: results };
 }
 

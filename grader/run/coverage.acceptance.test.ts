@@ -1,6 +1,7 @@
 /**
- * Goal: a test passes only if it has covered its coverage points, and a correct solution does not lose points because its first seeds miss a rare
- * event. Method: run tests of the reference with other seeds and coverage points than those of the catalogue.
+ * Goal: a test passes only if it has covered its coverage points, and a correct solution does not lose points because
+ * its first seeds miss a rare event. Method: run tests of the reference with other seeds and coverage points than those
+ * of the catalogue.
  */
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { partsNamed } from '#kit/parts';
@@ -38,7 +39,10 @@ test('a test whose seeds miss a coverage point continues with the next seeds unt
 test('a test that covers a coverage point in none of ten times its seeds fails, and names the point', async () => {
   const result = await run({ coveragePoints: ['the moon is full'] });
   const message = 'No property was violated, but 20 seeds did not cover: the moon is full.';
-  expect(result.smallestFailure).toEqual({ seed: SEED_BASE + 19, failure: { verdict: 'stuck', property: 'coverage', message } });
+  expect(result.smallestFailure).toEqual({
+    seed: SEED_BASE + 19,
+    failure: { verdict: 'stuck', property: 'coverage', message },
+  });
   expect(result.summary().seedsRun).toBe(20);
 });
 

@@ -5,8 +5,9 @@ import type { TestRun } from './test-run';
 const ROUNDS_MAX = 10;
 
 /**
- * The seeds that follow when all seeds so far have passed: the next ones, as many as before, while coverage points are missing. So the number
- * of seeds of a test need not be so large that a rare event occurs in every selection of seeds, or with every correct solution.
+ * The seeds that follow when all seeds so far have passed: the next ones, as many as before, while coverage points are
+ * missing. So the number of seeds of a test need not be so large that a rare event occurs in every selection of seeds,
+ * or with every correct solution.
  *
  * @param round 1 for the first seeds that follow
  * @returns `undefined` if there is nothing left to cover, or the test has run often enough

@@ -1,6 +1,6 @@
 /**
- * Goal: a run is a function of the code and its seed. It does not depend on the number of workers, on earlier runs of its
- * worker, or on time. If it does depend on something else, the grader reports this. Method: compare trace hashes.
+ * Goal: a run is a function of the code and its seed. It does not depend on the number of workers, on earlier runs of
+ * its worker, or on time. If it does depend on something else, the grader reports this. Method: compare trace hashes.
  */
 import { combineHashes } from '#harness/trace/hash';
 import { PROJECT_ROOT } from '#grader/root';
@@ -26,7 +26,8 @@ const withCounter = breakReference({
       .replace('export async function rawGet', 'let gets = 0;\n\nexport async function rawGet')
       .replace(
         '    const value = await withReader',
-        '    if (++gets % 3 === 0) await withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key));\n    const value = await withReader',
+        '    if (++gets % 3 === 0) await withReader(storage, (reader) => reader.get(columnFamilyOf(request), ' +
+          'request.key));\n    const value = await withReader',
       ),
 });
 afterAll(() => withCounter.discard());
@@ -35,7 +36,9 @@ test.each([
   ['the reference', `${PROJECT_ROOT}/reference`],
   ['a solution with state in its modules', withCounter.folder],
 ])('%s gives the same traces with one worker, with two workers, and for each seed alone', async (_, folder) => {
-  const [one, two] = await Promise.all([1, 2].map((workers) => runTest(poolOf(workers), folder, TEST, { seeds: SEEDS })));
+  const [one, two] = await Promise.all(
+    [1, 2].map((workers) => runTest(poolOf(workers), folder, TEST, { seeds: SEEDS })),
+  );
   expect(one!.summary()).toMatchObject({ seedsRun: SEEDS, traceHash: two!.summary().traceHash });
   const single = poolOf(1);
   const seeds = Array.from({ length: SEEDS }, (__, i) => SEEDS - i);
@@ -53,9 +56,9 @@ test('the counter of the solution changes the trace, so that the test above can 
 });
 
 /**
- * The loader cannot refuse this: V8 optimizes a function while it runs, at a time that depends on the machine, and the frames of
- * an optimized function are smaller. So the depth that a recursion reaches before the stack overflows changes at some call: of
- * each of these functions at another one.
+ * The loader cannot refuse this: V8 optimizes a function while it runs, at a time that depends on the machine, and the
+ * frames of an optimized function are smaller. So the depth that a recursion reaches before the stack overflows changes
+ * at some call: of each of these functions at another one.
  */
 const DEPTHS = Array.from({ length: 10 }, (_, i) => {
   const depth = `const depth${i} = (): number => { try { return 1 + depth${i}(); } catch { return 1; } };`;
@@ -63,15 +66,23 @@ const DEPTHS = Array.from({ length: 10 }, (_, i) => {
 });
 const STACK_DEPTHS = `    ${DEPTHS.join(' ')} return { error: '' };`;
 
-test('a failing seed that gives another trace when it runs again is reported as nondeterminism, with the first event that differs', async () => {
-  const solution = inDelete(STACK_DEPTHS);
-  const run = await runTest(poolOf(1), solution.folder, 'lab1/delete');
-  solution.discard();
-  const { seed, failure } = run.smallestFailure!;
-  expect([seed, failure.verdict, failure.property]).toEqual([1, 'crash', 'determinism']);
-  const [cause, difference, first] = failure.message.split('\n');
-  expect(cause).toMatch(/^Seed 1 gave different runs in two processes: trace hashes [0-9a-f]{16} and [0-9a-f]{16}\. Something in/);
-  expect(difference).toMatch(/^The first event that differs is number \d+: store 1 output line=[\d ]+ at .* ms; in the other run: /);
-  expect(first).toMatch(/^The first run failed with: get "a" after delete "a": expected nothing/);
-  expect(cause).toContain(run.runOf(1)!.traceHash);
-});
+test(
+  'a failing seed that gives another trace when it runs again is reported as nondeterminism, with the first event ' +
+    'that differs',
+  async () => {
+    const solution = inDelete(STACK_DEPTHS);
+    const run = await runTest(poolOf(1), solution.folder, 'lab1/delete');
+    solution.discard();
+    const { seed, failure } = run.smallestFailure!;
+    expect([seed, failure.verdict, failure.property]).toEqual([1, 'crash', 'determinism']);
+    const [cause, difference, first] = failure.message.split('\n');
+    expect(cause).toMatch(
+      /^Seed 1 gave different runs in two processes: trace hashes [0-9a-f]{16} and [0-9a-f]{16}\. Something in/,
+    );
+    expect(difference).toMatch(
+      /^The first event that differs is number \d+: store 1 output line=[\d ]+ at .* ms; in the other run: /,
+    );
+    expect(first).toMatch(/^The first run failed with: get "a" after delete "a": expected nothing/);
+    expect(cause).toContain(run.runOf(1)!.traceHash);
+  },
+);

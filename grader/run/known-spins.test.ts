@@ -12,7 +12,9 @@ test('the limit is short only after a loop was found, and only for the functions
   spins.add([frame('slice', 'node:buffer'), check, write]);
   expect(spins.limitSeconds).toBeLessThan(whole / 5);
   expect(
-    [[check, write], [write], [scan], [scan, write], [frame('check', '/kit/storage.ts')], []].map((stack) => spins.knows(stack)),
+    [[check, write], [write], [scan], [scan, write], [frame('check', '/kit/storage.ts')], []].map((stack) =>
+      spins.knows(stack),
+    ),
   ).toEqual([true, true, false, false, false, false]);
 });
 

@@ -7,9 +7,9 @@ const KNOWN_SPIN_CPU_SECONDS = 1;
 const BUILT_IN = 'a built-in function';
 
 /**
- * The endless loops that the tests of one grade have found. The first test that runs into a loop has the whole limit. After it the limit
- * is short, but only for this loop: code that is stopped early anywhere else runs again with the whole limit. So a solution
- * without an endless loop is never stopped early.
+ * The endless loops that the tests of one grade have found. The first test that runs into a loop has the whole limit.
+ * After it the limit is short, but only for this loop: code that is stopped early anywhere else runs again with the
+ * whole limit. So a solution without an endless loop is never stopped early.
  */
 export class KnownSpins {
   private readonly functions = new Set<string>();
@@ -33,7 +33,10 @@ export class KnownSpins {
     for (const name of this.functionsOf(stack)) this.functions.add(name);
   }
 
-  /** Whether the innermost function of the solution was in the stack of a known loop. All built-in functions count as one. */
+  /**
+   * Whether the innermost function of the solution was in the stack of a known loop. All built-in functions count as
+   * one.
+   */
   knows(stack: readonly StackFrame[]): boolean {
     const [innermost] = this.functionsOf(stack);
     return innermost !== undefined && this.functions.has(innermost);

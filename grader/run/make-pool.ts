@@ -13,7 +13,9 @@ import { CPU_SECONDS_PER_TASK, MAX_MEMORY_MEGABYTES } from './worker-limits';
 export type GradePool = Pick<WorkerPool<GradeTask, number, TaskResult>, 'submit' | 'runApart' | 'runFresh' | 'close'>;
 
 /** @param size the number of workers; default: one per core, if the memory suffices */
-export function makePool(size: number = defaultPoolSize(availableParallelism(), process.constrainedMemory())): GradePool {
+export function makePool(
+  size: number = defaultPoolSize(availableParallelism(), process.constrainedMemory()),
+): GradePool {
   const options: WorkerOptions<GradeTask, number, TaskResult> = {
     script: join(PROJECT_ROOT, 'grader', 'worker', 'worker.ts'),
     execArgv: ['-r', TYPESCRIPT_HOOK, '--disallow-code-generation-from-strings'],

@@ -36,7 +36,10 @@ export interface TestResult {
   readonly points: number;
   readonly earned: number;
   readonly verdict: Verdict;
-  /** Seeds up to and including the smallest failing one, or all. The next fields cover these. 0 for a test on real sockets. */
+  /**
+   * Seeds up to and including the smallest failing one, or all. The next fields cover these. 0 for a test on real
+   * sockets.
+   */
   readonly seedsRun: number;
   readonly virtualSeconds: number;
   readonly events: number;

@@ -33,8 +33,8 @@ export interface RunTestsOptions {
   /** The budget of the whole grade. Default: only each test has one. */
   readonly budget?: CpuBudget;
   /**
-   * Let tests load the parts after their own, too. Default: false. Then a test has the same result whichever parts are graded with it, and
-   * unfinished later work costs no points.
+   * Let tests load the parts after their own, too. Default: false. Then a test has the same result whichever parts are
+   * graded with it, and unfinished later work costs no points.
    */
   readonly loadsLaterParts?: boolean;
 }
@@ -124,7 +124,11 @@ class RunningTest {
     return limitSeconds < SPIN_CPU_SECONDS && !this.spins.knows(stack);
   }
 
-  private async take(chunk: Chunk, end: TaskEnd<TaskResult>, { seedsDone, limitSeconds }: ChunkProgress): Promise<void> {
+  private async take(
+    chunk: Chunk,
+    end: TaskEnd<TaskResult>,
+    { seedsDone, limitSeconds }: ChunkProgress,
+  ): Promise<void> {
     if (end.kind === 'done') {
       assert(end.result.kind === 'seeds', 'a worker answered a seeds task with a result of another kind');
       return this.test.add(chunk, end.result);
@@ -145,7 +149,15 @@ class RunningTest {
 
   private taskFor({ firstSeed, seeds }: Chunk): SeedsTask {
     const { test, variation } = this.plan;
-    return { kind: 'seeds', testId: test.id, folders: this.folders, firstSeed, seeds, variation, keepsOutput: this.options.keepsOutput };
+    return {
+      kind: 'seeds',
+      testId: test.id,
+      folders: this.folders,
+      firstSeed,
+      seeds,
+      variation,
+      keepsOutput: this.options.keepsOutput,
+    };
   }
 
   private describe(death: Death, spinCpuSeconds = SPIN_CPU_SECONDS): Failure {

@@ -52,7 +52,10 @@ test('a grade of broken code, or without all verdicts, does not replace a better
     saved('lab2b').save(next);
     return saved('lab2b').best('lab2aa')?.earned;
   };
-  expect([bestAfter(results(7)), bestAfter(results(0, 'crash')), bestAfter(results(9, 'unknown')), bestAfter(results(8))]).toEqual([
-    7, 7, 7, 8,
-  ]);
+  expect([
+    bestAfter(results(7)),
+    bestAfter(results(0, 'crash')),
+    bestAfter(results(9, 'unknown')),
+    bestAfter(results(8)),
+  ]).toEqual([7, 7, 7, 8]);
 });

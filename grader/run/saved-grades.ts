@@ -10,8 +10,10 @@ interface SavedGrade {
 }
 
 /**
- * The best complete grade of each part of one solution folder, in `.cache/grades/`, for the difference between grades. The last one would say
- * little after a grade of code that did not compile. Of equally good grades, the newest counts. Only grades of all tests with their default seeds are saved. A grade with assumed parts is another one than the same grade without them.
+ * The best complete grade of each part of one solution folder, in `.cache/grades/`, for the difference between grades.
+ * The last one would say little after a grade of code that did not compile. Of equally good grades, the newest counts.
+ * Only grades of all tests with their default seeds are saved. A grade with assumed parts is another one than the same
+ * grade without them.
  */
 export class SavedGrades {
   private readonly cache: SolutionCache<SavedGrade>;
@@ -30,7 +32,8 @@ export class SavedGrades {
   }
 
   save({ parts }: GradeResults): void {
-    for (const part of parts) if (!part.assumed && this.isBest(part)) this.grades[this.key(part.part)] = { result: withoutFailures(part) };
+    for (const part of parts)
+      if (!part.assumed && this.isBest(part)) this.grades[this.key(part.part)] = { result: withoutFailures(part) };
     this.cache.write(this.grades);
   }
 

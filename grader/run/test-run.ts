@@ -7,8 +7,8 @@ import { type ExplainedFailure, NO_OUTPUT, type SeedResult, type SeedsResult } f
 import type { Chunk } from './plan/seed-order';
 
 /**
- * The result of one test, from its chunks, which end in any order. It does not depend on that order: it is the result of
- * the smallest failing seed, and covers the seeds up to it.
+ * The result of one test, from its chunks, which end in any order. It does not depend on that order: it is the result
+ * of the smallest failing seed, and covers the seeds up to it.
  */
 export class TestRun {
   private readonly runs = new Map<number, SeedResult>();
@@ -79,7 +79,9 @@ export class TestRun {
 
   /** The runs that the result covers, in the order of their seeds, up to and including the smallest failing seed. */
   private countedRuns(): SeedResult[] {
-    return [...this.runs.values()].filter((run) => run.seed <= this.failedAt).sort((left, right) => left.seed - right.seed);
+    return [...this.runs.values()]
+      .filter((run) => run.seed <= this.failedAt)
+      .sort((left, right) => left.seed - right.seed);
   }
 
   summary(): { seedsRun: number; virtualSeconds: number; events: number; traceHash: string | null } {

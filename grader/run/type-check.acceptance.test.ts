@@ -1,4 +1,7 @@
-/** Goal: the type check reads a solution as the module loader does, wherever it is. Method: a solution with one real type error. */
+/**
+ * Goal: the type check reads a solution as the module loader does, wherever it is. Method: a solution with one real
+ * type error.
+ */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

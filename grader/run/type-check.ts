@@ -22,7 +22,8 @@ export interface TypeCheck {
 
 /** Type-checks the graded parts in its own process while the tests run. Type errors are shown and cost no points. */
 export function startTypeCheck(folders: PartFolders, graded: readonly Part[]): TypeCheck {
-  if (graded.length === 0) return { errors: () => Promise.resolve([]), hasSucceeded: () => false, cancel: () => undefined };
+  if (graded.length === 0)
+    return { errors: () => Promise.resolve([]), hasSucceeded: () => false, cancel: () => undefined };
   const gradedFolders = [...new Set(graded.map((part) => folders[part.folder]!))];
   const project = projectFor(folders, gradedFolders);
   const [program, ...first] = compilerCommand();
@@ -40,7 +41,10 @@ interface Project {
   discard(): void;
 }
 
-/** The compiler's build information is kept for these solutions. Others may be graded once, or many of them at the same time. */
+/**
+ * The compiler's build information is kept for these solutions. Others may be graded once, or many of them at the same
+ * time.
+ */
 const GRADED_OFTEN = [join(PROJECT_ROOT, 'labs'), join(PROJECT_ROOT, 'reference')];
 
 function projectFor(folders: PartFolders, graded: readonly string[]): Project {
@@ -50,7 +54,10 @@ function projectFor(folders: PartFolders, graded: readonly string[]): Project {
     return { file: writeProject(folders, graded, name), discard: () => undefined };
   }
   const file = writeProject(folders, graded, unfinishedName('outside'));
-  return { file, discard: () => [file, file.replace(/json$/, 'tsbuildinfo')].forEach((made) => rmSync(made, { force: true })) };
+  return {
+    file,
+    discard: () => [file, file.replace(/json$/, 'tsbuildinfo')].forEach((made) => rmSync(made, { force: true })),
+  };
 }
 
 /** Writes a project file that maps the parts as the grader's module loader does. */
@@ -61,7 +68,9 @@ function writeProject(folders: PartFolders, graded: readonly string[], name: str
   const paths = Object.fromEntries(
     Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*.ts`]])),
   );
-  const released = isOfFirstRelease(Object.values(folders)) ? [join(PROJECT_ROOT, 'releases', '09afe4b', 'types.ts')] : [];
+  const released = isOfFirstRelease(Object.values(folders))
+    ? [join(PROJECT_ROOT, 'releases', '09afe4b', 'types.ts')]
+    : [];
   const config = {
     extends: join(PROJECT_ROOT, 'tsconfig.json'),
     compilerOptions: { ...optionsForSolutions(paths), tsBuildInfoFile: `./${name}.tsbuildinfo` },
@@ -124,7 +133,10 @@ export function errorsIn(output: string, folder: string): readonly CompilerError
   });
 }
 
-/** The compiler explains some errors in indented lines below them. The first one names the property that is wrong or missing. */
+/**
+ * The compiler explains some errors in indented lines below them. The first one names the property that is wrong or
+ * missing.
+ */
 function detailOf(next = ''): string {
   return next.startsWith('  ') ? ` ${next.trim()}` : '';
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: the message of a typical mistake names the mistake, and not something that is right. Method: make the mistake in the reference of
- * lab1, and run one test that finds it.
+ * Goal: the message of a typical mistake names the mistake, and not something that is right. Method: make the mistake
+ * in the reference of lab1, and run one test that finds it.
  */
 import { type GradePool, makePool } from './make-pool';
 import { breakReference } from './testing/broken-solution';
@@ -35,7 +35,9 @@ const MISTAKES: readonly Mistake[] = [
     name: 'a get that does not await its read',
     file: API,
     code: 'const value = await withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key));',
-    wrong: 'const value = withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key)) as unknown as Uint8Array;',
+    wrong:
+      'const value = withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key)) as ' +
+      'unknown as Uint8Array;',
     test: 'buffers-are-copies',
     says: /^answers: get "key".*: expected a response with bytes in value and a boolean in notFound, found .*value: a Promise that was not awaited,/,
   },
@@ -97,11 +99,14 @@ const MISTAKES: readonly Mistake[] = [
   },
 ];
 
-test.each(MISTAKES.map((mistake) => [mistake.name, mistake] as const))('%s is named', async (_, { file, code, wrong, test, says }) => {
-  const imports = wrong.includes('NotImplemented') ? "import { NotImplemented } from '#kit/errors';\n" : '';
-  const solution = breakReference({ [file]: (text) => imports + text.replace(code, wrong) });
-  const run = await runTest(pool, solution.folder, `lab1/${test}`);
-  solution.discard();
-  const { property, message } = run.smallestFailure!.failure;
-  expect(`${property}: ${message}`).toMatch(says);
-});
+test.each(MISTAKES.map((mistake) => [mistake.name, mistake] as const))(
+  '%s is named',
+  async (_, { file, code, wrong, test, says }) => {
+    const imports = wrong.includes('NotImplemented') ? "import { NotImplemented } from '#kit/errors';\n" : '';
+    const solution = breakReference({ [file]: (text) => imports + text.replace(code, wrong) });
+    const run = await runTest(pool, solution.folder, `lab1/${test}`);
+    solution.discard();
+    const { property, message } = run.smallestFailure!.failure;
+    expect(`${property}: ${message}`).toMatch(says);
+  },
+);

@@ -1,6 +1,14 @@
 import { compareBytes, equalBytes, textOf } from '#kit/bytes';
 
-import { awkwardEntries, awkwardKeys, awkwardRanges, awkwardValues, printDistinctly, similarKeys, similarKeysUpTo } from './awkward-data';
+import {
+  awkwardEntries,
+  awkwardKeys,
+  awkwardRanges,
+  awkwardValues,
+  printDistinctly,
+  similarKeys,
+  similarKeysUpTo,
+} from './awkward-data';
 
 test('the keys of each pair differ, and some of them are equal as text', () => {
   expect(similarKeys().filter(([left, right]) => equalBytes(left, right))).toEqual([]);

@@ -1,6 +1,7 @@
 /**
- * Keys and values that ordinary text does not cover. A solution that handles bytes as text, or an empty value as a missing one, works with the keys "a" and
- * "b", and fails with these. Each call returns new arrays, so a solution that changes one cannot affect a later run.
+ * Keys and values that ordinary text does not cover. A solution that handles bytes as text, or an empty value as a
+ * missing one, works with the keys "a" and "b", and fails with these. Each call returns new arrays, so a solution that
+ * changes one cannot affect a later run.
  */
 import { bytesOf, compareBytes, concatBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -14,7 +15,9 @@ const PRINTED_BYTES_MAX = 32;
 /** The length does not fit into two bytes. */
 const LARGE_VALUE_BYTES = 66_000;
 
-/** Pairs of different keys that a careless comparison takes for equal, or puts into the wrong order. No key is empty. */
+/**
+ * Pairs of different keys that a careless comparison takes for equal, or puts into the wrong order. No key is empty.
+ */
 export function similarKeys(): readonly (readonly [Uint8Array, Uint8Array])[] {
   const long = 'k'.repeat(PRINTED_BYTES_MAX);
   return [
@@ -49,9 +52,14 @@ export function sortedDistinct(keys: readonly Uint8Array[]): readonly Uint8Array
   return sorted.filter((key, i) => i === 0 || !equalBytes(key, sorted[i - 1]!));
 }
 
-/** `similarKeys`, and pairs with the empty key, with spaces, and with long keys. The longest keys have `lengthMax` bytes, at least 300. */
+/**
+ * `similarKeys`, and pairs with the empty key, with spaces, and with long keys. The longest keys have `lengthMax`
+ * bytes, at least 300.
+ */
 export function similarKeysUpTo(lengthMax: number): readonly (readonly [Uint8Array, Uint8Array])[] {
-  const long = [40, 300, lengthMax].flatMap((length) => [0, length >> 1, length - 1].map((position) => differAt(length, position)));
+  const long = [40, 300, lengthMax].flatMap((length) =>
+    [0, length >> 1, length - 1].map((position) => differAt(length, position)),
+  );
   return [...similarKeys(), [Uint8Array.of(0x00), new Uint8Array(0)], [bytesOf(' '), bytesOf('  ')], ...long];
 }
 
@@ -61,19 +69,25 @@ function differAt(length: number, position: number): readonly [Uint8Array, Uint8
   return [keyWith(0x62), keyWith(0x63)];
 }
 
-/** Start and end keys of regions that are hard to tell from empty regions: the pairs of `similarKeys`, with the smaller key first. */
+/**
+ * Start and end keys of regions that are hard to tell from empty regions: the pairs of `similarKeys`, with the smaller
+ * key first.
+ */
 export function awkwardRanges(): readonly (readonly [start: Uint8Array, end: Uint8Array])[] {
   return similarKeys().map(([left, right]) => (compareBytes(left, right) < 0 ? [left, right] : [right, left]));
 }
 
-/** `awkwardKeys`, the empty key, and prefixes of each other around 8 bytes, where a group of an encoded key ends. In ascending order. */
+/**
+ * `awkwardKeys`, the empty key, and prefixes of each other around 8 bytes, where a group of an encoded key ends. In
+ * ascending order.
+ */
 export function awkwardUserKeys(): readonly Uint8Array[] {
   return sortedDistinct([...awkwardKeys(), ...['', 'a\0', 'abcdefgh', 'abcdefgh\0', 'abcdefghi'].map(bytesOf)]);
 }
 
 /**
- * Each of `awkwardUserKeys` with a value, in ascending order of the keys. Each of `awkwardValues` occurs once, and no two values are equal. So a test
- * notices if a key gets the value of another one.
+ * Each of `awkwardUserKeys` with a value, in ascending order of the keys. Each of `awkwardValues` occurs once, and no
+ * two values are equal. So a test notices if a key gets the value of another one.
  */
 export function awkwardEntries(): readonly KeyValue[] {
   const values = awkwardValues();
@@ -102,7 +116,10 @@ export function drawValue(draws: Draws): Uint8Array {
   return draws.oneOf(VALUES)();
 }
 
-/** Like `printBytes`, with a checksum if the bytes are shortened. So different bytes have different texts, and a test can compare the texts. */
+/**
+ * Like `printBytes`, with a checksum if the bytes are shortened. So different bytes have different texts, and a test
+ * can compare the texts.
+ */
 export function printDistinctly(bytes: Uint8Array): string {
   const text = printBytes(bytes, PRINTED_BYTES_MAX);
   return bytes.length > PRINTED_BYTES_MAX ? `${text} (checksum ${crc32c(bytes).toString(16)})` : text;

@@ -19,7 +19,8 @@ export function describeContent({ region, leader, term, pendingPeers, approximat
   const pending = pendingPeers.length === 0 ? '' : `, pending on ${stores(pendingPeers)}`;
   return (
     `from ${printDistinctly(startKey)} to ${endKey.length === 0 ? 'the end' : printDistinctly(endKey)}, ` +
-    `version ${regionEpoch?.version}, confVer ${regionEpoch?.confVer}, term ${term}, ${quantity(approximateSize, 'byte')}, ` +
+    `version ${regionEpoch?.version}, confVer ${regionEpoch?.confVer}, term ${term}, ` +
+    `${quantity(approximateSize, 'byte')}, ` +
     `peers on stores ${stores(peers)}, leader on ${leader.storeId}${pending}`
   );
 }
@@ -32,16 +33,23 @@ export function describeInfos(infos: readonly RegionInfo[]): string {
 /** Stores without peers are left out: they may be missing. */
 export function describeCounters(counters: ReadonlyMap<number, Readonly<StoreCounters>>): string {
   const used = [...counters].filter(([, store]) => describeStore(store) !== describeStore(NO_COUNTERS));
-  const lines = used.sort(([left], [right]) => left - right).map(([id, store]) => `store ${id}: ${describeStore(store)}`);
+  const lines = used
+    .sort(([left], [right]) => left - right)
+    .map(([id, store]) => `store ${id}: ${describeStore(store)}`);
   return lines.length === 0 ? 'no store has peers' : lines.join('\n');
 }
 
 export function describeStore({ regionCount, leaderCount, pendingCount, regionSize }: Readonly<StoreCounters>): string {
-  return `regionCount ${regionCount}, leaderCount ${leaderCount}, pendingCount ${pendingCount}, regionSize ${regionSize}`;
+  return (
+    `regionCount ${regionCount}, leaderCount ${leaderCount}, pendingCount ${pendingCount}, regionSize ` +
+    `${regionSize}`
+  );
 }
 
 export function describeMove(move: RegionMove | undefined): string {
-  return move === undefined ? 'no move' : `region ${move.regionId} from store ${move.fromStore} to store ${move.toStore}`;
+  return move === undefined
+    ? 'no move'
+    : `region ${move.regionId} from store ${move.fromStore} to store ${move.toStore}`;
 }
 
 export function describeInput({ stores, regions, maxReplicas }: BalanceInput): string {

@@ -12,7 +12,10 @@ export function tidb(section: string): string {
 }
 
 export function percolator(section: string): string {
-  return `Peng & Dabek, Large-scale Incremental Processing Using Distributed Transactions and Notifications (2010), ${section}`;
+  return (
+    'Peng & Dabek, Large-scale Incremental Processing Using Distributed Transactions and Notifications ' +
+    `(2010), ${section}`
+  );
 }
 
 export function f1(section: string): string {

@@ -38,18 +38,24 @@ test('a call whose result nothing uses is found, and the loop around a call', ()
     [false, undefined],
     [false, 8],
   ]);
-  expect([callInSource('    at put (native)'), callInSource(`    at put (${file}:2:1)`)]).toEqual([undefined, undefined]);
+  expect([callInSource('    at put (native)'), callInSource(`    at put (${file}:2:1)`)]).toEqual([
+    undefined,
+    undefined,
+  ]);
 });
 
 test('an early answer names the call that nothing awaits, and not the functions that it called', () => {
   const earlyAnswer = { request: 'put "a"', stack: [frameOf(6), frameOf(4)].join('\n') };
   const text = studentView('found nothing', { root: '/typekv', solution: [root], earlyAnswer });
-  expect(text).toBe(`found nothing\nput "a" was answered before its write had completed. Nothing awaits this call:\n${frameOf(4)}`);
+  expect(text).toBe(
+    `found nothing\nput "a" was answered before its write had completed. Nothing awaits this call:\n${frameOf(4)}`,
+  );
 });
 
 test('a run that does not end names the loop only if all of its last calls come from it', () => {
   const message = 'No end after 9 events.\n  still waiting: client 1: put\n  store 1 last did: write';
-  const view = (...lines: number[]): string => studentView(message, { root: '/typekv', solution: [root], lastCalls: lines.map(frameOf) });
+  const view = (...lines: number[]): string =>
+    studentView(message, { root: '/typekv', solution: [root], lastCalls: lines.map(frameOf) });
   const loop = `No end after 9 events. The loop that begins at ${file}:8 does not end.`;
   expect(view(9, 9)).toBe(`${loop}\n  still waiting: client 1: put\nIts last call:\n${frameOf(9)}`);
   expect([view(9, 6), view()]).toEqual([message, message]);

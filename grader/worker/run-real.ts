@@ -7,7 +7,9 @@ import type { RealTest } from '#grader/catalogue/graded-test';
 
 const HEARTBEAT_MS = 1000;
 
-/** Runs a test on real sockets, until it ends, its time limit is over, or the solution makes a forbidden call or throws. */
+/**
+ * Runs a test on real sockets, until it ends, its time limit is over, or the solution makes a forbidden call or throws.
+ */
 export async function runReal(
   test: RealTest,
   code: CodeSource,

@@ -13,6 +13,7 @@ test('every error of an interface that nothing awaits reaches the run, because e
 test('of other rejections, only the first is described, also after an injected fault', () => {
   const passed: unknown[] = [];
   onStart((error) => passed.push(error));
-  for (const error of [new TypeKVError('DiskError', 'injected'), new Error('first'), new Error('second')]) unhandledRejection(error);
+  for (const error of [new TypeKVError('DiskError', 'injected'), new Error('first'), new Error('second')])
+    unhandledRejection(error);
   expect(passed.slice(1)).toEqual([expect.objectContaining({ message: expect.stringContaining('first') as string })]);
 });

@@ -35,7 +35,10 @@ import {
 } from './task';
 
 let failRunning: (error: unknown) => void = () => undefined;
-/** Whether a rejection has ended the current run. Later ones are not described: that needs the source map, and there can be thousands. */
+/**
+ * Whether a rejection has ended the current run. Later ones are not described: that needs the source map, and there can
+ * be thousands.
+ */
 let hasRejected = false;
 
 /** For a run's options: `fail` gets the errors that happen outside of the run's own calls. */
@@ -44,7 +47,10 @@ export function onStart(fail: (error: unknown) => void): void {
   hasRejected = false;
 }
 
-/** An unhandled rejection in the solution. It ends the current run, unless it is an injected fault: the run survives any number of these. */
+/**
+ * An unhandled rejection in the solution. It ends the current run, unless it is an injected fault: the run survives any
+ * number of these.
+ */
 export function unhandledRejection(error: unknown): void {
   if (errorName(error) === 'TypeKVError') return failRunning(error);
   if (!hasRejected) failRunning(describeRejection(error));
@@ -67,7 +73,12 @@ export async function runTask(task: GradeTask, control: TaskControl<number>): Pr
   return task.kind === 'seeds' ? runSeeds(test, code, task, control) : explain(test, code, task, control);
 }
 
-async function runSeeds(test: SimulatedTest, code: CodeSource, task: SeedsTask, control: TaskControl<number>): Promise<SeedsResult> {
+async function runSeeds(
+  test: SimulatedTest,
+  code: CodeSource,
+  task: SeedsTask,
+  control: TaskControl<number>,
+): Promise<SeedsResult> {
   const { variation, keepsOutput = false } = task;
   const runs: SeedResult[] = [];
   const covered = new Set<string>();
@@ -77,7 +88,14 @@ async function runSeeds(test: SimulatedTest, code: CodeSource, task: SeedsTask, 
     const seed = task.firstSeed + i;
     // A run may have no events.
     control.beats[0]!++;
-    const run = await runScenario(test, { seed, code, keepEvents: keepsOutput, onStart, beats: control.beats, variation });
+    const run = await runScenario(test, {
+      seed,
+      code,
+      keepEvents: keepsOutput,
+      onStart,
+      beats: control.beats,
+      variation,
+    });
     runs.push({ seed, events: run.events, virtualMs: run.virtualMs, traceHash: run.traceHash });
     for (const point of run.covered) covered.add(point);
     failure = run.failure && forStudent(run.failure, task.folders, run);
@@ -87,7 +105,12 @@ async function runSeeds(test: SimulatedTest, code: CodeSource, task: SeedsTask, 
   return { kind: 'seeds', runs, failure, covered: [...covered], output };
 }
 
-async function explain(test: SimulatedTest, code: CodeSource, task: ExplainTask, { beats }: TaskControl<number>): Promise<ExplainResult> {
+async function explain(
+  test: SimulatedTest,
+  code: CodeSource,
+  task: ExplainTask,
+  { beats }: TaskControl<number>,
+): Promise<ExplainResult> {
   const { seed, variation, maxEvents, compares } = task;
   const run = await runScenario(test, { seed, code, keepEvents: true, onStart, beats, variation });
   const { traceHash } = run;
@@ -106,15 +129,29 @@ async function explain(test: SimulatedTest, code: CodeSource, task: ExplainTask,
   return { kind: 'explain', traceHash, original, explained: explained(shrunk, run, task.folders) };
 }
 
-function explained({ run, seed, variation, events }: Shrunk, original: RunResult, folders: PartFolders): ExplainedFailure {
+function explained(
+  { run, seed, variation, events }: Shrunk,
+  original: RunResult,
+  folders: PartFolders,
+): ExplainedFailure {
   const { description } = run;
   const failure = forStudent(run.failure ?? original.failure!, folders, run);
-  const trace = run.trace.map((event) => (END_KINDS.has(event.kind) && event.actor === SIMULATION_ACTOR ? endFor(event, failure) : event));
+  const trace = run.trace.map((event) =>
+    END_KINDS.has(event.kind) && event.actor === SIMULATION_ACTOR ? endFor(event, failure) : event,
+  );
   const faults = [...run.scriptedFaults, ...run.faults];
   const part = failingPart(trace);
   // Here, and not in the process that writes the report: a run can have a million events.
   const shown = { ...part, events: decisivePart(part.events, failure.operations) };
-  return { ...failure, seed, variation, faults, description: shortHistory(description), part: shown, eventsShrunk: events };
+  return {
+    ...failure,
+    seed,
+    variation,
+    faults,
+    description: shortHistory(description),
+    part: shown,
+    eventsShrunk: events,
+  };
 }
 
 /** The end of the run, with the message that the student sees. */
@@ -122,7 +159,12 @@ function endFor(event: TraceEvent, { message }: Failure): TraceEvent {
   return { ...event, data: { ...event.data, message } };
 }
 
-async function runRealTask(test: RealTest, code: CodeSource, { folders }: GradeTask, { beats }: TaskControl<number>): Promise<SeedsResult> {
+async function runRealTask(
+  test: RealTest,
+  code: CodeSource,
+  { folders }: GradeTask,
+  { beats }: TaskControl<number>,
+): Promise<SeedsResult> {
   const failure = await runReal(test, code, onStart, beats);
   return { kind: 'seeds', runs: [], failure: failure && forStudent(failure, folders), covered: [], output: NO_OUTPUT };
 }
@@ -132,7 +174,12 @@ function forStudent(
   folders: PartFolders,
   run?: Pick<RunResult, 'refused' | 'earlyAnswer' | 'lastCalls' | 'trace'>,
 ): Failure {
-  const options = { root: PROJECT_ROOT, solution: Object.values(folders), ...run, lastCall: run && lastCallOf(run.trace) };
+  const options = {
+    root: PROJECT_ROOT,
+    solution: Object.values(folders),
+    ...run,
+    lastCall: run && lastCallOf(run.trace),
+  };
   return { ...failure, message: studentView(failure.message, options) };
 }
 

@@ -26,8 +26,12 @@ test('the misspelled name of a function or a method is found with its line', () 
   });
   const find = (message: string): string | undefined => similarName(message, [`${solution.folder}/lab1`]);
   try {
-    expect(find('TypeError: rawGet is not a function')).toMatch(/^Did you mean rawGet instead of rawGett \(.*raw-api\.ts:\d+\)\?$/);
-    expect(find('TypeError: this.storage.start is not a function')).toMatch(/instead of strat \(.*standalone-storage\.ts:\d+\)\?$/);
+    expect(find('TypeError: rawGet is not a function')).toMatch(
+      /^Did you mean rawGet instead of rawGett \(.*raw-api\.ts:\d+\)\?$/,
+    );
+    expect(find('TypeError: this.storage.start is not a function')).toMatch(
+      /instead of strat \(.*standalone-storage\.ts:\d+\)\?$/,
+    );
     expect([find('TypeError: rawDelete is not a function'), find('TypeError: x')]).toEqual([undefined, undefined]);
   } finally {
     solution.discard();

@@ -5,11 +5,12 @@ import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
 
 /** `export async function rawGet(`, `export const x =`, and the methods of classes. */
-const DECLARED = /^(?:export (?:async )?(?:function\*?|const|let|class) (\w+)|\s+(?:public )?(?:async )?(\w+)\([^;]*\{$)/;
+const DECLARED =
+  /^(?:export (?:async )?(?:function\*?|const|let|class) (\w+)|\s+(?:public )?(?:async )?(\w+)\([^;]*\{$)/;
 
 /**
- * A question about the name that a solution may have misspelled, because given code calls a function that does not exist. The type check does
- * not see it: it reads only the solution.
+ * A question about the name that a solution may have misspelled, because given code calls a function that does not
+ * exist. The type check does not see it: it reads only the solution.
  *
  * @param message `TypeError: rawGet is not a function`
  * @param folders those of the solution
@@ -24,7 +25,8 @@ export function similarName(message: string, folders: readonly string[]): string
     for (const [i, line] of lines.entries()) {
       const [, exported, method] = DECLARED.exec(line) ?? [];
       const name = exported ?? method;
-      if (name !== undefined && isMisspelled(name, called)) return `Did you mean ${called} instead of ${name} (${file}:${i + 1})?`;
+      if (name !== undefined && isMisspelled(name, called))
+        return `Did you mean ${called} instead of ${name} (${file}:${i + 1})?`;
     }
   }
   return undefined;
@@ -33,7 +35,9 @@ export function similarName(message: string, folders: readonly string[]): string
 function filesOf(folder: string): readonly string[] {
   try {
     const names = readdirSync(folder).sort();
-    return names.filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !isForeign(name)).map((name) => join(folder, name));
+    return names
+      .filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !isForeign(name))
+      .map((name) => join(folder, name));
   } catch {
     return [];
   }
@@ -47,5 +51,7 @@ export function isMisspelled(name: string, correct: string): boolean {
   while (begin < one.length && one[begin] === other[begin]) begin++;
   const [rest, otherRest] = [one.slice(begin), other.slice(begin)];
   const isExchanged = rest[0] === otherRest[1] && rest[1] === otherRest[0] && rest.slice(2) === otherRest.slice(2);
-  return isExchanged || rest.slice(1) === otherRest.slice(1) || rest.slice(1) === otherRest || rest === otherRest.slice(1);
+  return (
+    isExchanged || rest.slice(1) === otherRest.slice(1) || rest.slice(1) === otherRest || rest === otherRest.slice(1)
+  );
 }

@@ -11,38 +11,60 @@ const frame = (path: string): string => `    at work (${join(root, path)}:3:1)`;
 const own = `    at work (${join('project', 'labs/lab1/raw-api.ts')}:3:1)`;
 
 test('of a stack, only the frames of the solution are shown', () => {
-  const message = ['TypeError: x', frame('kit/engine.ts'), frame('labs/lab1/raw-api.ts'), frame('cluster/raw-node.ts')].join('\n');
+  const message = [
+    'TypeError: x',
+    frame('kit/engine.ts'),
+    frame('labs/lab1/raw-api.ts'),
+    frame('cluster/raw-node.ts'),
+  ].join('\n');
   expect(studentView(message, { root, solution })).toBe(`TypeError: x\n${own}`);
 });
 
-test('an error of the engine that reaches the test as text, or without the stack of its caller, names the call of the solution', () => {
-  const stack = [frame('harness/simulation/disk/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
-  const refused = [{ error: 'UnknownColumnFamily: there is no column family ""', stack, isHidden: false }];
-  const answer = `put "a": found the error ${JSON.stringify(refused[0]!.error)}.`;
-  expect(studentView(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);
-  const thrown = 'TypeKVError: there is no column family ""';
-  expect(studentView(`${thrown}\n${frame('kit/engine.ts')}`, { root, solution, refused })).toBe(`${thrown}\nThe call that failed:\n${own}`);
-});
+test(
+  'an error of the engine that reaches the test as text, or without the stack of its caller, names the call of ' +
+    'the solution',
+  () => {
+    const stack = [frame('harness/simulation/disk/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
+    const refused = [{ error: 'UnknownColumnFamily: there is no column family ""', stack, isHidden: false }];
+    const answer = `put "a": found the error ${JSON.stringify(refused[0]!.error)}.`;
+    expect(studentView(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);
+    const thrown = 'TypeKVError: there is no column family ""';
+    expect(studentView(`${thrown}\n${frame('kit/engine.ts')}`, { root, solution, refused })).toBe(
+      `${thrown}\nThe call that failed:\n${own}`,
+    );
+  },
+);
 
 test('a wrong result directly after a failed call names this call, if the solution hid its error', () => {
   const refused = [{ error: 'ReaderClosed: open a new one', stack: frame('labs/lab1/raw-api.ts'), isHidden: true }];
   const expected = `found nothing\nThe last call to the engine failed: ReaderClosed: open a new one\n${own}`;
   expect(studentView('found nothing', { root, solution, refused })).toBe(expected);
-  expect(studentView('found nothing', { root, solution, refused: [{ ...refused[0]!, isHidden: false }] })).toBe('found nothing');
+  expect(studentView('found nothing', { root, solution, refused: [{ ...refused[0]!, isHidden: false }] })).toBe(
+    'found nothing',
+  );
 });
 
 test('a wrong result after a request that was answered too early names the request and its write', () => {
-  const earlyAnswer = { request: 'put "a"="1"', stack: [frame('kit/engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n') };
+  const earlyAnswer = {
+    request: 'put "a"="1"',
+    stack: [frame('kit/engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n'),
+  };
   const text = studentView('get "a": found nothing', { root, solution, earlyAnswer });
-  expect(text).toMatch(/^get "a": found nothing\nput "a"="1" was answered before its write had completed\. .*\n {4}at work \(/);
+  expect(text).toMatch(
+    /^get "a": found nothing\nput "a"="1" was answered before its write had completed\. .*\n {4}at work \(/,
+  );
   expect(text).toContain(own);
-  expect(studentView(`TypeError: x\n${frame('labs/lab1/raw-api.ts')}`, { root, solution, earlyAnswer })).toBe(`TypeError: x\n${own}`);
+  expect(studentView(`TypeError: x\n${frame('labs/lab1/raw-api.ts')}`, { root, solution, earlyAnswer })).toBe(
+    `TypeError: x\n${own}`,
+  );
 });
 
 test('an error in given code without a line of the solution names what the solution did last', () => {
   const thrown = `TypeError: data.slice is not a function\n${frame('grader/scenarios/group.ts')}`;
   const after = studentView(thrown, { root, solution, lastCall: 'node 2: propose "x", returns 3@2' });
-  expect(after).toMatch(/^TypeError: data\.slice is not a function\n.* The last call before it: node 2: propose "x", returns 3@2$/);
+  expect(after).toMatch(
+    /^TypeError: data\.slice is not a function\n.* The last call before it: node 2: propose "x", returns 3@2$/,
+  );
   const lastCalls = [frame('cluster/store.ts'), [frame('harness/engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n')];
   expect(studentView(thrown, { root, solution, lastCalls })).toMatch(/ Its last call before it:\n {4}at work \(/);
   // The message of a violation says everything.
@@ -50,7 +72,12 @@ test('an error in given code without a line of the solution names what the solut
 });
 
 test('the last call of a test is named as the test names the node', () => {
-  const event = (actor: string, kind: TraceEvent['kind'], data: TraceEvent['data']): TraceEvent => ({ at: 0, actor, kind, data });
+  const event = (actor: string, kind: TraceEvent['kind'], data: TraceEvent['data']): TraceEvent => ({
+    at: 0,
+    actor,
+    kind,
+    data,
+  });
   const trace = [
     event('store 7', 'subject', { name: 'node 1' }),
     event('store 7', 'call', { what: 'tick' }),
@@ -58,6 +85,8 @@ test('the last call of a test is named as the test names the node', () => {
     event('store 7', 'call', { what: 'propose "x"' }),
   ];
   expect(lastCallOf(trace)).toBe('node 1: propose "x"');
-  expect(lastCallOf([...trace, event('store 7', 'result', { what: 'returns 3@2' })])).toBe('node 1: propose "x", returns 3@2');
+  expect(lastCallOf([...trace, event('store 7', 'result', { what: 'returns 3@2' })])).toBe(
+    'node 1: propose "x", returns 3@2',
+  );
   expect(lastCallOf([])).toBeUndefined();
 });

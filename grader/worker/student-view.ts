@@ -27,9 +27,9 @@ export interface StudentViewOptions {
 const FRAMES_MAX = 5;
 
 /**
- * A message as a student should see it: with the lines of the student's code, without the stack frames of TypeKV, and with paths
- * relative to the working directory. If the message is about an error of an interface and has no line of the solution, the lines of
- * the call that failed are added.
+ * A message as a student should see it: with the lines of the student's code, without the stack frames of TypeKV, and
+ * with paths relative to the working directory. If the message is about an error of an interface and has no line of the
+ * solution, the lines of the call that failed are added.
  */
 export function studentView(message: string, options: StudentViewOptions): string {
   const { root, solution, refused = [], earlyAnswer, lastCalls = [] } = options;
@@ -38,7 +38,9 @@ export function studentView(message: string, options: StudentViewOptions): strin
   const similar = similarName(message, solution);
   const text = [...lines.filter((line) => !isFrame(line)), ...(similar === undefined ? [] : [similar])];
   const frames =
-    own.length > 0 ? own.slice(0, FRAMES_MAX) : (missingAwait(earlyAnswer, solution) ?? callSite(text.join('\n'), refused, solution));
+    own.length > 0
+      ? own.slice(0, FRAMES_MAX)
+      : (missingAwait(earlyAnswer, solution) ?? callSite(text.join('\n'), refused, solution));
   // The stack of a name that is misspelled begins in given code, which is right.
   const given = similar === undefined ? lines.filter((line) => isFrame(line) && !isInternal(line, root)) : [];
   const isThrown = similar === undefined && lines.some(isFrame);
@@ -50,11 +52,19 @@ export function studentView(message: string, options: StudentViewOptions): strin
   return withShortPaths.replaceAll(root + sep, () => relativePrefix(root));
 }
 
-/** Given code threw, probably because of a value of the solution: where the solution was last, or what the test had called. */
+/**
+ * Given code threw, probably because of a value of the solution: where the solution was last, or what the test had
+ * called.
+ */
 function nearestPlace({ solution, lastCalls = [], lastCall }: StudentViewOptions): string[] {
   if (lastCall !== undefined)
-    return [`This is not a line of the solution, which has returned or stored a wrong value. The last call before it: ${lastCall}`];
-  const frames = lastCalls.map((stack) => stack.split('\n').filter((line) => isFrameOf(line, solution))).find((own) => own.length > 0);
+    return [
+      'This is not a line of the solution, which has returned or stored a wrong value. ' +
+        `The last call before it: ${lastCall}`,
+    ];
+  const frames = lastCalls
+    .map((stack) => stack.split('\n').filter((line) => isFrameOf(line, solution)))
+    .find((own) => own.length > 0);
   if (frames === undefined) return [];
   return [
     'This is not a line of the solution, which has returned or stored a wrong value. Its last call before it:',
@@ -73,9 +83,12 @@ function endlessLoop(message: string, calls: readonly string[], solution: readon
   // The last calls cannot tell whether an inner loop began long ago.
   const doubt = inner.length === 0 ? '' : ` The cause may be a loop that it calls, at ${inner.join(' or ')}.`;
   const waiting = message.split('\n').filter((line) => line.startsWith('  still waiting: '));
-  return [`${end} The loop that begins at ${loop} does not end.${doubt}`, ...waiting.slice(0, 1), 'Its last call:', ...frames[0]!].join(
-    '\n',
-  );
+  return [
+    `${end} The loop that begins at ${loop} does not end.${doubt}`,
+    ...waiting.slice(0, 1),
+    'Its last call:',
+    ...frames[0]!,
+  ].join('\n');
 }
 
 /** The loops in which these frames are, the outermost first. */
@@ -96,7 +109,10 @@ function missingAwait(early: EarlyAnswer | undefined, solution: readonly string[
   return [`${answered} Is an await missing? This call was still running:`, ...frames.slice(0, FRAMES_MAX)];
 }
 
-/** The lines of the solution that made the failed call that the message quotes, or else the last call of the run, if it failed and the solution hid its error. */
+/**
+ * The lines of the solution that made the failed call that the message quotes, or else the last call of the run, if it
+ * failed and the solution hid its error.
+ */
 function callSite(message: string, refused: readonly RefusedCall[], solution: readonly string[]): string[] {
   const quoted = refused.find(({ error }) => quotes(message, error));
   const call = quoted ?? refused.find(({ isHidden }) => isHidden);

@@ -7,11 +7,16 @@ export function gitEnvironment(): NodeJS.ProcessEnv {
 }
 
 /**
- * For git on files in a temporary folder. git looks for no repository above that folder, and nobody's settings (prefixes,
- * context lines) change the patches that it makes.
+ * For git on files in a temporary folder. git looks for no repository above that folder, and nobody's settings
+ * (prefixes, context lines) change the patches that it makes.
  */
 export function awayFromRepositories(): NodeJS.ProcessEnv {
-  return { ...gitEnvironment(), GIT_CEILING_DIRECTORIES: tmpdir(), GIT_CONFIG_GLOBAL: devNull, GIT_CONFIG_NOSYSTEM: '1' };
+  return {
+    ...gitEnvironment(),
+    GIT_CEILING_DIRECTORIES: tmpdir(),
+    GIT_CONFIG_GLOBAL: devNull,
+    GIT_CONFIG_NOSYSTEM: '1',
+  };
 }
 
 export interface GitResult {

@@ -15,7 +15,10 @@ import { type Files, PatchRefused, applyPatch, writeFiles } from './patch';
 export function injectMutant({ file }: Pick<Mutant, 'file'>, folder: string): string | undefined {
   const patch = decodeText(readFileSync(file));
   if (!/^diff --git /m.test(patch))
-    return 'The patch contains no diff. Commit the reference before you edit it: git diff shows only changes to committed files.';
+    return (
+      'The patch contains no diff. Commit the reference before you edit it: ' +
+      'git diff shows only changes to committed files.'
+    );
   try {
     writeFiles(folder, applyPatch(patch, referenceFiles()));
     return undefined;

@@ -32,7 +32,17 @@ export interface ZooResult {
 
 /** The result of a mutant that no test has killed yet. */
 export function survived({ part, name }: Mutant): ZooResult {
-  return { part, bug: name, caught: false, by: [], rule: null, seed: null, virtualSeconds: 0, eventsShrunk: null, shrinkSeconds: 0 };
+  return {
+    part,
+    bug: name,
+    caught: false,
+    by: [],
+    rule: null,
+    seed: null,
+    virtualSeconds: 0,
+    eventsShrunk: null,
+    shrinkSeconds: 0,
+  };
 }
 
 export interface KillOptions {
@@ -48,7 +58,10 @@ export interface KillOptions {
 }
 
 /** Grades the mutant's part, test by test in the order of the catalogue, until one test kills it. */
-export async function killMutant(mutant: Mutant, { pool, folder, known, all, shrink }: KillOptions): Promise<ZooResult> {
+export async function killMutant(
+  mutant: Mutant,
+  { pool, folder, known, all, shrink }: KillOptions,
+): Promise<ZooResult> {
   const folders = foldersFor({ name: folder, folder }, partsNamed(mutant.part)!, new Set());
   let result = survived(mutant);
   for (const plan of plansFor(mutant, known)) {

@@ -28,7 +28,9 @@ function makeMutant(name: string, before: string, after: string): Mutant {
   const patch = join(folder, `${name}.patch`);
   writeFileSync(
     patch,
-    ['A mutant of a test.', '', `diff --git a/${file} b/${file}`, `--- a/${file}`, `+++ b/${file}`, ...hunk, ''].join('\n'),
+    ['A mutant of a test.', '', `diff --git a/${file} b/${file}`, `--- a/${file}`, `+++ b/${file}`, ...hunk, ''].join(
+      '\n',
+    ),
   );
   return { id: `lab1/${name}`, part: 'lab1', name, description: '', file: patch };
 }
@@ -51,7 +53,8 @@ test('a mutant is killed by the first test of the catalogue that fails; a change
 
 test('a quick run runs only the known test and seed', async () => {
   const mutant = makeMutant('limit', 'pairs.length < request.limit', 'pairs.length < request.limit + 1');
-  const replay = async (test: string, seed: number): Promise<ZooResult> => (await grade([mutant], { [mutant.id]: { test, seed } }))[0]!;
+  const replay = async (test: string, seed: number): Promise<ZooResult> =>
+    (await grade([mutant], { [mutant.id]: { test, seed } }))[0]!;
   expect(await replay('lab1/scan-bounds', 4)).toMatchObject({ caught: true, by: ['lab1/scan-bounds'], seed: 4 });
   // Other tests would kill it.
   expect(await replay('lab1/put-then-get', 1)).toMatchObject({ caught: false, by: [] });
@@ -59,7 +62,10 @@ test('a quick run runs only the known test and seed', async () => {
 
 test('a patch that no longer applies, and a mutant without a known kill, are reported as broken', async () => {
   const stale = makeMutant('stale', 'pairs.length < request.limit', 'pairs.length < 0');
-  writeFileSync(stale.file, readFileSync(stale.file, 'utf8').replace(/^- .*$/m, '-a line that the reference does not have'));
+  writeFileSync(
+    stale.file,
+    readFileSync(stale.file, 'utf8').replace(/^- .*$/m, '-a line that the reference does not have'),
+  );
   const unknown = makeMutant('unknown', 'pairs.length < request.limit', 'pairs.length < 0');
   const results = await grade([stale, unknown], { [stale.id]: { test: 'lab1/delete', seed: 1 } });
   expect(results.map(({ bug, caught }) => [bug, caught])).toEqual([
@@ -67,9 +73,12 @@ test('a patch that no longer applies, and a mutant without a known kill, are rep
     ['unknown', false],
   ]);
   expect(results[0]!.broken).toBe(
-    'The patch does not apply: the lines that it changes, or the lines around them, are not in reference/lab1/raw-api.ts.',
+    'The patch does not apply: the lines that it changes, or the lines around them, are not in ' +
+      'reference/lab1/raw-api.ts.',
   );
-  expect(results[1]!.broken).toBe('caught.json does not name it. To add it, run: npx typekv zoo lab1 --bug unknown --update');
+  expect(results[1]!.broken).toBe(
+    'caught.json does not name it. To add it, run: npx typekv zoo lab1 --bug unknown --update',
+  );
 });
 
 test('an injected mutant leaves nothing in the working tree', () => {

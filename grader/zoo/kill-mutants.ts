@@ -8,7 +8,9 @@ import type { Mutant } from './mutants';
 export interface KillAllOptions extends Pick<KillOptions, 'pool' | 'all' | 'shrink'> {
   /** Where the copies of the reference are written. The caller removes it. */
   readonly folder: string;
-  /** Run only these tests and seeds; a mutant that is not among them is an internal error. `undefined`: run all tests. */
+  /**
+   * Run only these tests and seeds; a mutant that is not among them is an internal error. `undefined`: run all tests.
+   */
   readonly known: KnownKills | undefined;
 }
 
@@ -29,7 +31,10 @@ export async function* killMutants(mutants: readonly Mutant[], options: KillAllO
 async function injectAndKill(mutant: Mutant, { folder, known, ...options }: KillAllOptions): Promise<ZooResult> {
   const kill = known?.[mutant.id];
   if (known !== undefined && kill === undefined) {
-    return broken(mutant, `caught.json does not name it. To add it, run: npx typekv zoo ${mutant.part} --bug ${mutant.name} --update`);
+    return broken(
+      mutant,
+      `caught.json does not name it. To add it, run: npx typekv zoo ${mutant.part} --bug ${mutant.name} --update`,
+    );
   }
   try {
     const home = join(folder, mutant.part, mutant.name);

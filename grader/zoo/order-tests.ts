@@ -1,6 +1,6 @@
 /**
- * Writes `grader/run/plan/first-tests.json`: the tests whose first seed kills many mutants in little CPU time come first. Run it when many tests or
- * mutants are new:
+ * Writes `grader/run/plan/first-tests.json`: the tests whose first seed kills many mutants in little CPU time come
+ * first. Run it when many tests or mutants are new:
  *
  *     npx typekv grade --solution reference --seeds 3 --json results.json
  *     node -r ./tools/typescript/register.js grader/zoo/order-tests.ts results.json

@@ -35,7 +35,8 @@ export function applyPatch(patch: string, files: Files): Files {
     const before = files.get(path);
     if (before === undefined) throw new PatchRefused(`${path} does not exist.`);
     const text = applyDiff(before, diff, { fuzzFactor: 0, autoConvertLineEndings: false });
-    if (text === false) throw new PatchRefused(`the lines that it changes, or the lines around them, are not in ${path}.`);
+    if (text === false)
+      throw new PatchRefused(`the lines that it changes, or the lines around them, are not in ${path}.`);
     after.set(path, text);
   }
   return after;

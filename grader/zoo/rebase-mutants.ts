@@ -24,7 +24,11 @@ export interface RebaseReport {
 }
 
 /** Carries each mutant, type-checks it, and writes the patch if it changed. */
-export function* rebaseMutants(mutants: readonly Mutant[], edit: ReferenceEdit, typeCheck: MutantTypeCheck): Generator<RebaseReport> {
+export function* rebaseMutants(
+  mutants: readonly Mutant[],
+  edit: ReferenceEdit,
+  typeCheck: MutantTypeCheck,
+): Generator<RebaseReport> {
   for (const mutant of mutants) yield finish(mutant, rebaseMutant(mutant, edit), edit.root, typeCheck);
 }
 
@@ -37,7 +41,12 @@ export function rebaseResolved(mutant: Mutant, edit: ReferenceEdit, typeCheck: M
   return finish(mutant, resolveMutant(mutant, edit), edit.root, typeCheck);
 }
 
-function finish(mutant: Mutant, { patch, mutated, problem, unresolved }: Rebased, root: string, typeCheck: MutantTypeCheck): RebaseReport {
+function finish(
+  mutant: Mutant,
+  { patch, mutated, problem, unresolved }: Rebased,
+  root: string,
+  typeCheck: MutantTypeCheck,
+): RebaseReport {
   const errors = mutated === undefined ? [] : typeCheck.errorsOfMutant(mutated);
   const forPerson = unresolved ?? (errors.length > 0 ? mutated : undefined);
   if (patch !== undefined) writeFileSync(mutant.file, patch);
@@ -45,5 +54,10 @@ function finish(mutant: Mutant, { patch, mutated, problem, unresolved }: Rebased
   else writeUnresolved(mutant, root, forPerson);
   const folder = relative(root, unresolvedFolder(mutant, root));
   const toEdit = forPerson === undefined ? [] : [...forPerson.keys()].map((path) => join(folder, path));
-  return { mutant, isCarried: patch !== undefined, problems: problem === undefined ? errors : [problem, ...errors], toEdit };
+  return {
+    mutant,
+    isCarried: patch !== undefined,
+    problems: problem === undefined ? errors : [problem, ...errors],
+    toEdit,
+  };
 }

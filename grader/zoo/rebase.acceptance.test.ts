@@ -58,7 +58,13 @@ let mutant: Mutant;
 
 beforeEach(() => {
   root = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-rebase-test-')));
-  mutant = { id: 'lab1/half', part: 'lab1', name: 'half', description: '', file: join(root, 'grader/zoo/lab1/half.patch') };
+  mutant = {
+    id: 'lab1/half',
+    part: 'lab1',
+    name: 'half',
+    description: '',
+    file: join(root, 'grader/zoo/lab1/half.patch'),
+  };
   const files = {
     [FILE]: REFERENCE,
     'reference/lab1/use.ts': IMPORTER,
@@ -112,7 +118,9 @@ test('a patch that fits the reference is not rewritten', () => {
 test('a hunk follows its lines, and the description stays as it was', () => {
   edit(BEGINNING + REFERENCE.replace('How many members decide.', 'The number of members that decide.'));
   expect(rebase()).toMatchObject({ isCarried: true, problems: [], toEdit: [] });
-  expect(patchNow()).toBe(PATCH.replace('@@ -3,7 +3,8 @@', '@@ -6,7 +6,8 @@').replace('How many members', 'The number of members that'));
+  expect(patchNow()).toBe(
+    PATCH.replace('@@ -3,7 +3,8 @@', '@@ -6,7 +6,8 @@').replace('How many members', 'The number of members that'),
+  );
   // Again, from the same revision: nothing is left to do.
   expect(rebase()).toMatchObject({ isCarried: false, problems: [] });
 });
@@ -125,7 +133,8 @@ test('a renamed identifier is renamed in the lines that the mutant adds', () => 
 });
 
 test('two names that were swapped are swapped in the mutant', () => {
-  const swapped = (text: string): string => text.replaceAll('half', '?').replaceAll('members', 'half').replaceAll('?', 'members');
+  const swapped = (text: string): string =>
+    text.replaceAll('half', '?').replaceAll('members', 'half').replaceAll('?', 'members');
   edit(swapped(REFERENCE));
   expect(rebase({ members: 'half', half: 'members' })).toMatchObject({ isCarried: true, problems: [] });
   expect(mutatedNow()).toBe(swapped(MUTATED));
@@ -172,10 +181,24 @@ test('a mutation that the reference now contains is reported, and the patch stay
 test('a mutation of which the reference now contains a part is carried and reported', () => {
   const twoHunks = MUTATED.replace('Math.max', 'Math.min');
   writeFileSync(mutant.file, replaceDiff(PATCH, new Map([[FILE, REFERENCE]]), new Map([[FILE, twoHunks]])));
-  git(root, awayFromRepositories(), '-c', 'user.name=T', '-c', 'user.email=t@localhost', 'commit', '--quiet', '-am', 'Two hunks');
+  git(
+    root,
+    awayFromRepositories(),
+    '-c',
+    'user.name=T',
+    '-c',
+    'user.email=t@localhost',
+    'commit',
+    '--quiet',
+    '-am',
+    'Two hunks',
+  );
   expect(mutatedNow()).toBe(twoHunks);
   edit(REFERENCE.replace('Math.max', 'Math.min'));
-  expect(rebase()).toMatchObject({ isCarried: true, problems: [expect.stringContaining('The mutant changed 5 lines and now changes 3')] });
+  expect(rebase()).toMatchObject({
+    isCarried: true,
+    problems: [expect.stringContaining('The mutant changed 5 lines and now changes 3')],
+  });
 });
 
 test('a file that was moved and edited is followed, also before git knows of it', () => {
@@ -197,7 +220,10 @@ test('a file that was removed is reported', () => {
 
 test('a mutant that no longer type-checks is carried, and its errors are reported', () => {
   edit(BEGINNING + REFERENCE.replace('quorum(members: readonly number[])', 'quorum(members: readonly string[])'));
-  edit("import { quorum } from './count';\n\nexport const TWO: number = quorum(['a', 'b']);\n", 'reference/lab1/use.ts');
+  edit(
+    "import { quorum } from './count';\n\nexport const TWO: number = quorum(['a', 'b']);\n",
+    'reference/lab1/use.ts',
+  );
   expect(rebase()).toMatchObject({
     isCarried: true,
     problems: [expect.stringMatching(/^reference\/lab1\/count\.ts:9: The left-hand side of an arithmetic operation/)],
@@ -205,7 +231,11 @@ test('a mutant that no longer type-checks is carried, and its errors are reporte
   expect(patchNow()).not.toBe(PATCH);
   // It can be edited like a conflict.
   edit(mutatedNow().replace('members[0]!', 'members.length'), UNRESOLVED);
-  expect(rebaseResolved(mutant, states(), new MutantTypeCheck(root))).toMatchObject({ isCarried: true, problems: [], toEdit: [] });
+  expect(rebaseResolved(mutant, states(), new MutantTypeCheck(root))).toMatchObject({
+    isCarried: true,
+    problems: [],
+    toEdit: [],
+  });
 });
 
 test('the files that import the mutated one are type-checked too', () => {
@@ -231,12 +261,15 @@ test('a patch that somebody changed since the revision is not overwritten if it 
   expect(patchNow()).toBe(changed);
 });
 
-test('a patch that somebody changed since the revision is carried with the change if it fits the reference before', () => {
-  edit(REFERENCE.replace('How many members decide.', 'The number of members that decide.'));
-  writeFileSync(mutant.file, PATCH.replace('half + odd', 'half + odd + 0'));
-  expect(rebase()).toMatchObject({ isCarried: true, problems: [] });
-  expect(mutatedNow()).toContain('half + odd + 0');
-});
+test(
+  'a patch that somebody changed since the revision is carried with the change if it fits the ' + 'reference before',
+  () => {
+    edit(REFERENCE.replace('How many members decide.', 'The number of members that decide.'));
+    writeFileSync(mutant.file, PATCH.replace('half + odd', 'half + odd + 0'));
+    expect(rebase()).toMatchObject({ isCarried: true, problems: [] });
+    expect(mutatedNow()).toContain('half + odd + 0');
+  },
+);
 
 test('an unknown revision is a mistake of the caller', () => {
   expect(() => new ReferenceHistory(root, 'nonesuch')).toThrow(UnknownRevision);

@@ -56,7 +56,8 @@ function tryPatch(patch: string, read: (path: string) => string | undefined): Fi
 function carry(patch: string, committed: string, { history, renames }: ReferenceEdit): Rebased {
   const paths = pathsOf(committed);
   const before = new Map(paths.map((path) => [path, history.before(path)]));
-  if (!isComplete(before)) return { problem: `${missingIn(before)} does not exist at ${history.base}. Name another revision with --base.` };
+  if (!isComplete(before))
+    return { problem: `${missingIn(before)} does not exist at ${history.base}. Name another revision with --base.` };
   const now = new Map(paths.map((path) => [history.pathNow(path), history.now(history.pathNow(path))]));
   if (!isComplete(now)) return { problem: `${missingIn(now)} was removed from the reference.` };
   try {
@@ -64,7 +65,8 @@ function carry(patch: string, committed: string, { history, renames }: Reference
     if (paths.every((path) => before.get(path) === now.get(path))) return { mutated };
     return merge(patch, { before: renamed(before, renames), mutated: renamed(mutated, renames), now, history });
   } catch (error) {
-    if (error instanceof PatchRefused) return { problem: `The patch does not apply to the reference at ${history.base}: ${error.message}` };
+    if (error instanceof PatchRefused)
+      return { problem: `The patch does not apply to the reference at ${history.base}: ${error.message}` };
     throw error;
   }
 }
@@ -85,11 +87,19 @@ function merge(patch: string, { before, mutated, now, history }: ThreeStates): R
   const merged = new Map(merges.map(([path, { text }]) => [path, text]));
   const conflicts = merges.filter(([, { hasConflict }]) => hasConflict).map(([path]) => path);
   if (conflicts.length > 0)
-    return { problem: `${conflicts.join(', ')}: the reference changed the lines that the mutant changes.`, unresolved: merged };
+    return {
+      problem: `${conflicts.join(', ')}: the reference changed the lines that the mutant changes.`,
+      unresolved: merged,
+    };
   const absorbed = [...merged].filter(([path, text]) => text === now.get(path)).map(([path]) => path);
-  if (absorbed.length > 0) return { problem: `${absorbed.join(', ')}: the reference now contains the mutation.`, unresolved: merged };
+  if (absorbed.length > 0)
+    return { problem: `${absorbed.join(', ')}: the reference now contains the mutation.`, unresolved: merged };
   const carried = replaceDiff(patch, now, merged);
-  return { patch: carried === patch ? undefined : carried, mutated: merged, problem: partAbsorbed(makeDiff(before, mutated), carried) };
+  return {
+    patch: carried === patch ? undefined : carried,
+    mutated: merged,
+    problem: partAbsorbed(makeDiff(before, mutated), carried),
+  };
 }
 
 /** The mutation must change as many lines as before. */
@@ -154,7 +164,8 @@ export function resolveMutant(mutant: Mutant, { root, history }: Pick<ReferenceE
     .filter((name) => name.endsWith('.ts'))
     .map((name) => name.replaceAll('\\', '/'))
     .sort();
-  if (paths.length === 0) throw new NotResolved(`${relative(root, folder)} has no edited files. Run without --resolved first.`);
+  if (paths.length === 0)
+    throw new NotResolved(`${relative(root, folder)} has no edited files. Run without --resolved first.`);
   const mutated = new Map(paths.map((path) => [path, decodeText(readFileSync(join(folder, path)))]));
   const now = new Map(paths.map((path) => [path, history.now(path)]));
   if (!isComplete(now)) throw new NotResolved(`${missingIn(now)} does not exist in the reference.`);

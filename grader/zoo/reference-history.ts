@@ -45,14 +45,28 @@ export class ReferenceHistory {
     return existsSync(file) ? decodeText(readFileSync(file)) : undefined;
   }
 
-  /** Uses git's rename detection with a temporary index, so that it also finds a moved file that was not added to the real index. */
+  /**
+   * Uses git's rename detection with a temporary index, so that it also finds a moved file that was not added to the
+   * real index.
+   */
   private findMoved(): ReadonlyMap<string, string> {
     const folder = mkdtempSync(join(tmpdir(), 'typekv-index-'));
     try {
       const index = { ...gitEnvironment(), GIT_INDEX_FILE: join(folder, 'index') };
       this.required(git(this.root, index, 'read-tree', this.base));
       this.required(git(this.root, index, 'add', '--all', '--', 'reference'));
-      const names = git(this.root, index, 'diff', '--cached', '-M', '--relative', '--name-status', this.base, '--', 'reference');
+      const names = git(
+        this.root,
+        index,
+        'diff',
+        '--cached',
+        '-M',
+        '--relative',
+        '--name-status',
+        this.base,
+        '--',
+        'reference',
+      );
       return new Map([...this.required(names).matchAll(/^R\d*\t(.+)\t(.+)$/gm)].map(([, from, to]) => [from!, to!]));
     } finally {
       rmSync(folder, { recursive: true, force: true });

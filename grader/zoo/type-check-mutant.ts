@@ -8,14 +8,17 @@ import { PROJECT_ROOT } from '#grader/root';
 import type { Files } from './patch';
 
 /**
- * Type-checks mutants of the reference: one that does not compile would be killed for the wrong reason. All mutants share
- * one language service, which parses and binds only the files that differ from the mutant before.
+ * Type-checks mutants of the reference: one that does not compile would be killed for the wrong reason. All mutants
+ * share one language service, which parses and binds only the files that differ from the mutant before.
  */
 export class MutantTypeCheck {
   private readonly root: string;
   private readonly options: ts.CompilerOptions;
   private readonly reference: readonly string[];
-  /** The files that each file of the reference imports. A mutant's own imports do not matter, since its files are checked. */
+  /**
+   * The files that each file of the reference imports. A mutant's own imports do not matter, since its files are
+   * checked.
+   */
   private readonly imports: ReadonlyMap<string, readonly string[]>;
   private readonly service: ts.LanguageService;
   /** The files of the current mutant, keyed by absolute path. */
@@ -70,7 +73,9 @@ export class MutantTypeCheck {
     return files.flatMap((file) => {
       const source = program.getSourceFile(file);
       if (source === undefined) return [`${posix.relative(this.root, file)}: this file is not part of the reference.`];
-      return [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)].map((error) => this.textOf(error));
+      return [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)].map((error) =>
+        this.textOf(error),
+      );
     });
   }
 
@@ -92,7 +97,15 @@ export class MutantTypeCheck {
 
   private importsOf(file: string): readonly string[] {
     return ts.preProcessFile(ts.sys.readFile(file) ?? '').importedFiles.flatMap(({ fileName }) => {
-      const { resolvedModule } = ts.resolveModuleName(fileName, file, this.options, ts.sys, undefined, undefined, ts.ModuleKind.CommonJS);
+      const { resolvedModule } = ts.resolveModuleName(
+        fileName,
+        file,
+        this.options,
+        ts.sys,
+        undefined,
+        undefined,
+        ts.ModuleKind.CommonJS,
+      );
       return resolvedModule === undefined ? [] : [resolvedModule.resolvedFileName];
     });
   }

@@ -24,12 +24,17 @@ export function checkPair(one: LocalState, other: LocalState): void {
 }
 
 /**
- * A leader may commit only what a majority has now (`CommittedByMajority`). If it has also applied a change of the voters, it is not visible which
- * voters have committed what: the other invariants find two majorities without a common node.
+ * A leader may commit only what a majority has now (`CommittedByMajority`). If it has also applied a change of the
+ * voters, it is not visible which voters have committed what: the other invariants find two majorities without a common
+ * node.
  * @param others the group before the input that changed `before` to `after`
  * @throws RunFailed
  */
-export function checkCommit(others: readonly LocalState[], { view: before }: LocalState, { view: after }: LocalState): void {
+export function checkCommit(
+  others: readonly LocalState[],
+  { view: before }: LocalState,
+  { view: after }: LocalState,
+): void {
   if (after.role !== 'leader' || after.commit <= before.commit || after.groups !== before.groups) return;
   const property = new CommittedByMajority(() => ({ has: () => false }));
   const unchanged = { firstChanged: Infinity, isSameIncarnation: true };
@@ -44,7 +49,8 @@ function checkWhole(property: RaftInvariant, after: NodeView): void {
 
 function checkLeaders(one: LocalState, other: LocalState): void {
   const property = new ElectionSafety();
-  for (const { view, led } of [one, other]) for (const term of led) checkWhole(property, { ...view, role: 'leader', term });
+  for (const { view, led } of [one, other])
+    for (const term of led) checkWhole(property, { ...view, role: 'leader', term });
 }
 
 /** Leader completeness: entries that `other` knew to be committed in an earlier term are in the log of the leader. */
@@ -54,7 +60,10 @@ function checkCompleteness({ view: leader }: LocalState, { committed, node }: Lo
     const index = i + 1;
     const found = termOf(leader, index);
     if (inTerm >= leader.term || found === term) return;
-    const message = `Node ${node} knew in term ${inTerm} that entry ${index} of term ${term} is committed. Expected it in the log of node ${leader.node}, the leader of term ${leader.term}, found ${found === undefined ? 'no entry' : `an entry of term ${found}`}.`;
+    const message =
+      `Node ${node} knew in term ${inTerm} that entry ${index} of term ${term} is committed. Expected it in the ` +
+      `log of node ${leader.node}, the leader of term ${leader.term}, found ` +
+      `${found === undefined ? 'no entry' : `an entry of term ${found}`}.`;
     throw violated('leader completeness', 'figure 3; section 5.4', message);
   });
 }

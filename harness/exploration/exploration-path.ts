@@ -54,7 +54,8 @@ export function recordPath(path: readonly PathStep[], simulation: Simulation): v
   for (const [i, step] of path.entries()) {
     const { node, kind, message, sent, after } = step;
     const actor = `store ${node}`;
-    if (kind !== 'deliver' && kind !== 'restart') simulation.note(actor, 'call', () => ({ what: `step ${i + 1}: ${printStep(step)}` }));
+    if (kind !== 'deliver' && kind !== 'restart')
+      simulation.note(actor, 'call', () => ({ what: `step ${i + 1}: ${printStep(step)}` }));
     if (kind === 'restart') simulation.record(actor, 'crash', {});
     if (kind === 'restart') simulation.record(actor, 'start', {});
     if (message !== undefined) {
@@ -63,9 +64,14 @@ export function recordPath(path: readonly PathStep[], simulation: Simulation): v
     }
     for (const next of sent) {
       inFlight.unshift({ text: describeMessage(next), number: ++numbers });
-      simulation.record(actor, 'send', { message: numbers, to: `store ${next.to}`, type: messageName(next.msgType) }, () => ({
-        summary: describeMessage(next),
-      }));
+      simulation.record(
+        actor,
+        'send',
+        { message: numbers, to: `store ${next.to}`, type: messageName(next.msgType) },
+        () => ({
+          summary: describeMessage(next),
+        }),
+      );
     }
     simulation.record(actor, 'status', { role: after.role, term: after.term, commit: after.commit });
     simulation.note(actor, 'state', () => ({ vote: after.vote, log: describeTerms(after) }));

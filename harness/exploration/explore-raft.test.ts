@@ -5,15 +5,28 @@ import { RunFailed } from '#harness/scenario/verdict';
 import { printPath } from './exploration-path';
 import { type RaftBounds, exploreRaft } from './explore-raft';
 
-const NO_INPUTS: RaftBounds = { inputs: 0, campaigns: 0, proposals: 0, heartbeats: 0, restarts: 0, duplicates: 0, states: 10_000 };
+const NO_INPUTS: RaftBounds = {
+  inputs: 0,
+  campaigns: 0,
+  proposals: 0,
+  heartbeats: 0,
+  restarts: 0,
+  duplicates: 0,
+  states: 10_000,
+};
 
 function explore(bounds: Partial<RaftBounds>, { led = false, Node = RaftNode } = {}): ReturnType<typeof exploreRaft> {
-  return exploreRaft({ group: { members: [1, 2, 3], code: () => Node, replicates: led }, led, bounds: { ...NO_INPUTS, ...bounds } });
+  return exploreRaft({
+    group: { members: [1, 2, 3], code: () => Node, replicates: led },
+    led,
+    bounds: { ...NO_INPUTS, ...bounds },
+  });
 }
 
 test('the number of states equals a count by hand', async () => {
   expect(await explore({ inputs: 9 })).toMatchObject({ states: 1, complete: true });
-  // One of three starts an election. Of its two requests none, one or both were delivered, as the bound of inputs permits.
+  // One of three starts an election. Of its two requests none, one or both were delivered, as the bound of inputs
+  // permits.
   expect(await explore({ inputs: 1, campaigns: 1 })).toMatchObject({ states: 1 + 3 });
   expect(await explore({ inputs: 2, campaigns: 1 })).toMatchObject({ states: 1 + 3 * 3 });
   expect(await explore({ inputs: 3, campaigns: 1 })).toMatchObject({ states: 1 + 3 * (1 + 2 + 1 + 2) });
@@ -39,7 +52,11 @@ test('the number of states of the reference within small bounds', async () => {
 });
 
 test('the limit of states stops the exploration, and the result is not complete', async () => {
-  expect(await explore({ inputs: 8, campaigns: 2, states: 100 })).toMatchObject({ states: 100, complete: false, failure: undefined });
+  expect(await explore({ inputs: 8, campaigns: 2, states: 100 })).toMatchObject({
+    states: 100,
+    complete: false,
+    failure: undefined,
+  });
 });
 
 class Forgetful extends RaftNode {

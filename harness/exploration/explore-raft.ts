@@ -52,7 +52,8 @@ const LOCAL_STATES_MAX = 2 ** 17;
 
 /**
  * Explores all behaviors of three Raft nodes within bounds: every order of deliveries, losses and duplicates, election
- * timeouts, proposals, heartbeats and restarts at any time. The search is breadth-first, so a failure has a shortest path.
+ * timeouts, proposals, heartbeats and restarts at any time. The search is breadth-first, so a failure has a shortest
+ * path.
  *
  * A state of the group is the history of inputs of each node. The messages in flight follow from it.
  */
@@ -94,7 +95,8 @@ class RaftSearch {
   /** Elects the first node: delivers no more messages than it needs. */
   private elected(first: readonly LocalState[]): readonly LocalState[] {
     const group = [...first];
-    const take = (i: number, input: Input): void => void this.prefix.push((group[i] = this.locals.after(group[i]!, input)));
+    const take = (i: number, input: Input): void =>
+      void this.prefix.push((group[i] = this.locals.after(group[i]!, input)));
     take(0, { kind: 'campaign' });
     for (let i = 1; group[0]!.view.role !== 'leader' && i < group.length; i++) {
       for (const message of this.deliverableTo(group, i)) take(i, { kind: 'deliver', message });
@@ -119,14 +121,24 @@ class RaftSearch {
   }
 
   private count(group: readonly LocalState[]): Required<RaftBounds> {
-    const used = { inputs: 0, campaigns: 0, proposals: 0, changes: 0, heartbeats: 0, restarts: 0, duplicates: 0, states: 0 };
+    const used = {
+      inputs: 0,
+      campaigns: 0,
+      proposals: 0,
+      changes: 0,
+      heartbeats: 0,
+      restarts: 0,
+      duplicates: 0,
+      states: 0,
+    };
     for (const { inputs, received } of group) {
       used.campaigns += inputs.campaign;
       used.proposals += inputs.propose;
       used.changes += inputs.change;
       used.heartbeats += inputs.heartbeat;
       used.restarts += inputs.restart;
-      used.inputs += inputs.deliver + inputs.campaign + inputs.propose + inputs.change + inputs.heartbeat + inputs.restart;
+      used.inputs +=
+        inputs.deliver + inputs.campaign + inputs.propose + inputs.change + inputs.heartbeat + inputs.restart;
       if (this.bounds.duplicates > 0) used.duplicates += this.excess(received, group);
     }
     return used;
@@ -152,7 +164,8 @@ class RaftSearch {
 
   private expandDeliveries(group: readonly LocalState[], i: number, used: RaftBounds): void {
     const mayDuplicate = used.duplicates < this.bounds.duplicates;
-    for (const message of this.deliverableTo(group, i, mayDuplicate)) this.follow(group, i, { kind: 'deliver', message });
+    for (const message of this.deliverableTo(group, i, mayDuplicate))
+      this.follow(group, i, { kind: 'deliver', message });
   }
 
   /** The messages that may be delivered to the `i`-th node. */
@@ -183,7 +196,8 @@ class RaftSearch {
       if (!RunFailed.is(error)) throw error;
     }
     if (this.error === undefined) return;
-    // If the node itself has violated a property, there is no state after the input. The path ends with the one before it.
+    // If the node itself has violated a property, there is no state after the input. The path ends with the one before
+    // it.
     const last = next ?? { ...group[i]!, parent: group[i], input, justSent: [] };
     this.failure = { error: this.error, path: stepsOf([...this.pathTo(this.done), last], this.messages) };
   }

@@ -5,8 +5,8 @@ const NODES = 3;
 const FIRST_CAPACITY = 2 ** 12;
 
 /**
- * The states of a group that an exploration has found, in order, each with the state before it. It has hundreds of thousands, so they are numbers in
- * arrays: an object and a key for each would cost more than to look at it.
+ * The states of a group that an exploration has found, in order, each with the state before it. It has hundreds of
+ * thousands, so they are numbers in arrays: an object and a key for each would cost more than to look at it.
  */
 export class GroupStates {
   private ids = new Int32Array(NODES * FIRST_CAPACITY);

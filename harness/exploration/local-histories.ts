@@ -39,8 +39,8 @@ const NO_INPUTS = { deliver: 0, campaign: 0, propose: 0, change: 0, heartbeat: 0
 
 /**
  * The states that single nodes can be in. A node is a function of its inputs, so each history is run once, in however
- * many states of the group it occurs (dynamic interface reduction; Guo et al., SOSP 2011). The solution's objects are not
- * kept: each history is run again from its beginning.
+ * many states of the group it occurs (dynamic interface reduction; Guo et al., SOSP 2011). The solution's objects are
+ * not kept: each history is run again from its beginning.
  */
 export class LocalHistories {
   private readonly all: LocalState[] = [];
@@ -76,7 +76,11 @@ export class LocalHistories {
     const persisted = run.persisted();
     const sent = input === undefined ? [] : run.take(input).map((message) => this.messages.number(message));
     const change = viewNode(run.inspect(), run.incarnations, parent?.view);
-    for (const property of [new Monotonic(() => ({ hardState: () => persisted })), new OneVote(), new LeaderAppendOnly()])
+    for (const property of [
+      new Monotonic(() => ({ hardState: () => persisted })),
+      new OneVote(),
+      new LeaderAppendOnly(),
+    ])
       property.check(change);
     const state = stateAfter(this.all.length, parent, input, change, sent);
     this.all.push(state);

@@ -26,7 +26,10 @@ export interface GroupCode {
   readonly replicates: boolean;
   /** Default: no part after lab2a is used. */
   readonly config?: (node: number) => Partial<RaftConfig>;
-  /** The changes of members that each leader proposes, in this order. With them, the nodes apply what is committed. Default: none. */
+  /**
+   * The changes of members that each leader proposes, in this order. With them, the nodes apply what is committed.
+   * Default: none.
+   */
   readonly changes?: readonly ConfChangeV2[];
 }
 
@@ -34,8 +37,8 @@ export interface GroupCode {
 const ELECTION_TICKS = 1_000_000;
 
 /**
- * One node that processes a list of inputs. Its state is durable after each of them. A class of its own, since an exploration
- * takes no snapshots of nodes: it runs each history of inputs again, so this must cost next to nothing.
+ * One node that processes a list of inputs. Its state is durable after each of them. A class of its own, since an
+ * exploration takes no snapshots of nodes: it runs each history of inputs again, so this must cost next to nothing.
  */
 export class LocalRun {
   incarnations = 0;

@@ -30,12 +30,16 @@ export class MessageTable {
 function keyOf(message: Message): string {
   const { msgType, from, to, term, logTerm, index, commit, reject, entries, context } = message;
   const which = context === undefined ? '' : toHex(context);
-  return `${msgType} ${from} ${to} ${term} ${logTerm} ${index} ${commit} ${reject} ${which} ${entries.map((entry) => keyOfEntry(entry, message)).join()}`;
+  return (
+    `${msgType} ${from} ${to} ${term} ${logTerm} ${index} ${commit} ${reject} ${which} ` +
+    `${entries.map((entry) => keyOfEntry(entry, message)).join()}`
+  );
 }
 
 function keyOfEntry(entry: Entry, message: Message): string {
   const { index, term, entryType, data } = entry;
-  if (typeof (data as Partial<Uint8Array> | undefined)?.[Symbol.iterator] !== 'function') throw wrongData(message, entry);
+  if (typeof (data as Partial<Uint8Array> | undefined)?.[Symbol.iterator] !== 'function')
+    throw wrongData(message, entry);
   return `${index}@${term} ${entryType} ${toHex(data)}`;
 }
 

@@ -1,4 +1,7 @@
-/** Goal: the report of a run with very many events is short, and shows what explains the failure. Method: long traces of a few kinds. */
+/**
+ * Goal: the report of a run with very many events is short, and shows what explains the failure. Method: long traces of
+ * a few kinds.
+ */
 import { decisivePart, omittedEvents } from '#harness/report/decisive-part';
 import { omission } from '#harness/report/omission';
 import { tinyReport } from '#harness/report/sample/tiny-report';
@@ -6,7 +9,12 @@ import { shortHistory } from '#harness/report/short-history';
 import { printReport } from '#harness/report/text';
 import type { TraceData, TraceEvent } from '#harness/trace/trace';
 
-const event = (at: number, actor: string, kind: TraceEvent['kind'], data: TraceData = {}): TraceEvent => ({ at, actor, kind, data });
+const event = (at: number, actor: string, kind: TraceEvent['kind'], data: TraceData = {}): TraceEvent => ({
+  at,
+  actor,
+  kind,
+  data,
+});
 const end = (at: number): TraceEvent => event(at, 'world', 'stuck', { property: 'liveness', message: 'No end' });
 const kindsOf = (events: readonly TraceEvent[]): string[] => events.map(({ kind }) => kind);
 
@@ -51,7 +59,12 @@ test('without a flood, the last events are shown, after the events to which they
     event(7, 'client 1', 'invoke', { operation: 2, what: 'put x=2' }),
   ];
   const steady = Array.from({ length: 50_000 }, (_, i) => event(10 + i * 100, 'store 1', 'log', { message: 'again' }));
-  const shown = decisivePart([...before, ...steady, event(9_000_000, 'client 1', 'return', { operation: 2 }), end(9_000_000)]);
+  const shown = decisivePart([
+    ...before,
+    ...steady,
+    event(9_000_000, 'client 1', 'return', { operation: 2 }),
+    end(9_000_000),
+  ]);
   expect(shown.slice(0, 6)).toEqual([
     before[0],
     before[2],

@@ -1,7 +1,9 @@
 import type { ClientOperation } from '#harness/scenario/verdict';
 import { type TraceData, type TraceEvent, omission } from '#harness/trace/trace';
 
-/** A run with more events, or with more characters in them, is not shown completely: its page would have many megabytes. */
+/**
+ * A run with more events, or with more characters in them, is not shown completely: its page would have many megabytes.
+ */
 const EVENTS_MAX = 10_000;
 const CHARACTERS_MAX = 1_500_000;
 
@@ -21,10 +23,14 @@ interface Range {
 }
 
 /**
- * The events of a run that explain its failure: all if they are few, else the last ones, and those around the first illegal operation or the beginning
- * of the flood of events in which the run ends. An event of kind `omitted` replaces each part that is left out, after the events to which the next part refers.
+ * The events of a run that explain its failure: all if they are few, else the last ones, and those around the first
+ * illegal operation or the beginning of the flood of events in which the run ends. An event of kind `omitted` replaces
+ * each part that is left out, after the events to which the next part refers.
  */
-export function decisivePart(events: readonly TraceEvent[], illegal: readonly ClientOperation[] = []): readonly TraceEvent[] {
+export function decisivePart(
+  events: readonly TraceEvent[],
+  illegal: readonly ClientOperation[] = [],
+): readonly TraceEvent[] {
   const sizes = events.map(sizeOf);
   const whole = { events: EVENTS_MAX, characters: CHARACTERS_MAX };
   if (startOf(sizes, whole) === 0) return events;
@@ -68,14 +74,17 @@ function sizeOf({ data }: TraceEvent): number {
 
 function firstIllegal(events: readonly TraceEvent[], illegal: readonly ClientOperation[]): number | undefined {
   const names = new Set(illegal.map(({ actor, operation }) => `${actor} ${operation}`));
-  const first = events.findIndex(({ actor, kind, data }) => kind === 'invoke' && names.has(`${actor} ${data['operation']}`));
+  const first = events.findIndex(
+    ({ actor, kind, data }) => kind === 'invoke' && names.has(`${actor} ${data['operation']}`),
+  );
   return first < 0 ? undefined : first;
 }
 
 /** Where the flood begins in which the run ends; `undefined` if it does not end in one. */
 function floodStart(events: readonly TraceEvent[]): number | undefined {
   let start = events.length - FLOOD.events;
-  const isFlood = (from: number): boolean => from >= 0 && events[from + FLOOD.events - 1]!.at - events[from]!.at < FLOOD.micros;
+  const isFlood = (from: number): boolean =>
+    from >= 0 && events[from + FLOOD.events - 1]!.at - events[from]!.at < FLOOD.micros;
   if (!isFlood(start)) return undefined;
   while (isFlood(start - 1)) start--;
   return start;
@@ -89,7 +98,10 @@ function withoutGaps(events: readonly TraceEvent[], ranges: readonly Range[]): T
   });
 }
 
-/** The events of a gap that are still true after it, or to which the events after it refer, and the number of the others. */
+/**
+ * The events of a gap that are still true after it, or to which the events after it refer, and the number of the
+ * others.
+ */
 function summaryOf(gap: readonly TraceEvent[], next: readonly TraceEvent[]): TraceEvent[] {
   const referred = new Set(next.filter(({ kind }) => ENDS.has(kind)).map(subjectOf));
   const kept = stillTrue(gap, referred);
@@ -104,7 +116,9 @@ const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
 function subjectOf({ actor, kind, data }: TraceEvent): string {
   if (CONDITIONS.has(kind)) return `${actor} condition`;
   if (kind === 'status' || kind === 'region') return `${actor} ${kind} ${String(data['region'])}`;
-  return data['message'] === undefined ? `${actor} operation ${String(data['operation'])}` : `message ${String(data['message'])}`;
+  return data['message'] === undefined
+    ? `${actor} operation ${String(data['operation'])}`
+    : `message ${String(data['message'])}`;
 }
 
 function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): TraceEvent[] {

@@ -3,7 +3,12 @@ import { failingPart } from '#harness/report/failing-part';
 import type { TraceEvent } from '#harness/trace/trace';
 import type { TraceData } from '#harness/trace/trace';
 
-const event = (actor: string, kind: TraceEvent['kind'], data: TraceData = {}): TraceEvent => ({ at: 0, actor, kind, data });
+const event = (actor: string, kind: TraceEvent['kind'], data: TraceData = {}): TraceEvent => ({
+  at: 0,
+  actor,
+  kind,
+  data,
+});
 const subject = (actor: string, name: string, kind?: string): TraceEvent => event(actor, 'subject', { name, kind });
 const send = (from: string, to: string): TraceEvent => event(from, 'send', { message: 1, to });
 const actorsOf = (events: readonly TraceEvent[]): string[] => events.map(({ actor }) => actor);
@@ -16,7 +21,12 @@ test('a run without subjects is shown completely', () => {
 test('a group of nodes whose part passed is left out, and the actors of the last group have their names', () => {
   const trace = [
     ...[subject('store 1', 'node 1'), subject('store 2', 'node 2'), send('store 1', 'store 2')],
-    ...[subject('store 3', 'node 1'), subject('store 4', 'node 2'), send('store 3', 'store 4'), event('world', 'violation')],
+    ...[
+      subject('store 3', 'node 1'),
+      subject('store 4', 'node 2'),
+      send('store 3', 'store 4'),
+      event('world', 'violation'),
+    ],
   ];
   const { events, isScripted, leftOut } = failingPart(trace);
   expect(actorsOf(events)).toEqual(['node 1', 'world']);
@@ -39,7 +49,12 @@ test('a subject about which nothing was recorded is what failed', () => {
 
 test('a store that several peers share is shown from the first shown peer on', () => {
   const trace = [
-    ...[subject('store 4', 'store 1', 'shared'), subject('peer 1', 'region 1'), event('store 4', 'write'), event('peer 1', 'call')],
+    ...[
+      subject('store 4', 'store 1', 'shared'),
+      subject('peer 1', 'region 1'),
+      event('store 4', 'write'),
+      event('peer 1', 'call'),
+    ],
     ...[subject('peer 2', 'region 2'), event('peer 2', 'call'), event('store 4', 'written')],
   ];
   const { events } = failingPart(trace);

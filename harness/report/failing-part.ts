@@ -4,7 +4,10 @@ import type { TraceEvent } from '#harness/trace/trace';
 export interface FailingPart {
   /** With the names of the subjects as actors. */
   readonly events: readonly TraceEvent[];
-  /** Whether the subjects act only when the test calls them. Then time says little, and the order of the events everything. */
+  /**
+   * Whether the subjects act only when the test calls them. Then time says little, and the order of the events
+   * everything.
+   */
   readonly isScripted: boolean;
   /** The number of subjects that were left out, because the part of the test with them passed. */
   readonly leftOut: number;
@@ -21,8 +24,8 @@ interface Subject {
 }
 
 /**
- * A test may make several groups of nodes, stores or peers one after the other. Only those that did something after the last one was made
- * are shown. Events of other actors are shown from then on when the first of these subjects was made.
+ * A test may make several groups of nodes, stores or peers one after the other. Only those that did something after the
+ * last one was made are shown. Events of other actors are shown from then on when the first of these subjects was made.
  */
 export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>
@@ -33,14 +36,21 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const hidden = new Set(own.map(({ actor }) => actor));
   for (const { actor } of shown) hidden.delete(actor);
   const start = Math.min(...shown.map(({ madeAt }) => madeAt), trace.length);
-  const kept = trace.filter((event, i) => (i >= start || own.length === 0) && !hidden.has(event.actor) && event.kind !== 'subject');
+  const kept = trace.filter(
+    (event, i) => (i >= start || own.length === 0) && !hidden.has(event.actor) && event.kind !== 'subject',
+  );
   const present = new Set(kept.map(({ actor }) => actor));
   const shared = subjects.filter(({ kind, actor }) => kind === 'shared' && present.has(actor));
   // A message may be sent to a member of the same group that did nothing.
   const silent = own.filter((subject) => !shown.includes(subject)).reverse();
   const names = namesOf([...shown, ...shared, ...silent]);
   const leftOut = silent.filter(({ madeAt }) => madeAt < start).length;
-  return { events: kept.map((event) => renamed(event, names)), isScripted: shown.some(({ kind }) => kind === ''), leftOut, names };
+  return {
+    events: kept.map((event) => renamed(event, names)),
+    isScripted: shown.some(({ kind }) => kind === ''),
+    leftOut,
+    names,
+  };
 }
 
 function shownSubjects(trace: readonly TraceEvent[], subjects: readonly Subject[]): readonly Subject[] {
@@ -51,7 +61,8 @@ function shownSubjects(trace: readonly TraceEvent[], subjects: readonly Subject[
   const isCalled = rest.some(({ kind }) => kind === 'invoke');
   const group = last.kind === 'store' ? madeTogether(subjects) : [];
   const shown = subjects.filter((subject) => {
-    if (subject.kind !== 'store' || last.kind !== 'store') return active.has(subject.actor) && (subject.kind !== 'store' || isCalled);
+    if (subject.kind !== 'store' || last.kind !== 'store')
+      return active.has(subject.actor) && (subject.kind !== 'store' || isCalled);
     return group.includes(subject);
   });
   // If nothing happened after the last subject was made, the failure is about it.

@@ -7,6 +7,7 @@ export function omission({ events }: Pick<FailureReport, 'events'>): readonly st
   if (omitted === 0) return [];
   const shown = events.filter(({ kind }) => kind !== 'omitted').length;
   return [
-    `This run has ${omitted + shown} events, too many to show: ${omitted} are left out. The command under "Reproduce" repeats all of them.`,
+    `This run has ${omitted + shown} events, too many to show: ${omitted} are left out. ` +
+      'The command under "Reproduce" repeats all of them.',
   ];
 }

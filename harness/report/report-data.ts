@@ -25,7 +25,9 @@ export interface FailureReport {
   readonly replay: string;
   /** The command in which a person decides what happens next. Missing for a test that only calls functions. */
   readonly debug?: string | undefined;
-  /** The unit of the axis that suits the run: virtual time, or one step of the run after the other. The page can switch. */
+  /**
+   * The unit of the axis that suits the run: virtual time, or one step of the run after the other. The page can switch.
+   */
   readonly axis: ReportAxis;
   /** The number of nodes and peers of the test that are not shown, because the part of the test with them passed. */
   readonly leftOut: number;
@@ -44,7 +46,10 @@ export interface FailureReport {
 
 export type ReportAxis = 'time' | 'step';
 
-/** One event of the trace (`harness/trace/trace.ts`), with bytes as text. `harness/trace/vocabulary.ts` defines its data. */
+/**
+ * One event of the trace (`harness/trace/trace.ts`), with bytes as text. `harness/trace/vocabulary.ts` defines its
+ * data.
+ */
 export interface ReportEvent {
   /** Virtual microseconds since the start of the run. */
   readonly at: number;

@@ -3,16 +3,40 @@ import { reportFault } from '#harness/report/report-fault';
 import { bytesOf } from '#kit/bytes';
 
 test('events become plain JSON: bytes as text, and no undefined values', () => {
-  const events = reportEvents([{ at: 1, actor: 'store 1', kind: 'get', data: { key: bytesOf('k'), found: true, more: undefined } }]);
+  const events = reportEvents([
+    { at: 1, actor: 'store 1', kind: 'get', data: { key: bytesOf('k'), found: true, more: undefined } },
+  ]);
   expect(events).toEqual([{ at: 1, actor: 'store 1', kind: 'get', data: { key: '"k"', found: true } }]);
   expect(JSON.parse(JSON.stringify(events))).toEqual(events);
 });
 
-test('the lanes are clients, files whose functions a test calls, its other objects, stores and the scheduler, in the order of their numbers', () => {
-  const actors = ['store 10', 'world', 'client 2', 'scheduler', 'store 2', 'log.ts', 'client 1', 'the cluster', 'store 2'];
-  const events = actors.map((actor) => ({ at: 0, actor, kind: 'log', data: {} }));
-  expect(actorsOf(events)).toEqual(['client 1', 'client 2', 'log.ts', 'the cluster', 'store 2', 'store 10', 'scheduler']);
-});
+test(
+  'the lanes are clients, files whose functions a test calls, its other objects, stores and the scheduler, in the ' +
+    'order of their numbers',
+  () => {
+    const actors = [
+      'store 10',
+      'world',
+      'client 2',
+      'scheduler',
+      'store 2',
+      'log.ts',
+      'client 1',
+      'the cluster',
+      'store 2',
+    ];
+    const events = actors.map((actor) => ({ at: 0, actor, kind: 'log', data: {} }));
+    expect(actorsOf(events)).toEqual([
+      'client 1',
+      'client 2',
+      'log.ts',
+      'the cluster',
+      'store 2',
+      'store 10',
+      'scheduler',
+    ]);
+  },
+);
 
 test('a fault becomes a band, in microseconds', () => {
   expect(reportFault({ kind: 'slow disk', store: 2, fromMs: 3, toMs: Infinity, factor: 4 })).toEqual({
@@ -31,7 +55,10 @@ test('a fault becomes a band, in microseconds', () => {
 
 test('a fault names the nodes as the lanes do', () => {
   const fault = { kind: 'pause', store: 2, fromMs: 3, toMs: 4 } as const;
-  expect(reportFault(fault, new Map([['store 2', 'node 2']]))).toMatchObject({ label: 'node 2 is paused', actors: ['node 2'] });
+  expect(reportFault(fault, new Map([['store 2', 'node 2']]))).toMatchObject({
+    label: 'node 2 is paused',
+    actors: ['node 2'],
+  });
 });
 
 test('a partition affects its side, a fault of a link its known ends', () => {

@@ -19,13 +19,19 @@ function plain(data: TraceData): ReportEventData {
   return result;
 }
 
-/** The actors of a run that have lanes, in the order of the lanes: clients, the nodes and peers of a test, stores, the scheduler. */
+/**
+ * The actors of a run that have lanes, in the order of the lanes: clients, the nodes and peers of a test, stores, the
+ * scheduler.
+ */
 export function actorsOf(events: readonly ReportEvent[]): string[] {
   const actors = [...new Set(events.map((event) => event.actor))].filter((actor) => laneRank(actor) >= 0);
   return actors.sort((left, right) => laneRank(left) - laneRank(right) || numberOf(left) - numberOf(right));
 }
 
-/** The events without those of actors that only exist: in a scripted test, the members of a group of which the test uses only some. */
+/**
+ * The events without those of actors that only exist: in a scripted test, the members of a group of which the test uses
+ * only some.
+ */
 export function withoutIdle(events: readonly ReportEvent[]): ReportEvent[] {
   const busy = new Set(events.filter(({ kind }) => !PASSIVE.has(kind)).map(({ actor }) => actor));
   return events.filter(({ actor }) => busy.has(actor));

@@ -1,6 +1,6 @@
 /**
- * Goal: the text report shows the events in columns, folds routine events, and respects its width. Method: compare the whole text of one
- * small run, then check single properties.
+ * Goal: the text report shows the events in columns, folds routine events, and respects its width. Method: compare the
+ * whole text of one small run, then check single properties.
  */
 import type { ReportEvent } from '#harness/report/report-data';
 import { sampleReport } from '#harness/report/sample/sample-report';
@@ -12,10 +12,20 @@ const EVENTS: ReportEvent[] = [
   { at: 0, actor: 'store 2', kind: 'start', data: { incarnation: 1 } },
   { at: 500, actor: 'store 1', kind: 'status', data: { role: 'leader', term: 1, commit: 0, leader: 1 } },
   { at: 1000, actor: 'client 1', kind: 'invoke', data: { operation: 1, what: 'put x=1' } },
-  { at: 1000, actor: 'client 1', kind: 'send', data: { message: 1, to: 'store 1', type: 'put request', summary: 'put x=1' } },
+  {
+    at: 1000,
+    actor: 'client 1',
+    kind: 'send',
+    data: { message: 1, to: 'store 1', type: 'put request', summary: 'put x=1' },
+  },
   { at: 1500, actor: 'store 1', kind: 'receive', data: { message: 1, from: 'client 1' } },
   { at: 1500, actor: 'store 1', kind: 'write', data: { number: 1, sync: true, operations: 'put default/x=1' } },
-  { at: 1600, actor: 'store 1', kind: 'send', data: { message: 2, to: 'store 2', type: 'heartbeat', summary: 'term 1' } },
+  {
+    at: 1600,
+    actor: 'store 1',
+    kind: 'send',
+    data: { message: 2, to: 'store 2', type: 'heartbeat', summary: 'term 1' },
+  },
   { at: 1700, actor: 'store 2', kind: 'receive', data: { message: 2, from: 'store 1' } },
   { at: 1800, actor: 'store 1', kind: 'written', data: { number: 1 } },
   { at: 1900, actor: 'store 1', kind: 'status', data: { role: 'leader', term: 1, commit: 1, leader: 1 } },
@@ -70,12 +80,17 @@ State when the run ended:
 `);
 });
 
-test('a shrunk run of another seed is announced above the command that repeats it; the heading has the failing seed', () => {
-  const text = printReport(tinyReport(EVENTS, { seed: 18, shownSeed: 19 }));
-  expect(text).toContain('lab1/put-is-found, seed 18: violation, durability\n');
-  expect(text).toContain('The run below is a smaller one with the same failure (seed 19). To repeat it:\nReproduce: ');
-  expect(printReport(tinyReport(EVENTS))).not.toContain('smaller');
-});
+test(
+  'a shrunk run of another seed is announced above the command that repeats it; ' + 'the heading has the failing seed',
+  () => {
+    const text = printReport(tinyReport(EVENTS, { seed: 18, shownSeed: 19 }));
+    expect(text).toContain('lab1/put-is-found, seed 18: violation, durability\n');
+    expect(text).toContain(
+      'The run below is a smaller one with the same failure (seed 19). To repeat it:\nReproduce: ',
+    );
+    expect(printReport(tinyReport(EVENTS))).not.toContain('smaller');
+  },
+);
 
 test('a heartbeat that changed the status of its receiver is not folded', () => {
   const events: ReportEvent[] = [
@@ -97,12 +112,19 @@ test('an event comes before its consequences, and the end of the run comes last,
   const text = printReport(tinyReport(events));
   expect(text.indexOf('call: propose')).toBeGreaterThan(0);
   expect(text.indexOf('call: propose')).toBeLessThan(text.indexOf('console: hello'));
-  expect(text.indexOf('console: hello')).toBeLessThan(text.indexOf('== simulation: violation: commit. Expected 1, found 2. =='));
+  expect(text.indexOf('console: hello')).toBeLessThan(
+    text.indexOf('== simulation: violation: commit. Expected 1, found 2. =='),
+  );
 });
 
 test('repeated rows are folded into one, whatever they are', () => {
   const round = (i: number): ReportEvent[] => [
-    { at: 10 * i, actor: 'store 1', kind: 'send', data: { message: i, to: 'store 2', type: 'append', summary: 'term 1' } },
+    {
+      at: 10 * i,
+      actor: 'store 1',
+      kind: 'send',
+      data: { message: i, to: 'store 2', type: 'append', summary: 'term 1' },
+    },
     { at: 10 * i + 5, actor: 'store 2', kind: 'receive', data: { message: i, from: 'store 1' } },
   ];
   const text = printReport(tinyReport(Array.from({ length: 30 }, (_, i) => round(i)).flat()));
@@ -160,7 +182,12 @@ test('requests that a store refuses while it is down are one row', () => {
       { at, actor: 'client 1', kind: 'invoke', data: { operation, what: 'get x' } },
       { at, actor: 'client 1', kind: 'send', data: { message: 2 * operation, to: 'store 1', type: 'request' } },
       { at: at + 1, actor: 'store 1', kind: 'receive', data: { message: 2 * operation, from: 'client 1' } },
-      { at: at + 1, actor: 'store 1', kind: 'send', data: { message: 2 * operation + 1, to: 'client 1', type: 'response' } },
+      {
+        at: at + 1,
+        actor: 'store 1',
+        kind: 'send',
+        data: { message: 2 * operation + 1, to: 'client 1', type: 'response' },
+      },
       { at: at + 2, actor: 'client 1', kind: 'receive', data: { message: 2 * operation + 1, from: 'store 1' } },
       { at: at + 2, actor: 'client 1', kind: 'return', data: { operation, outcome: 'refused' } },
     ];

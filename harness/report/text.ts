@@ -15,8 +15,8 @@ import { visibleText } from '#kit/visible-text';
 const DEFAULT_WIDTH = 160;
 
 /**
- * A failing run as text: the failure and the command that reproduces it, the faults, the history of the clients, and a table of all events
- * with one column per actor.
+ * A failing run as text: the failure and the command that reproduces it, the faults, the history of the clients, and a
+ * table of all events with one column per actor.
  * @param options.width the width of the table, in characters; a column has at least 12
  */
 export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { width?: number } = {}): string {
@@ -51,7 +51,9 @@ function head(report: FailureReport): string {
 
 /** How the regions changed, if they did. */
 function regions({ events }: FailureReport): string[] {
-  const lines = regionTimeline(events).map((moment) => `  ${(moment.at / 1000).toFixed(3).padStart(10)} ms  ${describeMoment(moment)}`);
+  const lines = regionTimeline(events).map(
+    (moment) => `  ${(moment.at / 1000).toFixed(3).padStart(10)} ms  ${describeMoment(moment)}`,
+  );
   return lines.length === 0 ? [] : [`Regions:\n${lines.join('\n')}`];
 }
 
@@ -63,7 +65,10 @@ function printFault({ label, fromMicros, toMicros }: ReportFault): string {
 /** Only the part of the test that failed is shown, and of a long run only the decisive events. */
 function leftOut(report: FailureReport): string {
   const { leftOut: count } = report;
-  const part = count === 0 ? '' : ` only the part of the test that failed. Earlier parts with ${count} other nodes or peers passed.`;
+  const part =
+    count === 0
+      ? ''
+      : ` only the part of the test that failed. Earlier parts with ${count} other nodes or peers passed.`;
   return [part, ...omission(report)].join(' ').trimEnd();
 }
 

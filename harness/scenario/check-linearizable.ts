@@ -8,8 +8,8 @@ import { unknown, violation } from '#harness/scenario/verdict';
 const STEPS = 1_000_000;
 
 /**
- * Throws a violation if the history is not linearizable. If the checker exceeds its step budget, it runs again with ten times
- * as many steps. After that the verdict is `unknown`, which costs no points.
+ * Throws a violation if the history is not linearizable. If the checker exceeds its step budget, it runs again with ten
+ * times as many steps. After that the verdict is `unknown`, which costs no points.
  * @param describe the message of the violation; default: the one of the checker
  */
 export function checkLinearizable<State, Input, Output>(

@@ -9,7 +9,12 @@ export function check(condition: boolean, property: Property, message: () => str
 }
 
 /** Throws unless the two have the same bytes. `undefined` is printed as "nothing". */
-export function checkBytes(actual: Uint8Array | undefined, expected: Uint8Array | undefined, property: Property, what: string): void {
+export function checkBytes(
+  actual: Uint8Array | undefined,
+  expected: Uint8Array | undefined,
+  property: Property,
+  what: string,
+): void {
   const same = actual === undefined || expected === undefined ? actual === expected : equalBytes(actual, expected);
   check(same, property, () => `${what}: expected ${printValue(expected)}, found ${printValue(actual)}.`);
 }
@@ -30,7 +35,12 @@ export function checkAccepted<Result>(property: Property, what: string, attempt:
 }
 
 /** Waits for a rejection or exception with this `TypeKVError` code; throws a violation otherwise. */
-export async function checkRefused(code: string, property: Property, what: string, attempt: () => unknown): Promise<void> {
+export async function checkRefused(
+  code: string,
+  property: Property,
+  what: string,
+  attempt: () => unknown,
+): Promise<void> {
   let outcome = 'no error';
   try {
     await attempt();

@@ -15,14 +15,14 @@ import { SimulatedNode, type NodeInterfaces } from '#harness/simulation/simulate
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
 /**
- * Operations by their name, `client.operation`, and when each of them begins at the earliest: in virtual microseconds. Without a time
- * an operation would begin earlier when one before it is left out, and no longer meet the same faults.
+ * Operations by their name, `client.operation`, and when each of them begins at the earliest: in virtual microseconds.
+ * Without a time an operation would begin earlier when one before it is left out, and no longer meet the same faults.
  */
 export type Timetable = Readonly<Record<string, number>>;
 
 /**
- * Operations from this number on are not in the order of their client: what happens to the client, or after its last operation. Shrinking can leave them
- * out, too.
+ * Operations from this number on are not in the order of their client: what happens to the client, or after its last
+ * operation. Shrinking can leave them out, too.
  */
 export const BESIDE_OPERATIONS = 1_000_000;
 
@@ -66,7 +66,9 @@ export type OpenFault = WithoutWindow<Extract<Fault, { kind: 'cut' | 'partition'
 
 type WithoutWindow<WindowFault> = WindowFault extends Window ? Omit<WindowFault, keyof Window> : never;
 
-/** The interface between a scenario and its run: it creates stores and clients, injects faults, and reports coverage. */
+/**
+ * The interface between a scenario and its run: it creates stores and clients, injects faults, and reports coverage.
+ */
 export class ScenarioContext implements OperationFilter {
   readonly simulation: Simulation;
   readonly network: SimulatedNetwork;
@@ -115,8 +117,8 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Runs a part of the scenario that does not depend on the parts before it. A shrunk run has only the part that failed. A part of
-   * a part belongs to it.
+   * Runs a part of the scenario that does not depend on the parts before it. A shrunk run has only the part that
+   * failed. A part of a part belongs to it.
    */
   async part(run: (context: ScenarioContext) => Promise<void> | void): Promise<void> {
     if (this.isInPart) return run(this);
@@ -142,8 +144,13 @@ export class ScenarioContext implements OperationFilter {
     return this.node(++this.stores, 'a store', boot);
   }
 
-  /** The scheduler, not started; at most one in a run. Faults are drawn for it if it is one of the nodes of `injectFaults`. */
-  scheduler<Service>(boot: (interfaces: NodeInterfaces, code: ModuleScope) => Promise<Service>): SimulatedNode<Service> {
+  /**
+   * The scheduler, not started; at most one in a run. Faults are drawn for it if it is one of the nodes of
+   * `injectFaults`.
+   */
+  scheduler<Service>(
+    boot: (interfaces: NodeInterfaces, code: ModuleScope) => Promise<Service>,
+  ): SimulatedNode<Service> {
     return this.node(SCHEDULER, 'the scheduler', boot);
   }
 
@@ -186,8 +193,9 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Whether the client's operation should run: a shrunk run leaves some out. `History.record` asks for its operations. A scenario
-   * without a history asks here before each operation, because only the scenario knows what else depends on the operation.
+   * Whether the client's operation should run: a shrunk run leaves some out. `History.record` asks for its operations.
+   * A scenario without a history asks here before each operation, because only the scenario knows what else depends on
+   * the operation.
    */
   shouldRun(clientId: number, operation: number): boolean {
     if (this.leavesOut(clientId, operation)) return false;
@@ -195,12 +203,18 @@ export class ScenarioContext implements OperationFilter {
     return true;
   }
 
-  /** Whether this is a shrunk run without the operation. Unlike `shouldRun`, it does not say that the operation begins now. */
+  /**
+   * Whether this is a shrunk run without the operation. Unlike `shouldRun`, it does not say that the operation begins
+   * now.
+   */
   leavesOut(clientId: number, operation: number): boolean {
     return this.planned !== undefined && this.planned[`${clientId}.${operation}`] === undefined;
   }
 
-  /** Whether the run may have an operation of the client with a number in [`from`, `to`). False only in a shrunk run: then the client can stop. */
+  /**
+   * Whether the run may have an operation of the client with a number in [`from`, `to`). False only in a shrunk run:
+   * then the client can stop.
+   */
   mayRun(clientId: number, from: number, to = Infinity): boolean {
     if (this.planned === undefined) return true;
     return Object.keys(this.planned).some((name) => {
@@ -230,14 +244,20 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Draws this run's random faults and injects them into `nodes` and the network. Links of clients that exist by now are included.
+   * Draws this run's random faults and injects them into `nodes` and the network. Links of clients that exist by now
+   * are included.
    */
   injectFaults(nodes: readonly SimulatedNode<unknown>[], { untilMs, longestMs = 50 }: FaultPeriod): void {
     const { kinds, variation } = this.options;
     const ids = nodes.map((node) => node.id);
     this.randomPlan =
       variation.faults ??
-      drawFaults(this.simulation.choices, kinds, { stores: ids, others: this.clients, untilMs, maxDurationMs: longestMs });
+      drawFaults(this.simulation.choices, kinds, {
+        stores: ids,
+        others: this.clients,
+        untilMs,
+        maxDurationMs: longestMs,
+      });
     this.driver.inject(this.randomPlan, nodes);
   }
 
@@ -268,7 +288,8 @@ export class ScenarioContext implements OperationFilter {
   async within<Result>(milliseconds: number, what: string, work: Promise<Result>): Promise<Result> {
     const late = this.simulation.schedule(milliseconds * MICROSECONDS_PER_MILLISECOND, () => {
       this.simulation.failStuck(
-        `${what}: not done after ${milliseconds} ms of virtual time without faults.${indented(this.describeProgress())}`,
+        `${what}: not done after ${milliseconds} ms of virtual time without ` +
+          `faults.${indented(this.describeProgress())}`,
       );
     });
     const result = await work;

@@ -12,8 +12,8 @@ export interface OperationFilter {
 }
 
 /**
- * Records what clients observed, for a checker. Times are positions: each call and each return takes the next one.
- * The history also asks the filter, so a scenario that records its operations is shrunk without further code. This is sound
+ * Records what clients observed, for a checker. Times are positions: each call and each return takes the next one. The
+ * history also asks the filter, so a scenario that records its operations is shrunk without further code. This is sound
  * because a history expects nothing from an operation that was not executed.
  */
 export class History<Input, Output> {
@@ -52,8 +52,10 @@ export class History<Input, Output> {
     const name = { actor: `client ${client}`, operation: count(this.executed, client) };
     const outcome = await call();
     const returnedAt = ++this.positions;
-    if (outcome.kind === 'answered') this.add({ client, input, output: outputOf(outcome.response), invokedAt, returnedAt }, name);
-    if (outcome.kind === 'unknown') this.add({ client, input, output: undefined, invokedAt, returnedAt: Infinity }, name);
+    if (outcome.kind === 'answered')
+      this.add({ client, input, output: outputOf(outcome.response), invokedAt, returnedAt }, name);
+    if (outcome.kind === 'unknown')
+      this.add({ client, input, output: undefined, invokedAt, returnedAt: Infinity }, name);
     return outcome.kind;
   }
 
@@ -75,7 +77,10 @@ export class History<Input, Output> {
 
   private printOperation({ client, input, output, invokedAt, returnedAt }: Operation<Input, Output>): string {
     const end = returnedAt === Infinity ? '?' : String(returnedAt);
-    return `[${String(invokedAt).padStart(4)} to ${end.padStart(4)}] client ${client}: ${this.model.describe(input, output)}`;
+    return (
+      `[${String(invokedAt).padStart(4)} to ${end.padStart(4)}] client ${client}: ` +
+      `${this.model.describe(input, output)}`
+    );
   }
 }
 

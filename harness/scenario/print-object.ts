@@ -5,6 +5,12 @@ const PROMISE = /(?:Object \[Promise\]|Promise) \{[^{}]*\}/g;
 
 /** Prints an object of a solution, which may contain anything. No code of the object runs. */
 export function printObject(object: unknown): string {
-  const text = inspect(object, { depth: 3, customInspect: false, breakLength: Infinity, maxArrayLength: 16, maxStringLength: 200 });
+  const text = inspect(object, {
+    depth: 3,
+    customInspect: false,
+    breakLength: Infinity,
+    maxArrayLength: 16,
+    maxStringLength: 200,
+  });
   return text.replace(PROMISE, 'a Promise that was not awaited');
 }

@@ -1,6 +1,6 @@
 /**
- * The properties that a run of a graded test can violate. A name consists of words of the pages: a failure shows it, and
- * `grader/catalogue/property-anchors` links it to the section that explains it.
+ * The properties that a run of a graded test can violate. A name consists of words of the pages: a failure shows it,
+ * and `grader/catalogue/property-anchors` links it to the section that explains it.
  */
 export type GradedProperty =
   // Properties that clients observe.

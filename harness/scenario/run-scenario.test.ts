@@ -13,7 +13,11 @@ test('a stub that was called explains a failure, also if the error of the stub h
     await Promise.resolve();
     throw violation('named errors', 'expected an error, found none');
   });
-  expect(run.failure).toMatchObject({ verdict: 'crash', property: 'not implemented', message: 'not implemented yet: lab1: stop' });
+  expect(run.failure).toMatchObject({
+    verdict: 'crash',
+    property: 'not implemented',
+    message: 'not implemented yet: lab1: stop',
+  });
 });
 
 test('a stub whose error is expected is no failure', async () => {

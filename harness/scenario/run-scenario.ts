@@ -57,9 +57,15 @@ export interface RunResult {
   readonly stores: number;
   /** The interface calls that failed, the last one first. Empty if the run passed, or its events were not kept. */
   readonly refused: readonly RefusedCall[];
-  /** The stacks of the last interface calls, the last one first. Empty if the run did not get stuck or crash, or its events were not kept. */
+  /**
+   * The stacks of the last interface calls, the last one first. Empty if the run did not get stuck or crash, or its
+   * events were not kept.
+   */
   readonly lastCalls: readonly string[];
-  /** The last request that was answered before its write had completed. `undefined` if there is none, or events were not kept. */
+  /**
+   * The last request that was answered before its write had completed. `undefined` if there is none, or events were not
+   * kept.
+   */
   readonly earlyAnswer: EarlyAnswer | undefined;
   /** The part that was begun last: the one that failed. 0 for a scenario without parts. */
   readonly part: number;
@@ -109,7 +115,9 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   if (decided !== undefined) options.watch?.(context, decided);
   const failure = await failureOf(() => simulation.run(() => scenario.run(context)));
   if (failure !== undefined)
-    simulation.record(SIMULATION_ACTOR, failure.verdict, { property: failure.property }, () => ({ message: failure.message }));
+    simulation.record(SIMULATION_ACTOR, failure.verdict, { property: failure.property }, () => ({
+      message: failure.message,
+    }));
   return {
     seed: options.seed,
     failure,
@@ -124,7 +132,10 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     operations: context.operations,
     stores: context.storesMade,
     refused: failure === undefined ? [] : ((await simulation.recentCalls?.refused()) ?? []),
-    lastCalls: failure?.verdict === 'stuck' || failure?.verdict === 'crash' ? (simulation.recentCalls?.last(LAST_CALLS) ?? []) : [],
+    lastCalls:
+      failure?.verdict === 'stuck' || failure?.verdict === 'crash'
+        ? (simulation.recentCalls?.last(LAST_CALLS) ?? [])
+        : [],
     earlyAnswer: failure === undefined ? undefined : simulation.earlyAnswers?.found(),
     part: context.lastPart,
   };
@@ -136,13 +147,16 @@ function instanceOf(code: CodeSource, simulation: Simulation, actor: string): Mo
     forbidden: (message) => simulation.fail(crash('forbidden call', message)),
     output: (line) => {
       written += line.length;
-      if (written > MAX_OUTPUT) simulation.fail(crash('output', `The solution wrote more than ${MAX_OUTPUT} characters in one run.`));
+      if (written > MAX_OUTPUT)
+        simulation.fail(crash('output', `The solution wrote more than ${MAX_OUTPUT} characters in one run.`));
       else simulation.record(actor, 'output', { line });
     },
   });
 }
 
-/** A stub that was called explains the failure, whatever the test noticed first: its error may have reached nobody yet. */
+/**
+ * A stub that was called explains the failure, whatever the test noticed first: its error may have reached nobody yet.
+ */
 async function failureOf(run: () => Promise<void>): Promise<Failure | undefined> {
   let stub: NotImplemented | undefined;
   const stopHearing = onStubCalled((called) => (stub ??= called));

@@ -1,7 +1,10 @@
 import type { Simulation } from '#harness/simulation/simulation';
 import type { StoreStatus, TraceValue } from '#harness/trace/vocabulary';
 
-/** Records the internal state of an actor for people, whenever a part of it has changed. Costs nothing if events are not kept. */
+/**
+ * Records the internal state of an actor for people, whenever a part of it has changed. Costs nothing if events are not
+ * kept.
+ */
 export class StateNotes {
   private readonly shown = new Map<string, TraceValue>();
 
@@ -16,7 +19,10 @@ export class StateNotes {
     const { region, ...fields } = describe();
     const changed = Object.entries(fields).filter(([name, value]) => this.isNew(`${region ?? ''} ${name}`, value));
     if (changed.length === 0) return;
-    this.simulation.note(this.actor, 'state', () => ({ ...(region === undefined ? {} : { region }), ...Object.fromEntries(changed) }));
+    this.simulation.note(this.actor, 'state', () => ({
+      ...(region === undefined ? {} : { region }),
+      ...Object.fromEntries(changed),
+    }));
   }
 
   /** A field that never had a value is not new when it is empty. */

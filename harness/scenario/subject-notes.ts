@@ -3,7 +3,9 @@ import { type MethodTexts, tracedCalls } from '#harness/scenario/traced-calls';
 import type { Simulation } from '#harness/simulation/simulation';
 import type { StoreStatus } from '#harness/trace/vocabulary';
 
-/** Records for people how a scripted test uses one of its objects: the calls, their effects, and the state after them. */
+/**
+ * Records for people how a scripted test uses one of its objects: the calls, their effects, and the state after them.
+ */
 export class SubjectNotes {
   private readonly states: StateNotes;
 
@@ -31,8 +33,16 @@ export class SubjectNotes {
   }
 
   /** `target`, whose calls are recorded. @param describe its state, recorded now and after each call */
-  traced<Target extends object>(target: Target, texts: MethodTexts<Target>, describe: () => StoreStatus = () => ({})): Target {
+  traced<Target extends object>(
+    target: Target,
+    texts: MethodTexts<Target>,
+    describe: () => StoreStatus = () => ({}),
+  ): Target {
     this.show(describe);
-    return tracedCalls(target, texts, { simulation: this.simulation, actor: this.actor, afterCall: () => this.show(describe) });
+    return tracedCalls(target, texts, {
+      simulation: this.simulation,
+      actor: this.actor,
+      afterCall: () => this.show(describe),
+    });
   }
 }

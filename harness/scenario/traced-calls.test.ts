@@ -1,4 +1,7 @@
-/** Goal: traced calls are recorded with their results, and behave like untraced calls. Method: a small object in a simulation. */
+/**
+ * Goal: traced calls are recorded with their results, and behave like untraced calls. Method: a small object in a
+ * simulation.
+ */
 import { tracedCall, tracedCalls } from '#harness/scenario/traced-calls';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { Simulation } from '#harness/simulation/simulation';
@@ -24,7 +27,12 @@ class Counter {
 
 function traced(keepEvents: boolean): { counter: Counter; trace: Trace } {
   const trace = new Trace({ keepEvents });
-  const simulation = new Simulation({ choices: new SeededChoices(1, 'traced calls'), trace, maxEvents: 1, maxMilliseconds: 1 });
+  const simulation = new Simulation({
+    choices: new SeededChoices(1, 'traced calls'),
+    trace,
+    maxEvents: 1,
+    maxMilliseconds: 1,
+  });
   const texts = {
     add: { call: (amount: number) => `add ${amount}`, result: (value: number) => `returns ${value}` },
     later: { call: () => 'later', result: (value: number) => `completes with ${value}` },
@@ -59,7 +67,12 @@ test('the hash of a trace does not depend on whether calls are recorded', () => 
 
 test('a refused call is recorded with the code of its error', () => {
   const trace = new Trace({ keepEvents: true });
-  const simulation = new Simulation({ choices: new SeededChoices(1, 'refused call'), trace, maxEvents: 1, maxMilliseconds: 1 });
+  const simulation = new Simulation({
+    choices: new SeededChoices(1, 'refused call'),
+    trace,
+    maxEvents: 1,
+    maxMilliseconds: 1,
+  });
   const refuse = (): never => {
     throw new TypeKVError('NotLeader', 'node 2 leads');
   };

@@ -1,6 +1,9 @@
 import type { Simulation } from '#harness/simulation/simulation';
 
-/** The texts of a method in a report: what was called with which arguments, and what it returned. An empty result is left out. */
+/**
+ * The texts of a method in a report: what was called with which arguments, and what it returned. An empty result is
+ * left out.
+ */
 export interface CallTexts<Method> {
   readonly call: Method extends (...args: infer Arguments) => unknown ? (...args: Arguments) => string : never;
   readonly result?: Method extends (...args: never) => infer Result ? (result: Awaited<Result>) => string : never;
@@ -21,10 +24,14 @@ export interface CallNotes {
 }
 
 /**
- * `target` with the same methods. Calls of those with `texts` are recorded for people, with their results. If events are not kept, it
- * is `target` itself.
+ * `target` with the same methods. Calls of those with `texts` are recorded for people, with their results. If events
+ * are not kept, it is `target` itself.
  */
-export function tracedCalls<Target extends object>(target: Target, texts: MethodTexts<Target>, notes: CallNotes): Target {
+export function tracedCalls<Target extends object>(
+  target: Target,
+  texts: MethodTexts<Target>,
+  notes: CallNotes,
+): Target {
   if (!notes.simulation.trace.keepsEvents) return target;
   const known = texts as Readonly<Record<PropertyKey, AnyCall | undefined>>;
   const traced = (name: PropertyKey, method: (...args: unknown[]) => unknown): unknown => {
@@ -44,7 +51,12 @@ export function tracedCalls<Target extends object>(target: Target, texts: Method
 }
 
 /** Notices an answer that comes too early, as if a client had sent the request. */
-function watched({ simulation, actor }: CallNotes, text: AnyCall, method: string, call: (...args: unknown[]) => unknown): typeof call {
+function watched(
+  { simulation, actor }: CallNotes,
+  text: AnyCall,
+  method: string,
+  call: (...args: unknown[]) => unknown,
+): typeof call {
   return (...args) => {
     const ended = simulation.earlyAnswers?.handle(actor, { name: textOr(method, () => text.call(...args)), method });
     const answer = call(...args);

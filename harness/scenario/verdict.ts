@@ -8,7 +8,8 @@ import type { Property } from '#harness/scenario/property';
  * - `violation`: a property was violated;
  * - `stuck`: no progress within the bounds of virtual time and events;
  * - `crash`: an exception, an unhandled rejection, a spinning loop, an exit, too much memory or output in the solution;
- * - `unknown`: a checker exceeded its step budget, or a file of TypeKV is missing. This is an internal error: never a lost point, and never a pass.
+ * - `unknown`: a checker exceeded its step budget, or a file of TypeKV is missing. This is an internal error: never a
+ *   lost point, and never a pass.
  */
 export type Verdict = 'pass' | 'violation' | 'stuck' | 'crash' | 'unknown';
 
@@ -64,8 +65,8 @@ export class RunFailed extends Error {
   }
 
   /**
-   * Calls `hear` with each failure when it is made, until the returned function is called. A failure that is thrown inside of
-   * a call from a solution passes through the solution, which may catch it.
+   * Calls `hear` with each failure when it is made, until the returned function is called. A failure that is thrown
+   * inside of a call from a solution passes through the solution, which may catch it.
    */
   static onMade(hear: Listener): () => void {
     const before = listener;
@@ -73,7 +74,9 @@ export class RunFailed extends Error {
     return () => void (listener = before);
   }
 
-  /** The first failure that is made during `run`, even if the solution catches it. It does not end the simulation's run. */
+  /**
+   * The first failure that is made during `run`, even if the solution catches it. It does not end the simulation's run.
+   */
   static during(run: () => void): RunFailed | undefined {
     let first: RunFailed | undefined;
     const stopHearing = RunFailed.onMade((failure) => (first ??= failure));
@@ -102,11 +105,16 @@ export function unknown(message: string): RunFailed {
 
 /** @param what the file or package of TypeKV that cannot be loaded, and why */
 export function brokenInstallation(what: string): RunFailed {
-  const message = `The installation of TypeKV is incomplete: ${what}\nYour code is not the cause. Delete node_modules/ and install again.`;
+  const message =
+    `The installation of TypeKV is incomplete: ${what}\nYour code is not the cause. ` +
+    'Delete node_modules/ and install again.';
   return new RunFailed({ verdict: 'unknown', property: 'internal error', message });
 }
 
-/** @param kind `exception`, `not implemented`, `unhandled rejection`, `forbidden call`, `output`, `exit`, `spinning`, `memory` */
+/**
+ * @param kind `exception`, `not implemented`, `unhandled rejection`, `forbidden call`, `output`, `exit`, `spinning`,
+ *   `memory`
+ */
 export function crash(kind: string, message: string): RunFailed {
   return new RunFailed({ verdict: 'crash', property: kind, message });
 }

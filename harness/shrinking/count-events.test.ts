@@ -2,7 +2,12 @@ import type { TraceEvent } from '#harness/trace/trace';
 
 import { countEvents } from './count-events';
 
-const event = (actor: string, kind: TraceEvent['kind'], data: TraceEvent['data'] = {}): TraceEvent => ({ at: 0, actor, kind, data });
+const event = (actor: string, kind: TraceEvent['kind'], data: TraceEvent['data'] = {}): TraceEvent => ({
+  at: 0,
+  actor,
+  kind,
+  data,
+});
 const count = (trace: readonly TraceEvent[]): number => countEvents({ faults: [], scriptedFaults: [], trace });
 
 let operations = 0;
@@ -30,6 +35,7 @@ test('after a change of status, the same call counts again', () => {
 });
 
 test('a new applied index alone does not count', () => {
-  const status = (commit: number, applied: number, region = 1): TraceEvent => event('store 1', 'status', { region, commit, applied });
+  const status = (commit: number, applied: number, region = 1): TraceEvent =>
+    event('store 1', 'status', { region, commit, applied });
   expect(count([status(5, 4), status(5, 5), status(6, 5), status(6, 6), status(6, 6, 2)])).toBe(3);
 });

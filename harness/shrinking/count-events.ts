@@ -8,12 +8,15 @@ const COUNTED: ReadonlySet<string> = new Set<EventKind>(['invoke', 'return', 'cr
 const EXCHANGE_LENGTH = 2;
 
 /**
- * How much a reader of the run has to follow: faults, client calls and answers, crashes, and changes of a store's public
- * status. Ticks, disk completions and messages that change nothing do not count. So a new applied index does not count: it follows
- * from the commit index when the disk is ready. A call that is repeated until its answer differs counts once.
+ * How much a reader of the run has to follow: faults, client calls and answers, crashes, and changes of a store's
+ * public status. Ticks, disk completions and messages that change nothing do not count. So a new applied index does not
+ * count: it follows from the commit index when the disk is ready. A call that is repeated until its answer differs
+ * counts once.
  */
 export function countEvents(run: Pick<RunResult, 'faults' | 'scriptedFaults' | 'trace'>): number {
-  const counted = withoutApplied(run.trace).filter(({ kind, actor }) => COUNTED.has(kind) && actor !== SIMULATION_ACTOR);
+  const counted = withoutApplied(run.trace).filter(
+    ({ kind, actor }) => COUNTED.has(kind) && actor !== SIMULATION_ACTOR,
+  );
   const repeated = counted.filter((event, i) => isRepeated(event, counted[i - EXCHANGE_LENGTH]));
   // A crash that is a fault of the plan is in both lists.
   const planned = [...run.scriptedFaults, ...run.faults].filter(({ kind }) => kind !== 'crash');

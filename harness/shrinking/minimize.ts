@@ -1,6 +1,6 @@
 /**
- * Searches for a minimal sublist of `items` for which `fails` still holds, by delta debugging (Zeller & Hildebrandt, TSE 2002):
- * it removes smaller and smaller pieces while the rest still fails. Keeps the order.
+ * Searches for a minimal sublist of `items` for which `fails` still holds, by delta debugging (Zeller & Hildebrandt,
+ * TSE 2002): it removes smaller and smaller pieces while the rest still fails. Keeps the order.
  *
  * @param fails called with smaller and smaller lists; also false if the budget is used up
  * @param pieceMin the length of the smallest piece that is removed
@@ -23,7 +23,10 @@ export async function minimize<Item>(
   }
 }
 
-/** Starts at the end, because the last items are rarely the cause. Continues with the remaining items after each success. */
+/**
+ * Starts at the end, because the last items are rarely the cause. Continues with the remaining items after each
+ * success.
+ */
 async function leaveOnePieceOut<Item>(
   items: readonly Item[],
   piece: number,

@@ -10,7 +10,8 @@ const failsAtOnce: Scenario = {
   id: 'fails at once',
   faults: [],
   async run(context) {
-    for (let i = 1; i <= 10; i++) if (context.shouldRun(1, i)) throw violation('nothing happens', `operation ${i} was made`);
+    for (let i = 1; i <= 10; i++)
+      if (context.shouldRun(1, i)) throw violation('nothing happens', `operation ${i} was made`);
   },
 };
 
@@ -22,7 +23,10 @@ test('a shrunk run does not execute operations that the failing run did not reac
   expect(shrunk.run.operations).toEqual({ '1.1': 0 });
 });
 
-/** Three clients with many operations, each of which takes longer than the next one should wait. It fails if both needed ones run. */
+/**
+ * Three clients with many operations, each of which takes longer than the next one should wait. It fails if both needed
+ * ones run.
+ */
 function failsIfBoth(first: string, second: string, atMs: number): Scenario {
   return {
     id: 'fails if both operations run',
@@ -64,8 +68,15 @@ test('shrinking stays within its budget of events, and its result violates the s
 });
 
 test('the same failure is shrunk to the same run again', async () => {
-  const [first, second] = [await shrunkOf(failsIfBoth('2.3', '2.9', 0), 5_000), await shrunkOf(failsIfBoth('2.3', '2.9', 0), 5_000)];
-  expect([second.seed, second.variation, second.run.traceHash]).toEqual([first.seed, first.variation, first.run.traceHash]);
+  const [first, second] = [
+    await shrunkOf(failsIfBoth('2.3', '2.9', 0), 5_000),
+    await shrunkOf(failsIfBoth('2.3', '2.9', 0), 5_000),
+  ];
+  expect([second.seed, second.variation, second.run.traceHash]).toEqual([
+    first.seed,
+    first.variation,
+    first.run.traceHash,
+  ]);
 });
 
 /** Four parts; the third fails. Each part has an operation, and a part of its own. */

@@ -14,8 +14,8 @@ export interface ShrinkOptions {
   /** The run that failed, with its events. */
   readonly run: RunResult;
   /**
-   * The budget: the maximum number of events of the simulation over all runs that are tried. It is not a time, so that the shrunk
-   * run is the same on every machine. 0: do not shrink.
+   * The budget: the maximum number of events of the simulation over all runs that are tried. It is not a time, so that
+   * the shrunk run is the same on every machine. 0: do not shrink.
    */
   readonly maxEvents: number;
   /** How the failed run was varied. */
@@ -66,11 +66,12 @@ const SEEDS_PER_CANDIDATE = 2;
 const PIECES_OF_FIRST_PASS = 8;
 
 /**
- * Searches for a smaller run that violates the same property: fewer faults, fewer stores, fewer operations, minimal latency.
+ * Searches for a smaller run that violates the same property: fewer faults, fewer stores, fewer operations, minimal
+ * latency.
  *
- * It first looks for a small run among a few seeds, because most bugs need little. Then it leaves out of the best run what it does
- * not need. Every choice has an identity of its own, so removing something leaves all other choices unchanged, and most candidates
- * fail in the same way.
+ * It first looks for a small run among a few seeds, because most bugs need little. Then it leaves out of the best run
+ * what it does not need. Every choice has an identity of its own, so removing something leaves all other choices
+ * unchanged, and most candidates fail in the same way.
  */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(options);
@@ -90,7 +91,9 @@ const ENDLESS_RUNS_MIN = 4;
 
 /** Of a run that reached its limit of events, every smaller run that fails in the same way reaches it, too. */
 function isTooLong({ run, scenario, maxEvents }: ShrinkOptions): boolean {
-  return run.failure?.verdict === 'stuck' && run.events > maxEventsOf(scenario) && run.events * ENDLESS_RUNS_MIN > maxEvents;
+  return (
+    run.failure?.verdict === 'stuck' && run.events > maxEventsOf(scenario) && run.events * ENDLESS_RUNS_MIN > maxEvents
+  );
 }
 
 class Search {
@@ -115,7 +118,10 @@ class Search {
     if (part > 1) await this.tries({ part });
   }
 
-  /** Tries runs with few clients and operations, without faults or with those that the seed draws. At first only the operations themselves. */
+  /**
+   * Tries runs with few clients and operations, without faults or with those that the seed draws. At first only the
+   * operations themselves.
+   */
   async findSmall(): Promise<void> {
     const { operations } = this.options.run;
     const sizes = namesOf(operations).length === 0 ? SMALL.slice(0, 1) : SMALL;
@@ -133,7 +139,13 @@ class Search {
     for (const faults of scenario.faults.length === 0 ? [[]] : [[], undefined]) {
       for (let i = 0; i < SEEDS_PER_SMALL; i++) {
         if (this.spent > maxEvents * SMALL_SHARE) return false;
-        const variation = { part: this.variation.part, minimalLatency: true, stores: 1, operations, ...(faults && { faults }) };
+        const variation = {
+          part: this.variation.part,
+          minimalLatency: true,
+          stores: 1,
+          operations,
+          ...(faults && { faults }),
+        };
         if (await this.tryRun(run.seed + i, variation)) return true;
       }
     }
@@ -159,14 +171,19 @@ class Search {
   private async leaveOutOperations(pieces?: number): Promise<void> {
     const { operations } = this.best;
     const names = namesOf(operations);
-    await minimize(names, (kept) => this.tries({ operations: only(operations, kept) }, 1), pieces && Math.ceil(names.length / pieces));
+    await minimize(
+      names,
+      (kept) => this.tries({ operations: only(operations, kept) }, 1),
+      pieces && Math.ceil(names.length / pieces),
+    );
   }
 
   private async tries(change: RunVariation, seeds = SEEDS_PER_CANDIDATE): Promise<boolean> {
     const variation = { ...this.variation, ...change };
     if (await this.tryRun(this.best.seed, variation)) return true;
     for (let i = 1; i < seeds; i++) {
-      const other = variation.operations === undefined ? variation : { ...variation, operations: untimed(variation.operations) };
+      const other =
+        variation.operations === undefined ? variation : { ...variation, operations: untimed(variation.operations) };
       if (await this.tryRun(this.best.seed + i, other)) return true;
     }
     return false;
@@ -189,7 +206,11 @@ class Search {
   }
 
   /** A run with more than `maxEvents` events is not smaller: it ends there, without a verdict. */
-  private run(seed: number, variation: RunVariation, bounds: { keepEvents: boolean; maxEvents: number }): Promise<RunResult> {
+  private run(
+    seed: number,
+    variation: RunVariation,
+    bounds: { keepEvents: boolean; maxEvents: number },
+  ): Promise<RunResult> {
     const { scenario, code, onStart, beats } = this.options;
     let events = 0;
     const afterEvent = (): boolean => ++events >= bounds.maxEvents;
@@ -198,7 +219,9 @@ class Search {
 
   async result(): Promise<Shrunk> {
     const isShrunk = this.best !== this.options.run;
-    const run = isShrunk ? await this.run(this.best.seed, this.variation, { keepEvents: true, maxEvents: Infinity }) : this.best;
+    const run = isShrunk
+      ? await this.run(this.best.seed, this.variation, { keepEvents: true, maxEvents: Infinity })
+      : this.best;
     return {
       seed: this.best.seed,
       variation: this.variation,

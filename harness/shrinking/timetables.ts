@@ -22,15 +22,22 @@ export function only(operations: Timetable, names: readonly string[]): Timetable
 }
 
 /** The first `count` operations of each of the first clients, each as soon as its client reaches it. */
-export function firstOperations(operations: Timetable, { clients, operations: count }: { clients: number; operations: number }): Timetable {
+export function firstOperations(
+  operations: Timetable,
+  { clients, operations: count }: { clients: number; operations: number },
+): Timetable {
   const ids = firstClients(operations, clients);
-  return Object.fromEntries(ids.flatMap((client) => Array.from({ length: count }, (_, i) => [`${client}.${i + 1}`, 0])));
+  return Object.fromEntries(
+    ids.flatMap((client) => Array.from({ length: count }, (_, i) => [`${client}.${i + 1}`, 0])),
+  );
 }
 
 /** The actions of the first clients that are no operations: see `BESIDE_OPERATIONS`. */
 export function besideOperations(operations: Timetable, clients: number): Timetable {
   const ids = firstClients(operations, clients);
-  const names = namesOf(operations).filter((name) => ids.includes(clientOf(name)) && Number(name.split('.')[1]) >= BESIDE_OPERATIONS);
+  const names = namesOf(operations).filter(
+    (name) => ids.includes(clientOf(name)) && Number(name.split('.')[1]) >= BESIDE_OPERATIONS,
+  );
   return untimed(only(operations, names));
 }
 

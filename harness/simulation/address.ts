@@ -1,4 +1,7 @@
-/** A participant of the network: a store by its id, a SQL node by `sqlNodeAddress`, a client by `clientAddress`, the scheduler by `SCHEDULER`. A small integer. */
+/**
+ * A participant of the network: a store by its id, a SQL node by `sqlNodeAddress`, a client by `clientAddress`, the
+ * scheduler by `SCHEDULER`. A small integer.
+ */
 export type Address = number;
 
 export const SCHEDULER: Address = 0;
@@ -21,7 +24,10 @@ export function isClient(address: Address): boolean {
 
 const names = new Map<Address, string>();
 
-/** The name in the trace: `store 1`, `SQL node 1`, `client 2`, `scheduler`. Each event needs it, so each name is made once. */
+/**
+ * The name in the trace: `store 1`, `SQL node 1`, `client 2`, `scheduler`. Each event needs it, so each name is made
+ * once.
+ */
 export function actorName(address: Address): string {
   let name = names.get(address);
   if (name === undefined) names.set(address, (name = makeName(address)));

@@ -7,7 +7,8 @@ const NAMED_MAX = 2;
 const OURS = /[\\/](harness|grader)[\\/]/;
 
 /**
- * Who called the interface, for people: `applyRead (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the stack does not say.
+ * Who called the interface, for people: `applyRead (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the
+ * stack does not say.
  */
 export function callerOfInterface(): string {
   const frames = textOf(new Error('to see the stack')).split('\n').slice(1);
@@ -23,7 +24,10 @@ function nameOf(frame: string): string {
   return place === '' ? '' : `${name} (${place})`;
 }
 
-/** The innermost line of a part on the stack: `{ line: 'labs/lab2a/replicate.ts:40' }`. Empty if given code acts by itself. */
+/**
+ * The innermost line of a part on the stack: `{ line: 'labs/lab2a/replicate.ts:40' }`. Empty if given code acts by
+ * itself.
+ */
 export function lineOfSolution(): { readonly line?: string } {
   const [line] = /(?:labs|reference)\/lab\w+\/[^\s():]+\.ts:\d+/.exec(textOf(new Error('to see the stack'))) ?? [];
   return line === undefined ? {} : { line };

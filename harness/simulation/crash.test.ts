@@ -68,10 +68,13 @@ function actsBetweenCrashAndStart(trace: readonly { readonly actor: string; read
 
 const CALLS = Array.from({ length: 40 }, (_, i) => i);
 
-test.each(CALLS)('after a crash at interface call %i the old incarnation never runs again, and the new one starts', async (afterCalls) => {
-  const { steps, crashes, actsWhileDown } = await crashAt(afterCalls);
-  expect(crashes).toHaveLength(1);
-  expect(steps.filter(({ life, event }) => life === 1 && event > crashes[0]!)).toEqual([]);
-  expect(steps.filter(({ life }) => life === 2).length).toBeGreaterThan(10);
-  expect(actsWhileDown).toEqual([]);
-});
+test.each(CALLS)(
+  'after a crash at interface call %i the old incarnation never runs again, and the new one starts',
+  async (afterCalls) => {
+    const { steps, crashes, actsWhileDown } = await crashAt(afterCalls);
+    expect(crashes).toHaveLength(1);
+    expect(steps.filter(({ life, event }) => life === 1 && event > crashes[0]!)).toEqual([]);
+    expect(steps.filter(({ life }) => life === 2).length).toBeGreaterThan(10);
+    expect(actsWhileDown).toEqual([]);
+  },
+);

@@ -9,7 +9,10 @@ import { runStores } from './testing/run-stores';
 const write = (engine: Engine): Promise<void> =>
   engine.write([{ type: 'put', cf: 'default', key: bytesOf('k'), value: bytesOf('v') }], { sync: true });
 
-/** A store with a method that awaits its write, one that does not, and one that does nothing while the store writes on its own. */
+/**
+ * A store with a method that awaits its write, one that does not, and one that does nothing while the store writes on
+ * its own.
+ */
 function startStore(context: ScenarioContext) {
   return context.store(async ({ engine }) => {
     await engine.open();
@@ -35,7 +38,10 @@ function startStore(context: ScenarioContext) {
   });
 }
 
-async function earlyAnswerOf(methods: readonly ('awaits' | 'forgets' | 'wakes')[], together: boolean): Promise<string | undefined> {
+async function earlyAnswerOf(
+  methods: readonly ('awaits' | 'forgets' | 'wakes')[],
+  together: boolean,
+): Promise<string | undefined> {
   const run = await runStores(async (context) => {
     const store = startStore(context);
     await store.start();

@@ -45,7 +45,9 @@ export class EarlyAnswers {
 
   /** The last one of the run. */
   found(): EarlyAnswer | undefined {
-    return this.last && { request: this.last.request.name, stack: textOf(this.last.site).split('\n').slice(1).join('\n') };
+    return (
+      this.last && { request: this.last.request.name, stack: textOf(this.last.site).split('\n').slice(1).join('\n') }
+    );
   }
 }
 

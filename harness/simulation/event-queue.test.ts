@@ -13,7 +13,9 @@ test('events are taken in the order of time; events at the same time in the orde
     fc.property(fc.array(fc.nat(20), { maxLength: 60 }), (times) => {
       const queue = new EventQueue();
       for (const at of times) queue.schedule(at, () => undefined);
-      const sorted = times.map((at, order) => ({ at, order })).sort((left, right) => left.at - right.at || left.order - right.order);
+      const sorted = times
+        .map((at, order) => ({ at, order }))
+        .sort((left, right) => left.at - right.at || left.order - right.order);
       expect(drain(queue)).toEqual(sorted.map(({ order }) => order));
     }),
     { seed: 1, numRuns: 300 },

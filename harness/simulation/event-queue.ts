@@ -1,12 +1,15 @@
 import type { Address } from '#harness/simulation/address';
 
 /**
- * What an event is about, for a person who chooses the next one. Missing for steps of the test itself, which happen in time.
+ * What an event is about, for a person who chooses the next one. Missing for steps of the test itself, which happen in
+ * time.
  */
 export type EventSubject = MessagesInFlight | LocalEvent;
 
 export interface LocalEvent {
-  /** `arrival`: something that waited while the store was paused or slow. `request`: a client can send it at any time. */
+  /**
+   * `arrival`: something that waited while the store was paused or slow. `request`: a client can send it at any time.
+   */
   readonly kind: 'timer' | 'disk' | 'arrival' | 'request';
   readonly actor: string;
   /** One line for people. */
@@ -45,8 +48,8 @@ export interface EventSchedule {
 }
 
 /**
- * Holds the events that have not happened yet, as a binary heap on time, then order. Cancelled events stay in the heap until they are due,
- * and are skipped then.
+ * Holds the events that have not happened yet, as a binary heap on time, then order. Cancelled events stay in the heap
+ * until they are due, and are skipped then.
  */
 export class EventQueue implements EventSchedule {
   private readonly heap: ScheduledEvent[] = [];

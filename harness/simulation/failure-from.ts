@@ -27,10 +27,14 @@ function uncaught(error: Error, message: string, stack: string): string {
 
 /** A text for anything that can be thrown, of bounded length. Never throws. */
 export function textOf(thrown: unknown): string {
-  return isError(thrown) ? fieldsOf(thrown).stack : (attempt(() => shorten(String(thrown))) ?? 'a value that cannot be printed');
+  return isError(thrown)
+    ? fieldsOf(thrown).stack
+    : (attempt(() => shorten(String(thrown))) ?? 'a value that cannot be printed');
 }
 
-/** The name of an error; `undefined` for what is no error. Never throws, and does not read the stack, which takes long. */
+/**
+ * The name of an error; `undefined` for what is no error. Never throws, and does not read the stack, which takes long.
+ */
 export function errorName(thrown: unknown): string | undefined {
   return isError(thrown) ? (fieldOf(thrown, 'name') ?? 'Error') : undefined;
 }

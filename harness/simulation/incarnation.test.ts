@@ -2,13 +2,18 @@ import type { Fault } from '#harness/simulation/faults/kinds';
 
 import { runStores } from './testing/run-stores';
 
-/** Store 1 sends a number every 100 microseconds, which takes as long; gives the numbers in the order in which store 2 takes them. */
+/**
+ * Store 1 sends a number every 100 microseconds, which takes as long; gives the numbers in the order in which store 2
+ * takes them.
+ */
 async function numbersTaken(faults: readonly Fault[], count: number): Promise<number[]> {
   const taken: number[] = [];
   const { failure } = await runStores(
     async (context) => {
       const sender = context.store(async ({ messages }) => messages);
-      const receiver = context.store(async ({ messages }) => messages.onMessage((_from, _type, body) => taken.push(body as number)));
+      const receiver = context.store(async ({ messages }) =>
+        messages.onMessage((_from, _type, body) => taken.push(body as number)),
+      );
       await sender.start();
       await receiver.start();
       context.injectFaults([sender, receiver] as never, { untilMs: 0 });
@@ -33,7 +38,12 @@ test('a slow store receives messages in the order of arrival, also after it is s
 });
 
 test('after a pause a store receives what waited before what arrives later', async () => {
-  const pauses: Fault[] = Array.from({ length: 9 }, (_, i) => ({ kind: 'pause', store: 2, fromMs: 2 * i, toMs: 2 * i + 1 }));
+  const pauses: Fault[] = Array.from({ length: 9 }, (_, i) => ({
+    kind: 'pause',
+    store: 2,
+    fromMs: 2 * i,
+    toMs: 2 * i + 1,
+  }));
   expect(await numbersTaken(pauses, 200)).toEqual(inOrder(200));
 });
 

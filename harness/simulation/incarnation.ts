@@ -47,14 +47,16 @@ export class Incarnation {
     return !this.dead;
   }
 
-  /** The store crashes in the middle of its `count`-th interface call from now: that call is made, and never answered. */
+  /**
+   * The store crashes in the middle of its `count`-th interface call from now: that call is made, and never answered.
+   */
   crashAfterCalls(count: number): void {
     this.crashAtCall = this.calls + count;
   }
 
   /**
-   * Makes one interface call. After a crash nothing happens, and the promise stays pending forever. If the store crashes in
-   * the middle of this call, the call is made, and the promise stays pending forever.
+   * Makes one interface call. After a crash nothing happens, and the promise stays pending forever. If the store
+   * crashes in the middle of this call, the call is made, and the promise stays pending forever.
    */
   call<T>(make: () => Promise<T>): Promise<T> {
     if (!this.alive) return never();
@@ -79,7 +81,9 @@ export class Incarnation {
     if (this.alive && ++this.calls >= this.crashAtCall) this.host.crash();
   }
 
-  /** Runs `run` `delay` virtual microseconds from now, unless the store has crashed by then. An exception ends the run. */
+  /**
+   * Runs `run` `delay` virtual microseconds from now, unless the store has crashed by then. An exception ends the run.
+   */
   schedule(delay: number, run: () => void): { cancel(): void } {
     let cancelled = false;
     const wake = (): void => {
@@ -94,8 +98,8 @@ export class Incarnation {
   }
 
   /**
-   * A promise that resolves `delay` virtual microseconds from now with the result of `complete` at that time. After a crash
-   * the promise stays pending forever.
+   * A promise that resolves `delay` virtual microseconds from now with the result of `complete` at that time. After a
+   * crash the promise stays pending forever.
    * @param subject what the store waits for: by default, its disk
    */
   later<T>(delay: number, complete: () => T, subject = this.operations): Promise<T> {
@@ -131,7 +135,9 @@ export class Incarnation {
     return Math.round(this.host.delayMs() * MICROSECONDS_PER_MILLISECOND);
   }
 
-  /** Runs the store's code now. Never after a crash; later if the store is paused or has not caught up since a pause. */
+  /**
+   * Runs the store's code now. Never after a crash; later if the store is paused or has not caught up since a pause.
+   */
   private wake(run: () => void): void {
     if (!this.alive) return;
     if (this.waiting !== undefined) this.waiting.push(run);
@@ -155,7 +161,10 @@ export class Incarnation {
     this.waiting ??= [];
   }
 
-  /** Everything that waited is delivered now, each as an event of its own, in order, and before everything that arrives later. */
+  /**
+   * Everything that waited is delivered now, each as an event of its own, in order, and before everything that arrives
+   * later.
+   */
   resume(): void {
     this.paused = false;
     this.scheduleNextWaiting();

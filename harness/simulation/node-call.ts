@@ -24,17 +24,24 @@ export type MethodOf<Service> = {
 }[keyof Service] &
   string;
 
-export type RequestOf<Service, Method extends keyof Service> = Service[Method] extends (request: infer Request) => unknown
+export type RequestOf<Service, Method extends keyof Service> = Service[Method] extends (
+  request: infer Request,
+) => unknown
   ? Request
   : never;
 
-export type ResponseOf<Service, Method extends keyof Service> = Service[Method] extends (request: never) => infer Response
+export type ResponseOf<Service, Method extends keyof Service> = Service[Method] extends (
+  request: never,
+) => infer Response
   ? Awaited<Response>
   : never;
 
 /** The environment of a caller: numbers for its calls, its end of the network, and a clock. */
 export interface CallerHost {
-  /** The number of the next call. Never the same number twice, also after a restart: an old answer may still be in flight. */
+  /**
+   * The number of the next call. Never the same number twice, also after a restart: an old answer may still be in
+   * flight.
+   */
   nextNumber(): number;
   send(to: Address, call: NodeCall): void;
   /** Runs `run` after `milliseconds`. */
@@ -52,7 +59,13 @@ export class OpenCalls {
    * @param name names the request in the trace
    * @param timeoutMs after this time the outcome is unknown; Infinity: the caller waits forever
    */
-  async call(to: Address, name: string, method: string, request: unknown, timeoutMs: number): Promise<CallResult<unknown>> {
+  async call(
+    to: Address,
+    name: string,
+    method: string,
+    request: unknown,
+    timeoutMs: number,
+  ): Promise<CallResult<unknown>> {
     const { outcome, response } = await new Promise<NodeAnswer>((resolve) => {
       const number = this.host.nextNumber();
       const settle = (answer: NodeAnswer): void => {
@@ -62,7 +75,9 @@ export class OpenCalls {
       };
       this.open.set(number, settle);
       const timeout =
-        timeoutMs === Infinity ? undefined : this.host.schedule(timeoutMs, () => settle({ call: number, outcome: 'unknown' }));
+        timeoutMs === Infinity
+          ? undefined
+          : this.host.schedule(timeoutMs, () => settle({ call: number, outcome: 'unknown' }));
       this.host.send(to, { number, name, method, request });
     });
     return outcome === 'answered' ? { kind: 'answered', response } : { kind: outcome };

@@ -1,11 +1,14 @@
 /**
- * Copies the values that a solution passes to the simulation. A solution may pass a subclass or a proxy of the expected class, or change the value
- * later. So each value is read once, and only by means that the solution cannot replace.
+ * Copies the values that a solution passes to the simulation. A solution may pass a subclass or a proxy of the expected
+ * class, or change the value later. So each value is read once, and only by means that the solution cannot replace.
  */
 import type { IteratorRange, WriteBatch, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 
-const typedArrayLength = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(Uint8Array.prototype) as object, 'length')!.get!;
+const typedArrayLength = Object.getOwnPropertyDescriptor(
+  Object.getPrototypeOf(Uint8Array.prototype) as object,
+  'length',
+)!.get!;
 
 /** More operations than any batch has. */
 const MAX_OPERATIONS = 1_000_000;
@@ -48,9 +51,11 @@ export function ownRange(range: IteratorRange | undefined): IteratorRange {
 }
 
 export function ownBatch(batch: WriteBatch): WriteBatch {
-  if (!Array.isArray(batch)) throw new TypeKVError('InvalidArgument', `expected an array of operations, found ${kindOf(batch)}`);
+  if (!Array.isArray(batch))
+    throw new TypeKVError('InvalidArgument', `expected an array of operations, found ${kindOf(batch)}`);
   const { length } = batch;
-  if (length > MAX_OPERATIONS) throw new TypeKVError('InvalidArgument', `a batch has ${length} operations, more than ${MAX_OPERATIONS}`);
+  if (length > MAX_OPERATIONS)
+    throw new TypeKVError('InvalidArgument', `a batch has ${length} operations, more than ${MAX_OPERATIONS}`);
   const copy: WriteOperation[] = [];
   for (let i = 0; i < length; i++) copy.push(ownOperation(batch[i] as WriteOperation));
   return copy;

@@ -18,7 +18,8 @@ async function isHidden(request: 'hides' | 'answers' | 'throws'): Promise<boolea
       };
     });
     await store.start();
-    if (request === 'throws') await checkRefused('UnknownColumnFamily', 'answers', 'a read', () => store.service!.throws());
+    if (request === 'throws')
+      await checkRefused('UnknownColumnFamily', 'answers', 'a read', () => store.service!.throws());
     else await context.client().call(store, request, request, '');
     throw violation('answers', 'the end');
   });

@@ -8,7 +8,10 @@ export interface RefusedCall {
   readonly error: string;
   /** The stack of the call, with one frame per line, innermost first. */
   readonly stack: string;
-  /** No other call was made after it, and its error did not reach the caller: the solution may have hidden the cause of a wrong result. */
+  /**
+   * No other call was made after it, and its error did not reach the caller: the solution may have hidden the cause of
+   * a wrong result.
+   */
   readonly isHidden: boolean;
 }
 
@@ -34,8 +37,8 @@ interface Call {
 }
 
 /**
- * The last interface calls of a run whose events are kept. Their answers are read after the run: a handler that is added earlier
- * would hide that the solution does not handle an error.
+ * The last interface calls of a run whose events are kept. Their answers are read after the run: a handler that is
+ * added earlier would hide that the solution does not handle an error.
  */
 export class RecentCalls {
   private readonly calls: Call[] = [];
@@ -68,11 +71,17 @@ export class RecentCalls {
   private isAnswered(error: string, eventsBefore: number): boolean {
     const code = error.slice(0, error.indexOf(': ') + 1);
     const later = this.trace.since(eventsBefore);
-    return later.some(({ data }) => [data['what'], data['result'], data['summary']].some((text) => String(text).includes(code)));
+    return later.some(({ data }) =>
+      [data['what'], data['result'], data['summary']].some((text) => String(text).includes(code)),
+    );
   }
 }
 
-async function refusedCall({ answer, thrown, site }: Call): Promise<(Omit<RefusedCall, 'isHidden'> & { isExpected: boolean }) | undefined> {
+async function refusedCall({
+  answer,
+  thrown,
+  site,
+}: Call): Promise<(Omit<RefusedCall, 'isHidden'> & { isExpected: boolean }) | undefined> {
   const error = answer === undefined ? thrown : await rejectionOf(answer);
   // A solution may have changed the error.
   if (!(error instanceof TypeKVError) || errorName(error) !== 'TypeKVError') return undefined;

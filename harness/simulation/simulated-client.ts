@@ -3,7 +3,13 @@ import { printAnswer } from '#harness/trace/print-answer';
 import { printRequest } from '#harness/trace/print-request';
 import { clientAddress } from '#harness/simulation/address';
 import type { EventSubject } from '#harness/simulation/event-queue';
-import { type MethodOf, type NodeAnswer, OpenCalls, type RequestOf, type ResponseOf } from '#harness/simulation/node-call';
+import {
+  type MethodOf,
+  type NodeAnswer,
+  OpenCalls,
+  type RequestOf,
+  type ResponseOf,
+} from '#harness/simulation/node-call';
 import { requestMessage } from './network/request-message';
 import type { SimulatedNetwork } from './network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
@@ -69,7 +75,9 @@ export class SimulatedClient {
     told: ToldOperation = {},
   ): Promise<CallResult<Response>> {
     const operation = ++this.operations;
-    this.simulation.record(this.actor, 'invoke', { operation, to: at, what: name }, () => ({ what: told.what?.() ?? name }));
+    this.simulation.record(this.actor, 'invoke', { operation, to: at, what: name }, () => ({
+      what: told.what?.() ?? name,
+    }));
     const arrived = this.simulation.await(() => `${this.actor}: ${name}${at === undefined ? '' : ` on ${at}`}`);
     const outcome = await run();
     arrived();
@@ -87,7 +95,9 @@ export class SimulatedClient {
     request: RequestOf<Service, Method>,
     timeoutMs: number,
   ): Promise<CallResult<ResponseOf<Service, Method>>> {
-    return this.calls.call(node.id, name, method, request, timeoutMs) as Promise<CallResult<ResponseOf<Service, Method>>>;
+    return this.calls.call(node.id, name, method, request, timeoutMs) as Promise<
+      CallResult<ResponseOf<Service, Method>>
+    >;
   }
 }
 

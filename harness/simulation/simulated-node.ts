@@ -21,7 +21,12 @@ import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulati
 const SECOND_DISKS = 1_000_000;
 
 /** Calls a method of another node's service. Never rejects for what happens on the network. */
-export type CallNode = (to: Address, method: string, request: unknown, timeoutMs: number) => Promise<CallResult<unknown>>;
+export type CallNode = (
+  to: Address,
+  method: string,
+  request: unknown,
+  timeoutMs: number,
+) => Promise<CallResult<unknown>>;
 
 /** The interfaces between a node's code and the simulation: frozen objects that have only their methods. */
 export interface NodeInterfaces {
@@ -33,8 +38,8 @@ export interface NodeInterfaces {
   readonly messages: StoreMessages;
   readonly call: CallNode;
   /**
-   * For a host that manages its durable data itself: counts one interface call that it has just made, such as a write to its
-   * own storage. False: the node crashed in the middle of that call, so nothing that follows may have an effect.
+   * For a host that manages its durable data itself: counts one interface call that it has just made, such as a write
+   * to its own storage. False: the node crashed in the middle of that call, so nothing that follows may have an effect.
    */
   step(): boolean;
   /** For such a host: false after the node has crashed. */
@@ -42,8 +47,8 @@ export interface NodeInterfaces {
 }
 
 /**
- * Starts the node's code with its interfaces and returns the service whose methods clients and other nodes call. Called for each incarnation, with
- * fresh instances of all modules.
+ * Starts the node's code with its interfaces and returns the service whose methods clients and other nodes call. Called
+ * for each incarnation, with fresh instances of all modules.
  */
 export type Boot<Service> = (interfaces: NodeInterfaces) => Promise<Service>;
 
@@ -58,7 +63,10 @@ export interface NodeOptions<Service> {
   readonly onCrash?: (outcome: CrashOutcome) => void;
 }
 
-/** A store or the scheduler in the simulation: a disk and a clock that survive crashes, and one incarnation after another on top of them. */
+/**
+ * A store or the scheduler in the simulation: a disk and a clock that survive crashes, and one incarnation after
+ * another on top of them.
+ */
 export class SimulatedNode<Service> {
   readonly actor: string;
   readonly disk: SimulatedDisk;
@@ -86,7 +94,10 @@ export class SimulatedNode<Service> {
     network.attach(address, (from, messages) => this.receive(from, messages));
   }
 
-  /** Gives the node another disk, which syncs and loses batches independently of the first. Call it before the first start. */
+  /**
+   * Gives the node another disk, which syncs and loses batches independently of the first. Call it before the first
+   * start.
+   */
   addSecondDisk(): SimulatedDisk {
     const { simulation, address, condition } = this.options;
     const identity = SECOND_DISKS + address;
@@ -120,8 +131,8 @@ export class SimulatedNode<Service> {
   }
 
   /**
-   * Ends the running incarnation, if any, and starts a new one from the data on disk. Completes when the new one serves, or
-   * never if it crashes before.
+   * Ends the running incarnation, if any, and starts a new one from the data on disk. Completes when the new one
+   * serves, or never if it crashes before.
    */
   async start(): Promise<void> {
     this.incarnation?.die();
@@ -151,7 +162,8 @@ export class SimulatedNode<Service> {
       secondEngine: this.second && new SimulatedEngine(incarnation, this.second.disk, this.second.timing).facade(),
       runtime: runtime.facade(),
       messages: this.messages.facade(),
-      call: (to, method, request, timeoutMs) => incarnation.call(() => calls.call(to, method, method, request, timeoutMs)),
+      call: (to, method, request, timeoutMs) =>
+        incarnation.call(() => calls.call(to, method, method, request, timeoutMs)),
       step,
       isAlive: () => incarnation.alive,
     };
@@ -189,7 +201,9 @@ export class SimulatedNode<Service> {
     else this.incarnation?.crashAfterCalls(calls);
   }
 
-  /** An event from outside for the running service, if there is one. Like a message, it waits while the node is paused. */
+  /**
+   * An event from outside for the running service, if there is one. Like a message, it waits while the node is paused.
+   */
   notify(event: (service: Service) => void): void {
     const { incarnation, running } = this;
     if (running !== undefined) incarnation!.schedule(0, () => event(running));
@@ -215,7 +229,9 @@ export class SimulatedNode<Service> {
     this.incarnation?.resume();
   }
 
-  /** The next write fails. If the node's code does not catch the error, the node crashes and restarts `downMs` later. */
+  /**
+   * The next write fails. If the node's code does not catch the error, the node crashes and restarts `downMs` later.
+   */
   failNextWrite(downMs: number): void {
     const error = new TypeKVError('DiskError', 'the disk failed to write; the batch may or may not be on it');
     this.disk.failNextWrite(error);
@@ -242,9 +258,11 @@ export class SimulatedNode<Service> {
     const { call, isAnswer, body } = received[0]!;
     if (call !== undefined) this.receiveCall(from, call);
     else if (incarnation !== undefined && isAnswer) incarnation.deliver(() => calls?.receive(body as NodeAnswer));
-    else if (incarnation !== undefined && messages !== undefined) incarnation.deliver(() => messages.receive(from, received));
+    else if (incarnation !== undefined && messages !== undefined)
+      incarnation.deliver(() => messages.receive(from, received));
     else
-      for (const { number = 0 } of received) this.options.simulation.record(this.actor, 'drop', { message: number, why: 'receiver down' });
+      for (const { number = 0 } of received)
+        this.options.simulation.record(this.actor, 'drop', { message: number, why: 'receiver down' });
   }
 
   /** A node that is down refuses the call. A node that crashes before it answers breaks the connection. */

@@ -43,7 +43,10 @@ export class SimulatedRuntime implements Runtime {
 
   random(bound: number): number {
     if (!Number.isInteger(bound) || bound < 1 || bound > MAX_BOUND) {
-      throw new TypeKVError('InvalidArgument', `the bound of a random number must be an integer from 1 to 2^32, not ${String(bound)}`);
+      throw new TypeKVError(
+        'InvalidArgument',
+        `the bound of a random number must be an integer from 1 to 2^32, not ${String(bound)}`,
+      );
     }
     return this.incarnation.simulation.choices.choose(RANDOM, this.storeId, this.nextDraw(), bound);
   }
@@ -56,7 +59,10 @@ export class SimulatedRuntime implements Runtime {
     else simulation.record(actor, 'log', { message });
   }
 
-  /** The object for the store's code. It has only the methods of `Runtime`, so that the code cannot reach the simulation. */
+  /**
+   * The object for the store's code. It has only the methods of `Runtime`, so that the code cannot reach the
+   * simulation.
+   */
   facade(): Runtime {
     return Object.freeze<Runtime>({
       now: () => this.now(),

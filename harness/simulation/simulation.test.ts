@@ -24,26 +24,29 @@ test('an invariant is checked after every event, and the first violation ends th
   expect(counted).toBe(3);
 });
 
-test('a run without further events is stuck; the message names what waits and the last events of the store', async () => {
-  const { failure } = await runStores(async (context) => {
-    const store = context.store(async ({ runtime }) => ({
-      answer: () => {
-        runtime.log('I will think about it');
-        return new Promise<never>(() => undefined);
-      },
-    }));
-    await store.start();
-    await context.client().call(store, 'get x', 'answer', undefined);
-  });
-  expect(failure?.verdict).toBe('stuck');
-  expect(failure?.message.split('\n')).toEqual([
-    'No event is left.',
-    '  still waiting: client 1: get x on store 1',
-    expect.stringMatching(
-      /^ {2}store 1 last did: start incarnation=1 at 0 ms; got #1 from client 1 at [\d.]+ ms; log message=I will think about it at [\d.]+ ms$/,
-    ),
-  ]);
-});
+test(
+  'a run without further events is stuck; the message names what waits and the last events ' + 'of the store',
+  async () => {
+    const { failure } = await runStores(async (context) => {
+      const store = context.store(async ({ runtime }) => ({
+        answer: () => {
+          runtime.log('I will think about it');
+          return new Promise<never>(() => undefined);
+        },
+      }));
+      await store.start();
+      await context.client().call(store, 'get x', 'answer', undefined);
+    });
+    expect(failure?.verdict).toBe('stuck');
+    expect(failure?.message.split('\n')).toEqual([
+      'No event is left.',
+      '  still waiting: client 1: get x on store 1',
+      expect.stringMatching(
+        /^ {2}store 1 last did: start incarnation=1 at 0 ms; got #1 from client 1 at [\d.]+ ms; log message=I will think about it at [\d.]+ ms$/,
+      ),
+    ]);
+  },
+);
 
 test('an exception in a timer, in a message handler or in a request ends the run as a crash', async () => {
   const oops = (): never => {
@@ -69,11 +72,26 @@ test('an exception in a timer, in a message handler or in a request ends the run
     }),
   ];
   for (const { failure } of failures)
-    expect(failure).toMatchObject({ verdict: 'crash', property: 'exception', message: expect.stringContaining('oops') });
+    expect(failure).toMatchObject({
+      verdict: 'crash',
+      property: 'exception',
+      message: expect.stringContaining('oops'),
+    });
 });
 
-/** Each store sends messages to all others when it starts, and answers each message. @returns the failure, and the number of events */
-function exchange({ stores, answers, first }: { stores: number; answers: number; first: number }): ReturnType<typeof runStores> {
+/**
+ * Each store sends messages to all others when it starts, and answers each message.
+ * @returns the failure, and the number of events
+ */
+function exchange({
+  stores,
+  answers,
+  first,
+}: {
+  stores: number;
+  answers: number;
+  first: number;
+}): ReturnType<typeof runStores> {
   const times = (count: number, act: () => void): void => Array.from({ length: count }).forEach(act);
   return runStores(async (context) => {
     const ids = Array.from({ length: stores }, (_, i) => i + 1);
@@ -81,7 +99,9 @@ function exchange({ stores, answers, first }: { stores: number; answers: number;
       context.store(async ({ messages, runtime }) => {
         messages.onMessage((from) => times(answers, () => messages.send(from, 'answer', {})));
         const others = ids.filter((other) => other !== id);
-        void runtime.sleep(10).then(() => others.forEach((to) => times(first, () => messages.send(to, 'question', {}))));
+        void runtime
+          .sleep(10)
+          .then(() => others.forEach((to) => times(first, () => messages.send(to, 'question', {}))));
       }),
     );
     for (const node of nodes) await node.start();
@@ -96,7 +116,9 @@ test.each([
   const run = await exchange(size);
   const [first, second] = run.failure!.message.split('\n');
   expect(first).toMatch(/^No end after \d+ events\. Messages cause new messages without end\.$/);
-  expect(second).toMatch(/^ {2}in the last [\d.]+ ms of virtual time: \d+ answer from store \d+, \d+ (answer|question) from store \d+/);
+  expect(second).toMatch(
+    /^ {2}in the last [\d.]+ ms of virtual time: \d+ answer from store \d+, \d+ (answer|question) from store \d+/,
+  );
   expect(run.events).toBeLessThanOrEqual(events);
 });
 
@@ -107,5 +129,8 @@ test('a store that sends messages in a loop without a pause is stopped', async (
     });
     await store.start();
   });
-  expect(failure).toMatchObject({ verdict: 'stuck', message: expect.stringMatching(/^No end after \d+ events\. Messages cause /) });
+  expect(failure).toMatchObject({
+    verdict: 'stuck',
+    message: expect.stringMatching(/^No end after \d+ events\. Messages cause /),
+  });
 });

@@ -9,7 +9,12 @@ import { RunFailed, stuck } from '#harness/scenario/verdict';
 import { EarlyAnswers } from '#harness/simulation/early-answers';
 import { failureFrom } from '#harness/simulation/failure-from';
 import { RecentCalls } from '#harness/simulation/refused-calls';
-import { EventQueue, type EventSchedule, type EventSubject, type ScheduledEvent } from '#harness/simulation/event-queue';
+import {
+  EventQueue,
+  type EventSchedule,
+  type EventSubject,
+  type ScheduledEvent,
+} from '#harness/simulation/event-queue';
 
 export interface SimulationOptions {
   readonly choices: Choices;
@@ -25,8 +30,8 @@ export interface SimulationOptions {
   /** Called after each event, when all code that it woke waits again. True: the run ends here, without a verdict. */
   readonly afterEvent?: () => boolean;
   /**
-   * For a run that a person watches: called with the time of the next event, which runs when it returns `undefined`. While the promise that it
-   * returns is open, new events may be scheduled.
+   * For a run that a person watches: called with the time of the next event, which runs when it returns `undefined`.
+   * While the promise that it returns is open, new events may be scheduled.
    */
   readonly pace?: ((nextAt: number | undefined) => Promise<void> | undefined) | undefined;
 }
@@ -40,9 +45,9 @@ export const MICROSECONDS_PER_MILLISECOND = 1000;
 const MAX_WAITING_NAMED = 10;
 
 /**
- * One event loop and one virtual clock, without real waiting. The loop takes the earliest event, runs it, lets the code that it
- * woke run until it waits again, and continues. Everything that happens to stores, disks and clients is an event, so a run is
- * a function of the code and the choices.
+ * One event loop and one virtual clock, without real waiting. The loop takes the earliest event, runs it, lets the code
+ * that it woke run until it waits again, and continues. Everything that happens to stores, disks and clients is an
+ * event, so a run is a function of the code and the choices.
  */
 export class Simulation {
   readonly choices: Choices;
@@ -52,7 +57,10 @@ export class Simulation {
   readonly earlyAnswers: EarlyAnswers | undefined;
   /** Whether somebody chooses the next event, and needs to know what each of them is about. */
   readonly describesEvents: boolean;
-  /** Whether the trace names the lines of the solution. To see the stack costs more than an event, so only the steps that somebody looks at have them. */
+  /**
+   * Whether the trace names the lines of the solution. To see the stack costs more than an event, so only the steps
+   * that somebody looks at have them.
+   */
   namesLines = false;
   private readonly options: SimulationOptions;
   private readonly beats: Int32Array | undefined;
@@ -98,7 +106,12 @@ export class Simulation {
   }
 
   /** Adds an event to the trace. See `Trace.add`. */
-  record<Kind extends EventKind>(actor: string, kind: Kind, data: EventData[Kind], more?: () => Partial<EventData[Kind]>): void {
+  record<Kind extends EventKind>(
+    actor: string,
+    kind: Kind,
+    data: EventData[Kind],
+    more?: () => Partial<EventData[Kind]>,
+  ): void {
     this.trace.add(this.clock, actor, kind, data, more);
   }
 
@@ -123,8 +136,8 @@ export class Simulation {
   }
 
   /**
-   * Ends the run because the solution threw. A `RunFailed` of a scenario keeps its verdict. An error that was injected as a
-   * fault is passed to its handler; see `expectError`.
+   * Ends the run because the solution threw. A `RunFailed` of a scenario keeps its verdict. An error that was injected
+   * as a fault is passed to its handler; see `expectError`.
    */
   failWith(error: unknown): void {
     const handle = this.expected.get(error);
@@ -224,14 +237,19 @@ export class Simulation {
   /** Messages cause new messages, and the run would not end. */
   flood(): RunFailed {
     return stuck(
-      `No end after ${this.taken} events. ${FLOOD_SENTENCE}${describeLastMessages(this.trace.events())}${this.describeWaiting()}`,
+      `No end after ${this.taken} events. ` +
+        `${FLOOD_SENTENCE}${describeLastMessages(this.trace.events())}${this.describeWaiting()}`,
     );
   }
 
   private describeWaiting(): string {
     const waiting = [...this.waiting].map((describe) => `\n  still waiting: ${describe()}`);
     const more = waiting.length > MAX_WAITING_NAMED ? [`\n  and ${waiting.length - MAX_WAITING_NAMED} more`] : [];
-    return [...waiting.slice(0, MAX_WAITING_NAMED), ...more, ...this.trace.actors().map((actor) => this.lastOf(actor))].join('');
+    return [
+      ...waiting.slice(0, MAX_WAITING_NAMED),
+      ...more,
+      ...this.trace.actors().map((actor) => this.lastOf(actor)),
+    ].join('');
   }
 
   private lastOf(actor: string): string {

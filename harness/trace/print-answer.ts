@@ -5,7 +5,8 @@ import type { KeyError } from '#kit/wire/kvrpc';
 const MAX_LENGTH = 80;
 
 /**
- * An answer as one short line for people: bytes as text, of a message only the fields that say something; `null` is what was not found.
+ * An answer as one short line for people: bytes as text, of a message only the fields that say something; `null` is
+ * what was not found.
  * @param maxLength in characters
  */
 export function printAnswer(answer: unknown, maxLength = MAX_LENGTH): string {
@@ -20,7 +21,9 @@ function print(value: unknown): string {
   return value === undefined || value === null ? '' : String(value);
 }
 
-/** The error of a transaction; `undefined` for another message. A solution may have made it, so it may lack anything. */
+/**
+ * The error of a transaction; `undefined` for another message. A solution may have made it, so it may lack anything.
+ */
 function printKeyError(value: object): string | undefined {
   if (!('abort' in value || 'locked' in value || 'conflict' in value)) return undefined;
   try {

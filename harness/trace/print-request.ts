@@ -18,7 +18,9 @@ export function printRequest({ name, method, request }: Call): string {
   return isDescribed(method) ? (tryTo(() => describeRequest(method, request as never)) ?? name) : name;
 }
 
-/** A request without its details, to name it beside its response: `prewrite of transaction 1267.0`, `get "a" at 1267.0`. */
+/**
+ * A request without its details, to name it beside its response: `prewrite of transaction 1267.0`, `get "a" at 1267.0`.
+ */
 export function nameRequest(call: Call): string {
   return isDescribed(call.method) ? /^(?:[^",:]|"[^"]*")*/.exec(printRequest(call))![0] : call.name;
 }

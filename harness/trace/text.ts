@@ -15,7 +15,10 @@ export function tellBriefly(event: TraceEvent): string {
 function tellWhat({ kind, data }: TraceEvent): string {
   const { digest: _, ...rest } = data;
   if (kind === 'send')
-    return `sent ${rest['type']} #${rest['message']}${rest['with'] === undefined ? '' : ` with #${rest['with']}`} to ${rest['to']}`;
+    return (
+      `sent ${rest['type']} #${rest['message']}${rest['with'] === undefined ? '' : ` with #${rest['with']}`} to ` +
+      `${rest['to']}`
+    );
   if (kind === 'receive') return `got #${rest['message']} from ${rest['from']}`;
   if (kind === 'drop') return `lost #${rest['message']} (${rest['why']})`;
   return `${kind}${printData(rest)}`;

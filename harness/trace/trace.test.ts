@@ -36,7 +36,9 @@ test('fields for people only are not part of the hash, and are made only if even
     throw new Error('nobody reads this');
   });
   expect(kept.digest()).toBe(bare.digest());
-  expect(kept.events()).toEqual([{ at: 1, actor: 'store 1', kind: 'write', data: { number: 1, sync: true, operations: 'put x=1' } }]);
+  expect(kept.events()).toEqual([
+    { at: 1, actor: 'store 1', kind: 'write', data: { number: 1, sync: true, operations: 'put x=1' } },
+  ]);
 });
 
 test('the order of runs is part of their combined hash', () => {
@@ -44,7 +46,12 @@ test('the order of runs is part of their combined hash', () => {
 });
 
 test('an event is printed on one line', () => {
-  const event: TraceEvent = { at: 1500, actor: 'store 1', kind: 'get', data: { key: Uint8Array.of(0x61), found: true } };
+  const event: TraceEvent = {
+    at: 1500,
+    actor: 'store 1',
+    kind: 'get',
+    data: { key: Uint8Array.of(0x61), found: true },
+  };
   expect(printBriefly(event)).toBe('get key="a" found=true at 1.5 ms');
 });
 
@@ -63,12 +70,17 @@ test('an event for people contains no digest', () => {
   ]);
 });
 
-test.each([true, false])('the last events say whether a pre-vote response is a yes or a no, with keepEvents %s', (keepEvents) => {
-  const trace = new Trace({ keepEvents });
-  const summary = 'pre-vote response 1→2 term 3: no, the voter is in term 3';
-  trace.add(1500, 'store 1', 'send', { message: 7, to: 'store 2', type: 'pre-vote response' }, () => ({ summary }));
-  expect(trace.lastOf('store 1').map(tellBriefly)).toEqual(['sent pre-vote response #7 to store 2 (no, the voter is in term 3) at 1.5 ms']);
-});
+test.each([true, false])(
+  'the last events say whether a pre-vote response is a yes or a no, with keepEvents %s',
+  (keepEvents) => {
+    const trace = new Trace({ keepEvents });
+    const summary = 'pre-vote response 1→2 term 3: no, the voter is in term 3';
+    trace.add(1500, 'store 1', 'send', { message: 7, to: 'store 2', type: 'pre-vote response' }, () => ({ summary }));
+    expect(trace.lastOf('store 1').map(tellBriefly)).toEqual([
+      'sent pre-vote response #7 to store 2 (no, the voter is in term 3) at 1.5 ms',
+    ]);
+  },
+);
 
 test('the first difference is named, also if one trace is longer', () => {
   const one: TraceEvent[] = [{ at: 1, actor: 'store 1', kind: 'get', data: {} }];
@@ -90,7 +102,8 @@ test('a note is no part of the hash, and its data are made only if events are ke
 
 test('of a very long run, the middle is not kept, and the hash is the same', () => {
   const [all, none] = [new Trace({ keepEvents: true }), new Trace({ keepEvents: false })];
-  for (let i = 0; i < 1_000_000; i++) for (const trace of [all, none]) trace.add(i, 'store 1', 'written', { number: i });
+  for (let i = 0; i < 1_000_000; i++)
+    for (const trace of [all, none]) trace.add(i, 'store 1', 'written', { number: i });
   const events = all.events();
   expect(events.length).toBeLessThanOrEqual(300_001);
   const numbers = events.map(({ data }) => data['number']);

@@ -1,5 +1,12 @@
 import { RunningHash, hashText } from '#harness/trace/hash';
-import { type EventData, type EventKind, type NoteData, type NoteKind, SIMULATION_ACTOR, type TraceValue } from '#harness/trace/vocabulary';
+import {
+  type EventData,
+  type EventKind,
+  type NoteData,
+  type NoteKind,
+  SIMULATION_ACTOR,
+  type TraceValue,
+} from '#harness/trace/vocabulary';
 
 export type TraceData = Readonly<Record<string, TraceValue>>;
 
@@ -12,16 +19,21 @@ export interface TraceEvent {
   readonly data: TraceData;
 }
 
-/** How many of an actor's last events are remembered even if events are not kept. The message of a stuck run needs them. */
+/**
+ * How many of an actor's last events are remembered even if events are not kept. The message of a stuck run needs them.
+ */
 const REMEMBERED = 3;
 
-/** Of a longer run, the middle is not kept: its events would need gigabytes. The first ones show how the run began, and often how a flood of events did. */
+/**
+ * Of a longer run, the middle is not kept: its events would need gigabytes. The first ones show how the run began, and
+ * often how a flood of events did.
+ */
 const KEPT_MAX = 300_000;
 const FIRST_KEPT = 100_000;
 
 /**
- * The one stream of events of a run. Its hash distinguishes two runs. The events themselves are kept only on request, because
- * most runs pass.
+ * The one stream of events of a run. Its hash distinguishes two runs. The events themselves are kept only on request,
+ * because most runs pass.
  */
 export class Trace {
   private readonly hash = new RunningHash();
@@ -37,9 +49,16 @@ export class Trace {
 
   /**
    * @param data part of the hash, in the order of its fields
-   * @param more further fields, only for people: not part of the hash, and called only if events are kept, or for a response to a vote request
+   * @param more further fields, only for people: not part of the hash, and called only if events are kept, or for a
+   *   response to a vote request
    */
-  add<Kind extends EventKind>(at: number, actor: string, kind: Kind, data: EventData[Kind], more?: () => Partial<EventData[Kind]>): void {
+  add<Kind extends EventKind>(
+    at: number,
+    actor: string,
+    kind: Kind,
+    data: EventData[Kind],
+    more?: () => Partial<EventData[Kind]>,
+  ): void {
     this.hash.addInteger(at);
     this.hash.addInteger(this.nameHash(actor));
     this.hash.addInteger(this.nameHash(kind));
@@ -150,5 +169,10 @@ function countOmitted(events: readonly { readonly kind: string; readonly data: T
 
 /** The event that replaces others. */
 export function omission(events: readonly TraceEvent[], shown = 0): TraceEvent {
-  return { at: events.at(-1)!.at, actor: SIMULATION_ACTOR, kind: 'omitted', data: { events: countOmitted(events) - shown } };
+  return {
+    at: events.at(-1)!.at,
+    actor: SIMULATION_ACTOR,
+    kind: 'omitted',
+    data: { events: countOmitted(events) - shown },
+  };
 }

@@ -10,7 +10,10 @@ export interface Sent {
 /** The maximum number of senders and types that are named. */
 const NAMED_MAX = 6;
 
-/** Which messages were sent, the most frequent ones first: `2000 pre-vote from node 1, 1990 pre-vote response from node 2`. */
+/**
+ * Which messages were sent, the most frequent ones first: `2000 pre-vote from node 1, 1990 pre-vote response from node
+ * 2`.
+ */
 export function describeTraffic(messages: readonly Sent[]): string {
   const counts = new Map<string, number>();
   for (const { from, type } of messages) {

@@ -2,17 +2,18 @@
 export type TraceValue = string | number | boolean | Uint8Array | undefined;
 
 /**
- * The data of each kind of event. `Trace.add` accepts only these kinds and fields, and the reports read them. The order in
- * which a writer gives the fields is part of the trace's hash. Fields that a writer gives as `more` (only for people, not
- * hashed) are optional here.
+ * The data of each kind of event. `Trace.add` accepts only these kinds and fields, and the reports read them. The order
+ * in which a writer gives the fields is part of the trace's hash. Fields that a writer gives as `more` (only for
+ * people, not hashed) are optional here.
  *
- * An event about a message or an operation names it by its number. A message's number is unique in a run, an operation's
- * number is unique for its client.
+ * An event about a message or an operation names it by its number. A message's number is unique in a run, an
+ * operation's number is unique for its client.
  */
 export interface EventData {
   /**
-   * The actor sends a message. `summary` is one line for people: `entries 4..6 after 3@2, commit 3`. `digest` hashes the body. `with`: it
-   * shares the network message of this earlier message, so that both arrive or neither. `line`: of the solution, see `lineOfSolution`.
+   * The actor sends a message. `summary` is one line for people: `entries 4..6 after 3@2, commit 3`. `digest` hashes
+   * the body. `with`: it shares the network message of this earlier message, so that both arrive or neither. `line`: of
+   * the solution, see `lineOfSolution`.
    */
   send: { message: number; to: string; type: string; digest?: number; with?: number; summary?: string; line?: string };
   /** The message arrives at the actor. A duplicated message arrives more than once. */
@@ -34,7 +35,10 @@ export interface EventData {
   resume: Record<never, TraceValue>;
   /** All faults end. By the actor `world`. */
   heal: Record<never, TraceValue>;
-  /** A batch is passed to the disk. `written` says that it is complete. `digest` hashes the batch, `operations` describes it. */
+  /**
+   * A batch is passed to the disk. `written` says that it is complete. `digest` hashes the batch, `operations`
+   * describes it.
+   */
   write: { number: number; sync: boolean; digest?: number; operations?: string; line?: string };
   written: { number: number };
   /** `record` is the key with the value that was found, for people. */
@@ -58,29 +62,42 @@ export interface EventData {
 export type EventKind = keyof EventData;
 
 /**
- * Events only for people, added by `Trace.note`. They are not part of the hash and exist only if events are kept, so a writer may
- * add or change them freely.
+ * Events only for people, added by `Trace.note`. They are not part of the hash and exist only if events are kept, so a
+ * writer may add or change them freely.
  */
 export interface NoteData {
   /**
-   * A test makes the actor: a node, a fake peer, a store. Its messages call it `name`. A report shows only the subjects that did something
-   * after the last one was made: the parts of the test with the others have passed. `kind` is missing if the subject acts only when the test
-   * calls it; `store`: it runs by itself; `shared`: several subjects use it, so it is shown, but only from the first of them on.
+   * A test makes the actor: a node, a fake peer, a store. Its messages call it `name`. A report shows only the subjects
+   * that did something after the last one was made: the parts of the test with the others have passed. `kind` is
+   * missing if the subject acts only when the test calls it; `store`: it runs by itself; `shared`: several subjects use
+   * it, so it is shown, but only from the first of them on.
    */
   subject: { name: string; kind?: 'store' | 'shared' };
-  /** The actor sends a message that a check forbids, so the run ends before the message leaves. The fields are those of `send`. */
+  /**
+   * The actor sends a message that a check forbids, so the run ends before the message leaves. The fields are those of
+   * `send`.
+   */
   attempt: { to: string; type: string; summary: string; region?: number | undefined; line?: string };
   /** The test calls the solution: `propose "x"`. */
   call: { what: string };
   /** The call returns or throws: `returns 3@2`. */
   result: { what: string };
-  /** Internal state of the actor, after a change of any part of it. Fields that are missing have their last value; empty ones are not set. */
+  /**
+   * Internal state of the actor, after a change of any part of it. Fields that are missing have their last value; empty
+   * ones are not set.
+   */
   state: StoreStatus;
-  /** A store has written the record of a region. `what`: created, changed or removed. `state`: its keys, epoch and peers. */
+  /**
+   * A store has written the record of a region. `what`: created, changed or removed. `state`: its keys, epoch and
+   * peers.
+   */
   region: { region: number; what: string; state?: string };
   /** A reader of the engine is opened or closed. `by` is the function that did it. */
   reader: { reader: number; opened: boolean; by: string };
-  /** Of a run that is too long to be shown completely: so many events are left out here. By the actor `world`, only in reports. */
+  /**
+   * Of a run that is too long to be shown completely: so many events are left out here. By the actor `world`, only in
+   * reports.
+   */
   omitted: { events: number };
 }
 
@@ -93,8 +110,8 @@ export type RunEnd = { property: string; message?: string };
 export type CallEnd = 'answered' | 'refused' | 'unknown';
 
 /**
- * A store's public status. A store with peers of several regions records one event per peer, with the region's id. Every field
- * is optional. Other fields may be added; reports show them unchanged.
+ * A store's public status. A store with peers of several regions records one event per peer, with the region's id.
+ * Every field is optional. Other fields may be added; reports show them unchanged.
  */
 export interface StoreStatus {
   /** The peer's region; missing if there is only one Raft group. */
@@ -118,7 +135,10 @@ export const END_KINDS: ReadonlySet<string> = new Set<EventKind>(['violation', '
 /** The events of a store's disk. */
 export const DISK_KINDS: ReadonlySet<string> = new Set<EventKind>(['write', 'written', 'get', 'next']);
 
-/** The exchange that a message belongs to: its type without "request" or "response". `append response` belongs to `append`. */
+/**
+ * The exchange that a message belongs to: its type without "request" or "response". `append response` belongs to
+ * `append`.
+ */
 export function messageFamily(type: string): string {
   return type.replace(/ (request|response|reply|answer)$/, '');
 }

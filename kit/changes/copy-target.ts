@@ -1,10 +1,11 @@
 /** The cluster into which a feed is copied (part lab6c). */
 export interface CopyTarget {
   /**
-   * Runs `work` in a transaction, and commits it. After a conflict with another transaction, it runs `work` again. All writes are marked as copies.
+   * Runs `work` in a transaction, and commits it. After a conflict with another transaction, it runs `work` again. All
+   * writes are marked as copies.
    *
-   * It rejects if the commit has no answer: the transaction may have committed, or not. Then the copier starts again, from the position in the target. Let
-   * the error pass.
+   * It rejects if the commit has no answer: the transaction may have committed, or not. Then the copier starts again,
+   * from the position in the target. Let the error pass.
    */
   run(work: (transaction: CopyTransaction) => Promise<void>): Promise<void>;
 }

@@ -12,10 +12,11 @@ export interface RegionFeedHost {
   timestamp(): Promise<bigint>;
 
   /**
-   * Reads the region in the same way as `kvGet` does: the reader sees every write that was acknowledged before the call. The call waits for prewrites that
-   * are choosing a commit timestamp at the moment.
+   * Reads the region in the same way as `kvGet` does: the reader sees every write that was acknowledged before the
+   * call. The call waits for prewrites that are choosing a commit timestamp at the moment.
    *
-   * It rejects if this store does not lead the region, or if the region has changed. Then the feed is over: let the error pass.
+   * It rejects if this store does not lead the region, or if the region has changed. Then the feed is over: let the
+   * error pass.
    */
   read(): Promise<RegionRead>;
 }
@@ -24,8 +25,8 @@ export interface RegionRead {
   /** The data of the region, as far as the feed is about them. The feed closes it. */
   readonly reader: StorageReader;
   /**
-   * The batches that the region has applied since the previous call, in their order. The reader sees all of them, and it can already see the first of those
-   * that come with the next call. Empty in the first call.
+   * The batches that the region has applied since the previous call, in their order. The reader sees all of them, and
+   * it can already see the first of those that come with the next call. Empty in the first call.
    */
   readonly applied: readonly WriteBatch[];
 }

@@ -38,7 +38,10 @@ test('encoded bytes are ordered as the bytes are, whatever is appended', () => {
     fc.property(byteStrings, byteStrings, byteStrings, byteStrings, (left, right, afterLeft, afterRight) => {
       const order = compareBytes(left, right);
       fc.pre(order !== 0);
-      const encodedOrder = compareBytes(concatBytes(encodeBytes(left), afterLeft), concatBytes(encodeBytes(right), afterRight));
+      const encodedOrder = compareBytes(
+        concatBytes(encodeBytes(left), afterLeft),
+        concatBytes(encodeBytes(right), afterRight),
+      );
       expect(Math.sign(encodedOrder)).toBe(Math.sign(order));
     }),
     settings,

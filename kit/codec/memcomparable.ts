@@ -1,11 +1,11 @@
 import { TypeKVError } from '#kit/errors';
 
 /**
- * An encoding of byte strings that keeps their order even if something is appended, such as a timestamp. Without it, the key
- * `a` with a timestamp could come after the key `ab` with another. TiKV and MyRocks use the same form.
+ * An encoding of byte strings that keeps their order even if something is appended, such as a timestamp. Without it,
+ * the key `a` with a timestamp could come after the key `ab` with another. TiKV and MyRocks use the same form.
  *
- * Groups of 8 bytes, each followed by a marker: 0xff when more groups follow, else 0xff less the number of zero bytes that
- * pad the last group. A length that is a multiple of 8 ends with a group of padding only.
+ * Groups of 8 bytes, each followed by a marker: 0xff when more groups follow, else 0xff less the number of zero bytes
+ * that pad the last group. A length that is a multiple of 8 ends with a group of padding only.
  */
 export const GROUP_BYTES = 8;
 export const MARKER_MORE = 0xff;
@@ -52,7 +52,9 @@ export function encodedLength({ length }: Uint8Array): number {
   return (Math.floor(length / GROUP_BYTES) + 1) * (GROUP_BYTES + 1);
 }
 
-/** `decodeBytes` without the rest. A view of a short array is expensive: V8 must first move the array out of its heap. */
+/**
+ * `decodeBytes` without the rest. A view of a short array is expensive: V8 must first move the array out of its heap.
+ */
 export function decodeFirstBytes(encoded: Uint8Array): Uint8Array {
   const groups = countGroups(encoded);
   const padding = MARKER_MORE - encoded[groups * (GROUP_BYTES + 1) - 1]!;
@@ -68,8 +70,10 @@ export function decodeFirstBytes(encoded: Uint8Array): Uint8Array {
 function countGroups(encoded: Uint8Array): number {
   for (let groups = 1; ; groups++) {
     const marker = encoded[groups * (GROUP_BYTES + 1) - 1];
-    if (marker === undefined) throw malformed(`group ${groups} is incomplete, the input ends after ${encoded.length} bytes`);
-    if (marker < MARKER_MORE - GROUP_BYTES) throw malformed(`the marker of group ${groups} is 0x${marker.toString(16)}`);
+    if (marker === undefined)
+      throw malformed(`group ${groups} is incomplete, the input ends after ${encoded.length} bytes`);
+    if (marker < MARKER_MORE - GROUP_BYTES)
+      throw malformed(`the marker of group ${groups} is 0x${marker.toString(16)}`);
     if (marker !== MARKER_MORE) return groups;
   }
 }

@@ -1,6 +1,13 @@
 import fc from 'fast-check';
 import { compareBytes, concatBytes, toHex } from '#kit/bytes';
-import { decodeUint64, decodeUint64Descending, encodeIndex, encodeUint64, encodeUint64Descending, indexAt } from './uint64';
+import {
+  decodeUint64,
+  decodeUint64Descending,
+  encodeIndex,
+  encodeUint64,
+  encodeUint64Descending,
+  indexAt,
+} from './uint64';
 
 const numbers = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const settings = { seed: 64, numRuns: 500 };

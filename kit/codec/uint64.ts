@@ -1,6 +1,9 @@
 import { TypeKVError } from '#kit/errors';
 
-/** Encodes unsigned 64-bit integers as 8 bytes: in ascending order for ids and indexes in keys, in descending order for timestamps. */
+/**
+ * Encodes unsigned 64-bit integers as 8 bytes: in ascending order for ids and indexes in keys, in descending order for
+ * timestamps.
+ */
 export const UINT64_BYTES = 8;
 
 const MAX_UINT64 = 2n ** 64n - 1n;
@@ -40,7 +43,8 @@ export function encodeIndex(value: number): Uint8Array {
 
 /** Writes the 8 bytes of `encodeIndex` into `bytes`, from `at` on: a key of several parts needs one allocation. */
 export function putIndex(bytes: Uint8Array, at: number, value: number): void {
-  if (!Number.isSafeInteger(value) || value < 0) throw new TypeKVError('InvalidArgument', `${value} is not an integer from 0 to 2^53 - 1`);
+  if (!Number.isSafeInteger(value) || value < 0)
+    throw new TypeKVError('InvalidArgument', `${value} is not an integer from 0 to 2^53 - 1`);
   putUint32(bytes, at, Math.floor(value / UINT32_VALUES));
   putUint32(bytes, at + 4, value % UINT32_VALUES);
 }

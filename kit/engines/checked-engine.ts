@@ -51,7 +51,10 @@ export class CheckedEngine implements Engine {
   /** The numbers of open snapshots and iterators, for tests that look for leaks. */
   openHandles(): { readonly snapshots: number; readonly iterators: number } {
     const snapshots = [...this.#snapshots];
-    return { snapshots: snapshots.length, iterators: snapshots.reduce((sum, snapshot) => sum + snapshot.openIterators, 0) };
+    return {
+      snapshots: snapshots.length,
+      iterators: snapshots.reduce((sum, snapshot) => sum + snapshot.openIterators, 0),
+    };
   }
 
   async #openBackend(): Promise<void> {

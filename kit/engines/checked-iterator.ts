@@ -20,7 +20,8 @@ export class CheckedIterator implements EngineIterator {
 
   async next(): Promise<KeyValue | undefined> {
     this.#requireOpen();
-    if (this.#busy) throw new TypeKVError('InvalidArgument', 'next() was called before the previous call completed: await each call');
+    if (this.#busy)
+      throw new TypeKVError('InvalidArgument', 'next() was called before the previous call completed: await each call');
     this.#busy = true;
     try {
       const entry = await this.#cursor.next();

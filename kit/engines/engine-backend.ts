@@ -1,8 +1,8 @@
 import type { IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
 
 /**
- * The part of an engine that `CheckedEngine` does not implement. `CheckedEngine` checks that the engine and its readers are open,
- * waits for writes in flight, and closes open readers. It calls the backend only between `open` and `close`.
+ * The part of an engine that `CheckedEngine` does not implement. `CheckedEngine` checks that the engine and its readers
+ * are open, waits for writes in flight, and closes open readers. It calls the backend only between `open` and `close`.
  *
  * Results can be values or promises. Column families are not checked by the caller.
  */
@@ -42,7 +42,10 @@ export interface BackendCursor {
 export type MaybePromise<T> = T | Promise<T>;
 
 /** Calls `act` with the value: at once, if it is there. */
-export function withValue<T, Result>(value: MaybePromise<T>, act: (value: T) => MaybePromise<Result>): MaybePromise<Result> {
+export function withValue<T, Result>(
+  value: MaybePromise<T>,
+  act: (value: T) => MaybePromise<Result>,
+): MaybePromise<Result> {
   return value instanceof Promise ? value.then(act) : act(value);
 }
 

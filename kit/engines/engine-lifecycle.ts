@@ -7,7 +7,10 @@ export class EngineLifecycle {
   /** @throws TypeKVError `InvalidArgument`, unless the engine is new or failed to open before */
   beginOpening(): void {
     if (this.#phase !== 'new')
-      throw new TypeKVError('InvalidArgument', `open() was called, but the engine is ${this.#phase}: create a new engine`);
+      throw new TypeKVError(
+        'InvalidArgument',
+        `open() was called, but the engine is ${this.#phase}: create a new engine`,
+      );
     this.#phase = 'opening';
   }
 

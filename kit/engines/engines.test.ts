@@ -33,7 +33,10 @@ describe.each([{ writesBehind: false }, { writesBehind: true }])('%j', ({ writes
     reopen: async (engine) => levelEngine(directories.get(engine)!),
     openHandles: (engine) => engine.openHandles(),
 
-    /** Copies the files as they are now, which is their state after the process is killed. A power failure cannot be simulated here. */
+    /**
+     * Copies the files as they are now, which is their state after the process is killed. A power failure cannot be
+     * simulated here.
+     */
     async crash(engine) {
       const copy = join(root, String(databases++));
       // First the number of the last synced write: the log may grow while it is copied.

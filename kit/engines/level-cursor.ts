@@ -9,8 +9,8 @@ import { levelError } from './level-error';
 type LevelIterator = Iterator<ClassicLevel<Uint8Array, Uint8Array>, Uint8Array, Uint8Array>;
 
 /**
- * Entries per fetch. A round trip to LevelDB's threads costs as much as reading dozens of entries, and on a busy machine much more. But many requests need only
- * the first entry. So each fetch is larger than the one before.
+ * Entries per fetch. A round trip to LevelDB's threads costs as much as reading dozens of entries, and on a busy
+ * machine much more. But many requests need only the first entry. So each fetch is larger than the one before.
  */
 const FIRST_FETCH = 8;
 const LARGEST_FETCH = 1_000;

@@ -29,7 +29,8 @@ async function opened(): Promise<LevelEngine> {
   return engine;
 }
 
-const diskError = (message: string) => expect.objectContaining({ code: 'DiskError', message: expect.stringContaining(message) });
+const diskError = (message: string) =>
+  expect.objectContaining({ code: 'DiskError', message: expect.stringContaining(message) });
 
 test('a directory is created where it is missing, with the folders above it', async () => {
   const engine = new LevelEngine({ directory: join(directory, 'a', 'b') });
@@ -41,19 +42,25 @@ test('a directory is created where it is missing, with the folders above it', as
 test('a directory that cannot be created is a DiskError that names it', async () => {
   await writeFile(join(directory, 'file'), '');
   const inFile = join(directory, 'file', 'database');
-  await expect(new LevelEngine({ directory: inFile }).open()).rejects.toEqual(diskError(`cannot open the database in ${inFile}: E`));
+  await expect(new LevelEngine({ directory: inFile }).open()).rejects.toEqual(
+    diskError(`cannot open the database in ${inFile}: E`),
+  );
 });
 
-test('a directory that another engine has open is a DiskError that says so, and can be opened when that one is closed', async () => {
-  const first = await opened();
-  await first.write([put('a', '1')], NO_SYNC);
-  const second = new LevelEngine({ directory });
-  await expect(second.open()).rejects.toEqual(diskError('has it open'));
-  await first.close();
-  await second.open();
-  expect(await contents(second)).toEqual(['"a"="1"']);
-  await second.close();
-});
+test(
+  'a directory that another engine has open is a DiskError that says so, and can be opened when that ' +
+    'one is closed',
+  async () => {
+    const first = await opened();
+    await first.write([put('a', '1')], NO_SYNC);
+    const second = new LevelEngine({ directory });
+    await expect(second.open()).rejects.toEqual(diskError('has it open'));
+    await first.close();
+    await second.open();
+    expect(await contents(second)).toEqual(['"a"="1"']);
+    await second.close();
+  },
+);
 
 test('a directory that another process has open is a DiskError that says so', async () => {
   const holder = await holdOpen();
@@ -117,11 +124,16 @@ test('errors of LevelDB are DiskErrors, with its message', async () => {
 });
 
 test('LevelDB hears at once of each closed snapshot, so that it can drop old data', async () => {
-  const [snapshots, iterators] = [jest.spyOn(ClassicLevel.prototype, 'snapshot'), jest.spyOn(ClassicLevel.prototype, 'iterator')];
+  const [snapshots, iterators] = [
+    jest.spyOn(ClassicLevel.prototype, 'snapshot'),
+    jest.spyOn(ClassicLevel.prototype, 'iterator'),
+  ];
   const engine = await opened();
   const snapshot = engine.snapshot();
   const iterator = snapshot.iterator('default');
-  const closes = [snapshots, iterators].map((calls) => jest.spyOn(calls.mock.results[0]!.value as { close(): Promise<void> }, 'close'));
+  const closes = [snapshots, iterators].map((calls) =>
+    jest.spyOn(calls.mock.results[0]!.value as { close(): Promise<void> }, 'close'),
+  );
   iterator.close();
   expect(closes.map((close) => close.mock.calls.length)).toEqual([0, 1]);
   snapshot.close();
@@ -157,29 +169,44 @@ test('closing waits for a fetch that is in flight', async () => {
   const entries = snapshots.map((snapshot) => snapshot.iterator('default').next());
   const settled = Promise.allSettled(entries);
   await engine.close();
-  expect((await settled).map((result) => result.status === 'rejected' && result.reason.code)).toEqual(Array(10).fill('Stopped'));
+  expect((await settled).map((result) => result.status === 'rejected' && result.reason.code)).toEqual(
+    Array(10).fill('Stopped'),
+  );
   await (await opened()).close();
 });
 
-test('after a failed write, all later writes are refused until the database is opened again, and none that was acknowledged is lost', async () => {
-  const engine = await opened();
-  await engine.write([put('a', '1')], SYNC);
-  const write = jest.spyOn(await batchPrototype(), 'write').mockRejectedValueOnce(new Error('No space left on device'));
-  // The second one waits for the first one, so LevelDB has not seen it when that fails.
-  const results = await Promise.allSettled([engine.write([put('b', '1')], SYNC), engine.write([put('c', '1')], SYNC)]);
-  const refused = diskError(
-    'no write is accepted since one has failed (cannot write: No space left on device): correct the cause, then restart',
-  );
-  expect(results.map((result) => result.status === 'rejected' && result.reason)).toEqual([diskError('No space left'), refused]);
-  await expect(engine.write([put('d', '1')], NO_SYNC)).rejects.toEqual(refused);
-  expect(write).toHaveBeenCalledTimes(1);
-  expect(await contents(engine)).toEqual(['"a"="1"']);
-  await engine.close();
-  const again = await opened();
-  await again.write([put('e', '1')], SYNC);
-  expect(await contents(again)).toEqual(['"a"="1"', '"e"="1"']);
-  await again.close();
-});
+test(
+  'after a failed write, all later writes are refused until the database is opened again, and none that was ' +
+    'acknowledged is lost',
+  async () => {
+    const engine = await opened();
+    await engine.write([put('a', '1')], SYNC);
+    const write = jest
+      .spyOn(await batchPrototype(), 'write')
+      .mockRejectedValueOnce(new Error('No space left on device'));
+    // The second one waits for the first one, so LevelDB has not seen it when that fails.
+    const results = await Promise.allSettled([
+      engine.write([put('b', '1')], SYNC),
+      engine.write([put('c', '1')], SYNC),
+    ]);
+    const refused = diskError(
+      'no write is accepted since one has failed (cannot write: No space left on device): ' +
+        'correct the cause, then restart',
+    );
+    expect(results.map((result) => result.status === 'rejected' && result.reason)).toEqual([
+      diskError('No space left'),
+      refused,
+    ]);
+    await expect(engine.write([put('d', '1')], NO_SYNC)).rejects.toEqual(refused);
+    expect(write).toHaveBeenCalledTimes(1);
+    expect(await contents(engine)).toEqual(['"a"="1"']);
+    await engine.close();
+    const again = await opened();
+    await again.write([put('e', '1')], SYNC);
+    expect(await contents(again)).toEqual(['"a"="1"', '"e"="1"']);
+    await again.close();
+  },
+);
 
 test('writes that arrive while another one is synced are written together', async () => {
   const engine = await opened();
@@ -191,18 +218,22 @@ test('writes that arrive while another one is synced are written together', asyn
   await engine.close();
 });
 
-test('readers that are opened between two writes share a snapshot of LevelDB, and closing one of them closes no other', async () => {
-  const engine = await opened();
-  const snapshot = jest.spyOn(ClassicLevel.prototype, 'snapshot');
-  await engine.write([put('a', '1')], SYNC);
-  const [one, two] = [engine.snapshot(), engine.snapshot()];
-  one.close();
-  await engine.write([put('a', '2')], SYNC);
-  const later = engine.snapshot();
-  expect(await Promise.all([scan(two), scan(later)])).toEqual([['"a"="1"'], ['"a"="2"']]);
-  expect(snapshot).toHaveBeenCalledTimes(2);
-  await engine.close();
-});
+test(
+  'readers that are opened between two writes share a snapshot of LevelDB, and closing one of them ' +
+    'closes no other',
+  async () => {
+    const engine = await opened();
+    const snapshot = jest.spyOn(ClassicLevel.prototype, 'snapshot');
+    await engine.write([put('a', '1')], SYNC);
+    const [one, two] = [engine.snapshot(), engine.snapshot()];
+    one.close();
+    await engine.write([put('a', '2')], SYNC);
+    const later = engine.snapshot();
+    expect(await Promise.all([scan(two), scan(later)])).toEqual([['"a"="1"'], ['"a"="2"']]);
+    expect(snapshot).toHaveBeenCalledTimes(2);
+    await engine.close();
+  },
+);
 
 describe('an engine that writes behind', () => {
   const behind = async (): Promise<LevelEngine> => {
@@ -211,24 +242,30 @@ describe('an engine that writes behind', () => {
     return engine;
   };
 
-  test('completes a write without a sync before LevelDB has it, but only one at a time; a snapshot sees it, and no later one', async () => {
-    const engine = await behind();
-    const order: string[] = [];
-    const write = jest.spyOn(await batchPrototype(), 'write').mockImplementationOnce(async function (this: { write(): Promise<void> }) {
-      await new Promise((resolve) => setTimeout(resolve, 20));
-      order.push('LevelDB has it');
-      return this.write();
-    });
-    await engine.write([put('a', '1')], NO_SYNC);
-    order.push('completed');
-    const snapshot = engine.snapshot();
-    await engine.write([put('a', '2')], NO_SYNC);
-    order.push('the second one completed');
-    expect(order).toEqual(['completed', 'LevelDB has it', 'the second one completed']);
-    expect(await scan(snapshot)).toEqual(['"a"="1"']);
-    expect(write).toHaveBeenCalledTimes(3);
-    await engine.close();
-  });
+  test(
+    'completes a write without a sync before LevelDB has it, but only one at a time; ' +
+      'a snapshot sees it, and no later one',
+    async () => {
+      const engine = await behind();
+      const order: string[] = [];
+      const write = jest.spyOn(await batchPrototype(), 'write').mockImplementationOnce(async function (this: {
+        write(): Promise<void>;
+      }) {
+        await new Promise((resolve) => setTimeout(resolve, 20));
+        order.push('LevelDB has it');
+        return this.write();
+      });
+      await engine.write([put('a', '1')], NO_SYNC);
+      order.push('completed');
+      const snapshot = engine.snapshot();
+      await engine.write([put('a', '2')], NO_SYNC);
+      order.push('the second one completed');
+      expect(order).toEqual(['completed', 'LevelDB has it', 'the second one completed']);
+      expect(await scan(snapshot)).toEqual(['"a"="1"']);
+      expect(write).toHaveBeenCalledTimes(3);
+      await engine.close();
+    },
+  );
 
   test('refuses all reads and writes when a write that had completed is lost', async () => {
     const engine = await behind();
@@ -292,7 +329,9 @@ test.each(['TypeKV data format 1\n', undefined])(
 
 async function filesIn(folder: string): Promise<[name: string, content: string][]> {
   const names = (await readdir(folder)).sort();
-  return Promise.all(names.map(async (name): Promise<[string, string]> => [name, await readFile(join(folder, name), 'latin1')]));
+  return Promise.all(
+    names.map(async (name): Promise<[string, string]> => [name, await readFile(join(folder, name), 'latin1')]),
+  );
 }
 
 test('damaged data are refused, and the message names the directory and the file', async () => {
@@ -303,6 +342,8 @@ test('damaged data are refused, and the message names the directory and the file
   const bytes = await readFile(join(directory, log));
   bytes[20]! ^= 1;
   await writeFile(join(directory, log), bytes);
-  const message = `cannot open the database in ${directory}: ${log} is damaged: at byte 0, the checksum of a record does not match`;
+  const message =
+    `cannot open the database in ${directory}: ${log} is damaged: ` +
+    'at byte 0, the checksum of a record does not match';
   await expect(new LevelEngine({ directory }).open()).rejects.toEqual(diskError(message));
 });

@@ -23,19 +23,21 @@ export interface LevelEngineOptions {
   /** Called before each such write. There is one at a time. */
   readonly syncs?: () => void;
   /**
-   * Whether a write without a sync completes before LevelDB has it. Readers see it all the same. It is lost if the process is killed in the next few
-   * milliseconds; without this option, only if the machine fails. Default false.
+   * Whether a write without a sync completes before LevelDB has it. Readers see it all the same. It is lost if the
+   * process is killed in the next few milliseconds; without this option, only if the machine fails. Default false.
    */
   readonly writesBehind?: boolean;
 }
 
 /**
- * An engine on disk, with LevelDB. `open` fails with `DiskError` if the directory cannot be used, and may be called again. It checks all files,
- * and fails if one of them is damaged: the message names the file. After a failed write, every later write is refused.
+ * An engine on disk, with LevelDB. `open` fails with `DiskError` if the directory cannot be used, and may be called
+ * again. It checks all files, and fails if one of them is damaged: the message names the file. After a failed write,
+ * every later write is refused.
  *
- * A limitation of LevelDB 1.20: it does not sync a log file when it starts the next one (after 4 MB of writes). If the *machine*
- * loses power, a batch written without `sync` can be lost although a later batch was synced: if a new log file was started
- * between them and was not compacted yet. A crash of the process alone loses nothing, unless the engine writes behind.
+ * A limitation of LevelDB 1.20: it does not sync a log file when it starts the next one (after 4 MB of writes). If the
+ * *machine* loses power, a batch written without `sync` can be lost although a later batch was synced: if a new log
+ * file was started between them and was not compacted yet. A crash of the process alone loses nothing, unless the
+ * engine writes behind.
  */
 export class LevelEngine extends CheckedEngine {
   constructor(options: LevelEngineOptions) {
@@ -112,7 +114,8 @@ async function lastWriteIn(directory: string): Promise<number> {
   try {
     return await checkFiles(directory, readSynced(directory));
   } catch (error) {
-    // While another process writes, the files do not fit together. With these options, LevelDB reports that and changes nothing.
+    // While another process writes, the files do not fit together. With these options, LevelDB reports that and changes
+    // nothing.
     const probe = new ClassicLevel(directory, { errorIfExists: true, createIfMissing: false });
     const refusal: unknown = await probe.open().catch((reason: unknown) => reason);
     throw isLocked(refusal) ? refusal : error;

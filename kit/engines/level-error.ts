@@ -17,7 +17,9 @@ interface LevelError {
 }
 
 function reason(error: LevelError): string {
-  return isLocked(error) ? 'another process or engine has it open; stop that one first' : (error.cause ?? error).message;
+  return isLocked(error)
+    ? 'another process or engine has it open; stop that one first'
+    : (error.cause ?? error).message;
 }
 
 /** Whether LevelDB refused to open a database because it is open already. */

@@ -30,7 +30,8 @@ export class LevelView implements BackendView {
     this.requireIntact();
     const whole = encodeColumnFamilyKey(cf, key);
     return withValue(this.snapshot, ({ snapshot }) => {
-      if (this.isClosed) throw new TypeKVError('ReaderClosed', 'the snapshot was closed before it was read: open a new one');
+      if (this.isClosed)
+        throw new TypeKVError('ReaderClosed', 'the snapshot was closed before it was read: open a new one');
       return getSync(this.database, whole, snapshot);
     });
   }
@@ -38,7 +39,9 @@ export class LevelView implements BackendView {
   cursor(cf: string, range: IteratorRange): BackendCursor {
     const bounds = levelRange(cf, range);
     return new LevelCursor(
-      withValue(this.snapshot, ({ snapshot }) => this.database.iterator({ ...bounds, snapshot, highWaterMarkBytes: FETCH_BYTES })),
+      withValue(this.snapshot, ({ snapshot }) =>
+        this.database.iterator({ ...bounds, snapshot, highWaterMarkBytes: FETCH_BYTES }),
+      ),
       this.requireIntact,
       range.expected,
     );

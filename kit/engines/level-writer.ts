@@ -31,14 +31,17 @@ interface Group {
 /** Beyond this size, more batches in a group save nothing. */
 const GROUP_BYTES_MAX = 1024 * 1024;
 
-/** The key that an empty batch deletes, because LevelDB does not sync an empty batch. No column family has this prefix. */
+/**
+ * The key that an empty batch deletes, because LevelDB does not sync an empty batch. No column family has this prefix.
+ */
 const NOTHING = Uint8Array.of(0);
 
 /**
- * Writes batches to LevelDB, one after the other. Batches that arrive while another one is written form a group, and share one sync.
+ * Writes batches to LevelDB, one after the other. Batches that arrive while another one is written form a group, and
+ * share one sync.
  *
- * After a failed write, every later write is refused. LevelDB would accept it, but the end of its log is broken then: the next start would not
- * find anything that was written behind it.
+ * After a failed write, every later write is refused. LevelDB would accept it, but the end of its log is broken then:
+ * the next start would not find anything that was written behind it.
  */
 export class LevelWriter {
   private readonly groups: Group[] = [];
@@ -63,8 +66,8 @@ export class LevelWriter {
   }
 
   /**
-   * Writes a batch without a sync, and completes before it is written: the round trip to LevelDB's threads takes longer than the write. A second such batch
-   * waits for the first one. @throws TypeKVError `UnknownColumnFamily`, `DiskError`
+   * Writes a batch without a sync, and completes before it is written: the round trip to LevelDB's threads takes longer
+   * than the write. A second such batch waits for the first one. @throws TypeKVError `UnknownColumnFamily`, `DiskError`
    */
   async writeBehind(batch: WriteBatch): Promise<void> {
     const group = this.add(batch, false);
@@ -76,7 +79,8 @@ export class LevelWriter {
   }
 
   /**
-   * A snapshot with all batches that have completed, and no later ones. The caller closes it. It is a promise while LevelDB does not have all of them yet.
+   * A snapshot with all batches that have completed, and no later ones. The caller closes it. It is a promise while
+   * LevelDB does not have all of them yet.
    * @throws TypeKVError `DiskError`, or rejects with it, if one of the batches is lost
    */
   snapshot(): MaybePromise<OpenSnapshot> {
@@ -122,7 +126,9 @@ export class LevelWriter {
       return last;
     }
     let end: Group['end'] = () => undefined;
-    const written = new Promise<void>((resolve, reject) => (end = (error) => (error === undefined ? resolve() : reject(error))));
+    const written = new Promise<void>(
+      (resolve, reject) => (end = (error) => (error === undefined ? resolve() : reject(error))),
+    );
     const group: Group = { batch: this.database.batch(), sync, bytes: 0, written, end, followers: [] };
     this.groups.push(group);
     return group;
@@ -166,7 +172,10 @@ export class LevelWriter {
   }
 }
 
-/** The key of an operation as LevelDB stores it. @throws TypeKVError `UnknownColumnFamily`; `InvalidArgument` if the value is not bytes */
+/**
+ * The key of an operation as LevelDB stores it.
+ * @throws TypeKVError `UnknownColumnFamily`; `InvalidArgument` if the value is not bytes
+ */
 function checkedKey(operation: WriteOperation): Uint8Array {
   if (operation.type === 'put' && !ArrayBuffer.isView(operation.value))
     throw new TypeKVError('InvalidArgument', 'a value must be a Uint8Array');

@@ -16,7 +16,9 @@ test('every call of the memory engine completes within microtasks', async () => 
   let done = false;
   const calls = async () => {
     await engine.open();
-    await engine.write([{ type: 'put', cf: 'default', key: new Uint8Array(1), value: new Uint8Array(1) }], { sync: true });
+    await engine.write([{ type: 'put', cf: 'default', key: new Uint8Array(1), value: new Uint8Array(1) }], {
+      sync: true,
+    });
     const snapshot = engine.snapshot();
     await snapshot.get('default', new Uint8Array(1));
     const iterator = snapshot.iterator('default');

@@ -5,14 +5,20 @@ import type { KeyRange, WriteBatch, WriteOperation } from '#kit/engine';
 
 import { MemTree } from './mem-tree';
 
-const put = (cf: string, key: string, value: string): WriteOperation => ({ type: 'put', cf, key: bytesOf(key), value: bytesOf(value) });
+const put = (cf: string, key: string, value: string): WriteOperation => ({
+  type: 'put',
+  cf,
+  key: bytesOf(key),
+  value: bytesOf(value),
+});
 const remove = (cf: string, key: string): WriteOperation => ({ type: 'delete', cf, key: bytesOf(key) });
 
 /** `key=value` of all entries, for comparing. */
 function entries(tree: MemTree, cf: string, range?: KeyRange): string[] {
   const cursor = tree.cursor(cf, range);
   const found = [];
-  for (let entry = cursor.next(); entry; entry = cursor.next()) found.push(`${printBytes(entry.key)}=${printBytes(entry.value)}`);
+  for (let entry = cursor.next(); entry; entry = cursor.next())
+    found.push(`${printBytes(entry.key)}=${printBytes(entry.value)}`);
   return found;
 }
 
@@ -53,13 +59,20 @@ test('a cursor at its end stays there', () => {
   const cursor = MemTree.empty()
     .apply([put('default', 'a', ''), put('default', 'b', '')])
     .cursor('default', { end: bytesOf('b') });
-  expect([cursor.next(), cursor.next(), cursor.next()]).toEqual([{ key: bytesOf('a'), value: bytesOf('') }, undefined, undefined]);
+  expect([cursor.next(), cursor.next(), cursor.next()]).toEqual([
+    { key: bytesOf('a'), value: bytesOf('') },
+    undefined,
+    undefined,
+  ]);
 });
 
 /** Few keys, so that they meet again; some are prefixes of others. */
 const keys = fc.uint8Array({ max: 3, maxLength: 3 });
 const operations = fc.oneof(
-  { weight: 3, arbitrary: fc.record({ type: fc.constant('put' as const), cf: fc.constant('default'), key: keys, value: keys }) },
+  {
+    weight: 3,
+    arbitrary: fc.record({ type: fc.constant('put' as const), cf: fc.constant('default'), key: keys, value: keys }),
+  },
   { weight: 2, arbitrary: fc.record({ type: fc.constant('delete' as const), cf: fc.constant('default'), key: keys }) },
 );
 const batches = fc.array(operations, { maxLength: 5 });
@@ -78,7 +91,9 @@ class ModelMap {
   }
 
   entries({ start, end }: KeyRange): string[] {
-    const keysInOrder = [...this.content.keys()].map((key) => new Uint8Array(key === '' ? [] : key.split(',').map(Number)));
+    const keysInOrder = [...this.content.keys()].map(
+      (key) => new Uint8Array(key === '' ? [] : key.split(',').map(Number)),
+    );
     return keysInOrder
       .sort(compareBytes)
       .filter((key) => !(start && compareBytes(key, start) < 0) && !(end && compareBytes(key, end) >= 0))

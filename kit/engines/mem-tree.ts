@@ -51,7 +51,8 @@ export class MemTree {
   }
 
   /**
-   * The value of `key` itself, which must not be changed. Versions share it: while no batch writes the key, it is the same object.
+   * The value of `key` itself, which must not be changed. Versions share it: while no batch writes the key, it is the
+   * same object.
    * @throws TypeKVError `UnknownColumnFamily`
    */
   shared(cf: string, key: Uint8Array): Uint8Array | undefined {

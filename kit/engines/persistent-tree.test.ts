@@ -1,6 +1,6 @@
 /**
- * Guards what we take from memdown's private tree: each member that `PersistentTree` declares, and that old versions never
- * change. A new release of memdown must pass here before its version in package.json may change.
+ * Guards what we take from memdown's private tree: each member that `PersistentTree` declares, and that old versions
+ * never change. A new release of memdown must pass here before its version in package.json may change.
  */
 import fc from 'fast-check';
 
@@ -32,13 +32,17 @@ test('an empty tree has no entries, and every look-up in it fails', () => {
 
 test('find stands at the key or nowhere, ge at the first key that is not less', () => {
   const tree = treeOf(30, 10, 20);
-  expect([tree.find(bytes(20)).key, tree.find(bytes(20)).value, tree.find(bytes(21)).valid]).toEqual([bytes(20), bytes(120), false]);
-  expect([keysFrom(tree.ge(bytes(0))), keysFrom(tree.ge(bytes(20))), keysFrom(tree.ge(bytes(21))), keysFrom(tree.ge(bytes(31)))]).toEqual([
-    [10, 20, 30],
-    [20, 30],
-    [30],
-    [],
+  expect([tree.find(bytes(20)).key, tree.find(bytes(20)).value, tree.find(bytes(21)).valid]).toEqual([
+    bytes(20),
+    bytes(120),
+    false,
   ]);
+  expect([
+    keysFrom(tree.ge(bytes(0))),
+    keysFrom(tree.ge(bytes(20))),
+    keysFrom(tree.ge(bytes(21))),
+    keysFrom(tree.ge(bytes(31))),
+  ]).toEqual([[10, 20, 30], [20, 30], [30], []]);
 });
 
 test('lt stands at the last key that is less, and end at the greatest one', () => {
@@ -67,7 +71,11 @@ test('an iterator past the last entry has neither key nor value, and stays there
 test('insert, update and remove give new trees and leave the old ones, iterators included, as they were', () => {
   const tree = treeOf(10, 20, 30);
   const position = tree.begin;
-  const changed = [tree.insert(bytes(15), bytes(0)), tree.find(bytes(20)).update(bytes(0)), tree.find(bytes(10)).remove()];
+  const changed = [
+    tree.insert(bytes(15), bytes(0)),
+    tree.find(bytes(20)).update(bytes(0)),
+    tree.find(bytes(10)).remove(),
+  ];
 
   expect(changed.map((version) => [version.length, keysFrom(version.begin), version.get(bytes(20))])).toEqual([
     [4, [10, 15, 20, 30], bytes(120)],
@@ -97,7 +105,10 @@ interface TreeNode {
   readonly right: TreeNode | null;
 }
 
-/** Makes a write to the node throw, since memdown's tree runs in strict mode. Nodes below a frozen one are frozen already. */
+/**
+ * Makes a write to the node throw, since memdown's tree runs in strict mode. Nodes below a frozen one are frozen
+ * already.
+ */
 function freeze(node: TreeNode | null): void {
   if (!node || Object.isFrozen(node)) return;
   Object.freeze(node);

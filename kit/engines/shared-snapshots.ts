@@ -6,7 +6,10 @@ export interface OpenSnapshot {
   readonly close: () => void;
 }
 
-/** A snapshot of LevelDB for all who need the same one. Many reads begin between two writes, and each snapshot costs as much as a read. */
+/**
+ * A snapshot of LevelDB for all who need the same one. Many reads begin between two writes, and each snapshot costs as
+ * much as a read.
+ */
 export class SharedSnapshots {
   private current: { readonly snapshot: LevelSnapshot; users: number } | undefined;
 

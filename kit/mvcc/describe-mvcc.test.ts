@@ -27,7 +27,9 @@ test.each([
 });
 
 test('a record is described by its place and its content', () => {
-  expect(describeRecord('lock', lockKey(KEY), lock)).toBe('lock of "k": put by transaction 5, primary key "p", TTL 3000 ms');
+  expect(describeRecord('lock', lockKey(KEY), lock)).toBe(
+    'lock of "k": put by transaction 5, primary key "p", TTL 3000 ms',
+  );
   expect(describeRecord('write', versionKey(KEY, 7n), write(WriteKind.Lock))).toBe(
     'write of "k" at 7: no change (kind Lock) by transaction 5',
   );
@@ -38,7 +40,11 @@ test('a record is described by its place and its content', () => {
 test.each([
   ['a short key', put('default', KEY, bytesOf('v')), 'put default/"k"="v"'],
   ['a lock with another value', put('lock', lockKey(KEY), bytesOf('v')), 'put lock/0x6b00000000000000f8="v"'],
-  ['a write without a timestamp', put('write', lockKey(KEY), write(WriteKind.Put)), /^put write\/0x6b00000000000000f8=0x01/],
+  [
+    'a write without a timestamp',
+    put('write', lockKey(KEY), write(WriteKind.Put)),
+    /^put write\/0x6b00000000000000f8=0x01/,
+  ],
   ['a lock with a timestamp', remove('lock', versionKey(KEY, 5n)), /^delete lock\/0x6b00000000000000f8/],
 ])('other data are described as bytes: %s', (_, operation, text) => {
   expect(describeBatch([operation])).toEqual(typeof text === 'string' ? text : expect.stringMatching(text));

@@ -1,6 +1,6 @@
 /**
- * Describes the data of transactions for people: `commit "k" at 7 by transaction 5: put`. Clients of raw requests store other data in the same column
- * families. The result is `undefined` for data that do not belong to a transaction.
+ * Describes the data of transactions for people: `commit "k" at 7 by transaction 5: put`. Clients of raw requests store
+ * other data in the same column families. The result is `undefined` for data that do not belong to a transaction.
  */
 import { printBytes } from '#kit/bytes';
 import { GROUP_BYTES } from '#kit/codec/memcomparable';
@@ -39,7 +39,10 @@ export function describeMvccKey(cf: string, key: Uint8Array): string | undefined
 
 /** `put by transaction 5, primary key "a", TTL 3000 ms`. */
 export function describeLock({ kind, startTimestamp, primary, ttlMs }: Lock): string {
-  return `${WriteKind[kind].toLowerCase()} by transaction ${printTimestamp(startTimestamp)}, primary key ${printBytes(primary)}, TTL ${ttlMs} ms`;
+  return (
+    `${WriteKind[kind].toLowerCase()} by transaction ${printTimestamp(startTimestamp)}, primary key ` +
+    `${printBytes(primary)}, TTL ${ttlMs} ms`
+  );
 }
 
 /** A record of the column family `write`: `put by transaction 5`. */
@@ -62,7 +65,10 @@ function describePut({ cf, key, value }: { cf: string; key: Uint8Array; value: U
   const { kind, startTimestamp } = decodeWrite(value);
   if (kind === WriteKind.Rollback && timestamp === startTimestamp)
     return `roll back ${printBytes(userKey)} of transaction ${printTimestamp(startTimestamp)}`;
-  return `commit ${printBytes(userKey)} at ${printTimestamp(timestamp)} by transaction ${printTimestamp(startTimestamp)}: ${describeKind(kind)}`;
+  return (
+    `commit ${printBytes(userKey)} at ${printTimestamp(timestamp)} by transaction ` +
+    `${printTimestamp(startTimestamp)}: ${describeKind(kind)}`
+  );
 }
 
 function describeDelete({ cf, key }: { cf: string; key: Uint8Array }): string | undefined {

@@ -1,7 +1,14 @@
 import { bytesOf } from '#kit/bytes';
 import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
-import { describeCommit, describeGet, describeKeyError, describePrewrite, describeRequest, describeResolveLock } from './describe-requests';
+import {
+  describeCommit,
+  describeGet,
+  describeKeyError,
+  describePrewrite,
+  describeRequest,
+  describeResolveLock,
+} from './describe-requests';
 import { aborted, locked, writeConflict } from './key-errors';
 import { WriteKind } from './write';
 
@@ -17,8 +24,12 @@ test('requests are described in words', () => {
   expect(describePrewrite(PrewriteRequest.create({ mutations, primaryLock: a, startVersion: 5n, lockTtl: 3000 }))).toBe(
     'prewrite of transaction 5, primary key "a", TTL 3000 ms: put "a"="1", delete "b", lock "b"',
   );
-  expect(describeCommit({ startVersion: 5n, commitVersion: 8n, keys: [a, b] })).toBe('commit of transaction 5 at 8: "a", "b"');
-  expect(describeResolveLock({ startVersion: 5n, commitVersion: 0n })).toBe('resolve locks of transaction 5: roll back');
+  expect(describeCommit({ startVersion: 5n, commitVersion: 8n, keys: [a, b] })).toBe(
+    'commit of transaction 5 at 8: "a", "b"',
+  );
+  expect(describeResolveLock({ startVersion: 5n, commitVersion: 0n })).toBe(
+    'resolve locks of transaction 5: roll back',
+  );
 });
 
 test('errors are described in words', () => {

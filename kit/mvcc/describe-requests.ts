@@ -30,7 +30,10 @@ export function describePrewrite(
   print: PrintTimestamp = printTimestamp,
 ): string {
   const changes = mutations.map(describeMutation).join(', ');
-  return `prewrite of transaction ${print(startVersion)}, primary key ${printBytes(primaryLock)}, TTL ${lockTtl} ms: ${changes || 'nothing'}`;
+  return (
+    `prewrite of transaction ${print(startVersion)}, primary key ${printBytes(primaryLock)}, TTL ${lockTtl} ms: ` +
+    `${changes || 'nothing'}`
+  );
 }
 
 function describeMutation({ op, key, value }: Mutation): string {
@@ -39,17 +42,26 @@ function describeMutation({ op, key, value }: Mutation): string {
 }
 
 /** `commit of transaction 5 at 8: "a", "b"`. */
-export function describeCommit({ startVersion, commitVersion, keys }: CommitRequest, print: PrintTimestamp = printTimestamp): string {
+export function describeCommit(
+  { startVersion, commitVersion, keys }: CommitRequest,
+  print: PrintTimestamp = printTimestamp,
+): string {
   return `commit of transaction ${print(startVersion)} at ${print(commitVersion)}: ${describeKeys(keys)}`;
 }
 
 /** `scan at 7 from "a", limit 10`. */
-export function describeScan({ startKey, limit, version }: ScanRequest, print: PrintTimestamp = printTimestamp): string {
+export function describeScan(
+  { startKey, limit, version }: ScanRequest,
+  print: PrintTimestamp = printTimestamp,
+): string {
   return `scan at ${print(version)} from ${printBytes(startKey)}, limit ${limit}`;
 }
 
 /** `rollback of transaction 5: "a", "b"`. */
-export function describeBatchRollback({ startVersion, keys }: BatchRollbackRequest, print: PrintTimestamp = printTimestamp): string {
+export function describeBatchRollback(
+  { startVersion, keys }: BatchRollbackRequest,
+  print: PrintTimestamp = printTimestamp,
+): string {
   return `rollback of transaction ${print(startVersion)}: ${describeKeys(keys)}`;
 }
 
@@ -62,8 +74,14 @@ export function describeCheckTxnStatus(
 }
 
 /** `resolve locks of transaction 5: commit at 8`. */
-export function describeResolveLock({ startVersion, commitVersion }: ResolveLockRequest, print: PrintTimestamp = printTimestamp): string {
-  return `resolve locks of transaction ${print(startVersion)}: ${commitVersion === 0n ? 'roll back' : `commit at ${print(commitVersion)}`}`;
+export function describeResolveLock(
+  { startVersion, commitVersion }: ResolveLockRequest,
+  print: PrintTimestamp = printTimestamp,
+): string {
+  return (
+    `resolve locks of transaction ${print(startVersion)}: ` +
+    `${commitVersion === 0n ? 'roll back' : `commit at ${print(commitVersion)}`}`
+  );
 }
 
 /** `heartbeat of transaction 5: TTL 3000 ms for the primary key "a"`. */
@@ -71,11 +89,17 @@ function describeHeartBeat(
   { startVersion, primaryLock, adviseLockTtl }: TxnHeartBeatRequest,
   print: PrintTimestamp = printTimestamp,
 ): string {
-  return `heartbeat of transaction ${print(startVersion)}: TTL ${adviseLockTtl} ms for the primary key ${printBytes(primaryLock)}`;
+  return (
+    `heartbeat of transaction ${print(startVersion)}: TTL ${adviseLockTtl} ms for the primary key ` +
+    `${printBytes(primaryLock)}`
+  );
 }
 
 /** `locks of transaction 5: "a", "b"`. */
-function describeCheckSecondaryLocks({ startVersion, keys }: CheckSecondaryLocksRequest, print: PrintTimestamp = printTimestamp): string {
+function describeCheckSecondaryLocks(
+  { startVersion, keys }: CheckSecondaryLocksRequest,
+  print: PrintTimestamp = printTimestamp,
+): string {
   return `locks of transaction ${print(startVersion)}: ${describeKeys(keys)}`;
 }
 
@@ -84,15 +108,17 @@ function describeKeys(keys: readonly Uint8Array[]): string {
 }
 
 /**
- * `"k" is locked by transaction 5, primary key "a", TTL 3000 ms`, `write conflict of transaction 5 on "k", written at 7`, or `abort: …` with the
- * message. All fields that are set, if it has more than one.
+ * `"k" is locked by transaction 5, primary key "a", TTL 3000 ms`, `write conflict of transaction 5 on "k", written at
+ * 7`, or `abort: …` with the message. All fields that are set, if it has more than one.
  */
 export function describeKeyError({ locked, conflict, abort, retryable }: KeyError): string {
   const parts = [
     locked &&
-      `${printBytes(locked.key)} is locked by transaction ${printTimestamp(locked.lockVersion)}, primary key ${printBytes(locked.primaryLock)}, TTL ${locked.lockTtl} ms`,
+      `${printBytes(locked.key)} is locked by transaction ${printTimestamp(locked.lockVersion)}, primary key ` +
+        `${printBytes(locked.primaryLock)}, TTL ${locked.lockTtl} ms`,
     conflict &&
-      `write conflict of transaction ${printTimestamp(conflict.startTs)} on ${printBytes(conflict.key)}, written at ${printTimestamp(conflict.conflictTs)}`,
+      `write conflict of transaction ${printTimestamp(conflict.startTs)} on ${printBytes(conflict.key)}, written ` +
+        `at ${printTimestamp(conflict.conflictTs)}`,
     abort && `abort: ${abort}`,
     retryable && `retryable: ${retryable}`,
   ];

@@ -1,5 +1,13 @@
 import { bytesOf } from '#kit/bytes';
-import { Action, CheckTxnStatusResponse, CommitResponse, GetResponse, KvPair, PrewriteResponse, ScanResponse } from '#kit/wire/kvrpc';
+import {
+  Action,
+  CheckTxnStatusResponse,
+  CommitResponse,
+  GetResponse,
+  KvPair,
+  PrewriteResponse,
+  ScanResponse,
+} from '#kit/wire/kvrpc';
 
 import type { DescribedMethod } from './describe-requests';
 import { describeResponse } from './describe-responses';
@@ -20,11 +28,19 @@ test.each<[DescribedMethod, object, string]>([
   ['kvPrewrite', PrewriteResponse.create({ errors: [error] }), LOCKED],
   ['kvCommit', CommitResponse.create({}), 'committed'],
   ['kvCommit', CommitResponse.create({ error: aborted('too late') }), 'abort: too late'],
-  ['kvScan', ScanResponse.create({ pairs: [KvPair.create({ key: a }), KvPair.create({ key: a, error })] }), `2 keys: "a", ${LOCKED}`],
+  [
+    'kvScan',
+    ScanResponse.create({ pairs: [KvPair.create({ key: a }), KvPair.create({ key: a, error })] }),
+    `2 keys: "a", ${LOCKED}`,
+  ],
   ['kvScan', ScanResponse.create({}), 'no keys'],
   ['kvCheckTxnStatus', CheckTxnStatusResponse.create({ commitVersion: 8n }), 'committed at 8'],
   ['kvCheckTxnStatus', CheckTxnStatusResponse.create({ lockTtl: 100 }), 'locked, TTL 100 ms'],
-  ['kvCheckTxnStatus', CheckTxnStatusResponse.create({ action: Action.LockNotExistRollback }), 'rolled back, because it had no lock'],
+  [
+    'kvCheckTxnStatus',
+    CheckTxnStatusResponse.create({ action: Action.LockNotExistRollback }),
+    'rolled back, because it had no lock',
+  ],
 ])('%s: %#', (method, response, text) => {
   expect(describeResponse(method, response)).toBe(text);
 });

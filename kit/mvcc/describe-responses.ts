@@ -16,19 +16,25 @@ import {
 import { type DescribedMethod, describeKeyError } from './describe-requests';
 
 const DESCRIPTIONS: Partial<Record<DescribedMethod, (response: never) => string>> = {
-  kvGet: ({ error, notFound, value }: GetResponse) => describeError(error) ?? (notFound ? 'not found' : printBytes(value)),
-  kvPrewrite: (response: PrewriteResponse) => response.errors.map(describeKeyError).join('; ') || describePrewritten(response),
+  kvGet: ({ error, notFound, value }: GetResponse) =>
+    describeError(error) ?? (notFound ? 'not found' : printBytes(value)),
+  kvPrewrite: (response: PrewriteResponse) =>
+    response.errors.map(describeKeyError).join('; ') || describePrewritten(response),
   kvCommit: ({ error }: CommitResponse) => describeError(error) ?? 'committed',
   kvScan: describePairs,
   kvBatchRollback: ({ error }: CommitResponse) => describeError(error) ?? 'rolled back',
   kvResolveLock: ({ error }: CommitResponse) => describeError(error) ?? 'resolved',
   kvCheckTxnStatus: describeStatus,
   kvCheckSecondaryLocks: ({ error, commitTs, locks }: CheckSecondaryLocksResponse) =>
-    describeError(error) ?? (commitTs > 0n ? `committed at ${printTimestamp(commitTs)}` : quantity(locks.length, 'lock')),
+    describeError(error) ??
+    (commitTs > 0n ? `committed at ${printTimestamp(commitTs)}` : quantity(locks.length, 'lock')),
 };
 
 /** A response in words. Undefined for an error of the region, and for other methods. */
-export function describeResponse(method: DescribedMethod, response: { readonly regionError?: unknown }): string | undefined {
+export function describeResponse(
+  method: DescribedMethod,
+  response: { readonly regionError?: unknown },
+): string | undefined {
   return response.regionError === undefined ? DESCRIPTIONS[method]?.(response as never) : undefined;
 }
 

@@ -2,7 +2,8 @@
  * Why a request of a transaction failed for a key, as in responses. Each has exactly one field:
  *
  * - `locked`: another transaction has a lock. The client finds out the status of that transaction, and retries.
- * - `conflict`: another transaction has written the key. This one cannot commit. The client can start it again, with a new start timestamp.
+ * - `conflict`: another transaction has written the key. This one cannot commit. The client can start it again, with a
+ *   new start timestamp.
  * - `abort`: this transaction cannot commit any more, or the request is invalid. The message says why.
  */
 import { KeyError, LockInfo, type WriteConflict } from '#kit/wire/kvrpc';

@@ -23,12 +23,15 @@ const SEED = { seed: 1 };
 test('keys have the bytes that the format gives them', () => {
   expect(toHex(lockKey(bytesOf('k')))).toBe('6b00000000000000f8');
   expect(toHex(versionKey(bytesOf('k'), 1n))).toBe('6b00000000000000f8fffffffffffffffe');
-  expect(toHex(versionKey(bytesOf('12345678'), 2n ** 60n))).toBe('3132333435363738ff0000000000000000f7efffffffffffffff');
+  expect(toHex(versionKey(bytesOf('12345678'), 2n ** 60n))).toBe(
+    '3132333435363738ff0000000000000000f7efffffffffffffff',
+  );
 });
 
 test('versions are in the order of their user keys, the newest version of a key first, after its lock', () => {
   const property = fc.property(userKeys, timestamps, userKeys, timestamps, (key, timestamp, other, otherTimestamp) => {
-    const order = Math.sign(compareBytes(key, other)) || Number(otherTimestamp > timestamp) - Number(otherTimestamp < timestamp);
+    const order =
+      Math.sign(compareBytes(key, other)) || Number(otherTimestamp > timestamp) - Number(otherTimestamp < timestamp);
     expect(Math.sign(compareBytes(versionKey(key, timestamp), versionKey(other, otherTimestamp)))).toBe(order);
     expect(compareBytes(lockKey(key), versionKey(key, timestamp))).toBeLessThan(0);
   });
@@ -46,10 +49,17 @@ test('what was encoded is decoded', () => {
 });
 
 test('a range of versions has the versions of one key between two timestamps, both included', () => {
-  const property = fc.property(userKeys, timestamps, timestamps, userKeys, timestamps, (key, newest, oldest, other, timestamp) => {
-    const isIn = compareBytes(key, other) === 0 && oldest <= timestamp && timestamp <= newest;
-    expect(contains(versionRange(key, { newest, oldest }), versionKey(other, timestamp))).toBe(isIn);
-  });
+  const property = fc.property(
+    userKeys,
+    timestamps,
+    timestamps,
+    userKeys,
+    timestamps,
+    (key, newest, oldest, other, timestamp) => {
+      const isIn = compareBytes(key, other) === 0 && oldest <= timestamp && timestamp <= newest;
+      expect(contains(versionRange(key, { newest, oldest }), versionKey(other, timestamp))).toBe(isIn);
+    },
+  );
   fc.assert(property, { ...SEED, numRuns: 1_000 });
   expect(contains(versionRange(bytesOf('k'), {}), versionKey(bytesOf('k'), 0n))).toBe(true);
 });
@@ -59,7 +69,10 @@ test('no user key is between a key and the next one, or the last one before it',
     expect(compareBytes(other, key) > 0 && compareBytes(other, nextUserKey(key)) < 0).toBe(false);
     if (key.length === 0) return;
     const before = lastUserKeyBefore(key);
-    expect([compareBytes(before, key) < 0, compareBytes(other, before) > 0 && compareBytes(other, key) < 0]).toEqual([true, false]);
+    expect([compareBytes(before, key) < 0, compareBytes(other, before) > 0 && compareBytes(other, key) < 0]).toEqual([
+      true,
+      false,
+    ]);
   });
   fc.assert(property, SEED);
 });
@@ -88,5 +101,6 @@ test('a region never ends between the lock and the versions of a key; other keys
     expect(regionBoundary(lockKey(key))).toEqual(lockKey(key));
   });
   fc.assert(property, SEED);
-  for (const key of ['', 'planet', 'a key that is longer than a timestamp']) expect(regionBoundary(bytesOf(key))).toEqual(bytesOf(key));
+  for (const key of ['', 'planet', 'a key that is longer than a timestamp'])
+    expect(regionBoundary(bytesOf(key))).toEqual(bytesOf(key));
 });

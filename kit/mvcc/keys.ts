@@ -7,9 +7,9 @@
  * | `write` | encoded user key, commit timestamp | `Write` |
  * | `default` | encoded user key, start timestamp | the value that was written |
  *
- * The user key is encoded so that the order stays when a timestamp follows (`kit/codec/memcomparable`). Timestamps are in descending
- * order: the newest version of a key comes first. The ranges of regions are ranges of encoded user keys. So the lock, the writes and the
- * values of a user key are always in the same region.
+ * The user key is encoded so that the order stays when a timestamp follows (`kit/codec/memcomparable`). Timestamps are
+ * in descending order: the newest version of a key comes first. The ranges of regions are ranges of encoded user keys.
+ * So the lock, the writes and the values of a user key are always in the same region.
  */
 import { concatBytes } from '#kit/bytes';
 import {
@@ -67,8 +67,14 @@ function versionBytes(userKey: Uint8Array, timestamp: bigint, room: number): Uin
   return key;
 }
 
-/** The range of the versions of a user key whose timestamps are from `oldest` to `newest`, both included. The newest comes first. */
-export function versionRange(userKey: Uint8Array, { newest = MAX_TIMESTAMP, oldest = 0n }: { newest?: bigint; oldest?: bigint }): KeyRange {
+/**
+ * The range of the versions of a user key whose timestamps are from `oldest` to `newest`, both included. The newest
+ * comes first.
+ */
+export function versionRange(
+  userKey: Uint8Array,
+  { newest = MAX_TIMESTAMP, oldest = 0n }: { newest?: bigint; oldest?: bigint },
+): KeyRange {
   // The next key after the one of the oldest version: that key and a zero byte.
   return { start: versionKey(userKey, newest), end: versionBytes(userKey, oldest, 1) };
 }
@@ -85,7 +91,8 @@ export interface Version {
 export function decodeVersionKey(key: Uint8Array): Version {
   const userKey = decodeFirstBytes(key);
   const rest = key.length - encodedLength(userKey);
-  if (rest !== UINT64_BYTES) throw new TypeKVError('InvalidArgument', `${rest} bytes follow a user key, not a timestamp`);
+  if (rest !== UINT64_BYTES)
+    throw new TypeKVError('InvalidArgument', `${rest} bytes follow a user key, not a timestamp`);
   return { userKey, timestamp: MAX_TIMESTAMP - uint64At(key, key.length - UINT64_BYTES) };
 }
 
@@ -98,8 +105,9 @@ export function decodeUserKey(key: Uint8Array): Uint8Array {
 }
 
 /**
- * Where a region can end, at or before `key`: all versions of a user key belong to one region. So for the key of a version it is the key of the
- * lock. Keys outside of transactions have no versions, and a region can end at each of them.
+ * Where a region can end, at or before `key`: all versions of a user key belong to one region. So for the key of a
+ * version it is the key of the lock. Keys outside of transactions have no versions, and a region can end at each of
+ * them.
  */
 export function regionBoundary(key: Uint8Array): Uint8Array {
   const end = key.length - UINT64_BYTES;
@@ -116,8 +124,8 @@ function isEncodedKey(key: Uint8Array): boolean {
 }
 
 /**
- * The smallest user key whose encoding is at or after `key`: the first one of a region that begins there. A region can begin at any bytes, because keys
- * outside of transactions are not encoded.
+ * The smallest user key whose encoding is at or after `key`: the first one of a region that begins there. A region can
+ * begin at any bytes, because keys outside of transactions are not encoded.
  */
 export function firstUserKeyFrom(key: Uint8Array): Uint8Array {
   return concatBytes(...piecesFrom(key));

@@ -6,8 +6,8 @@ import { TypeKVError } from '#kit/errors';
 import { WriteKind } from './write';
 
 /**
- * The lock of a key (Percolator, section 2.2). A prewrite puts it, and commit or rollback delete it. While it exists, nobody knows whether the
- * write of its transaction will be visible.
+ * The lock of a key (Percolator, section 2.2). A prewrite puts it, and commit or rollback delete it. While it exists,
+ * nobody knows whether the write of its transaction will be visible.
  */
 export interface Lock {
   /** The user key whose lock decides: the transaction has committed as soon as the write of this key has. */
@@ -15,8 +15,8 @@ export interface Lock {
   /** The start timestamp of the transaction that has the lock. It identifies the transaction. */
   readonly startTimestamp: bigint;
   /**
-   * In milliseconds, from the physical part of the start timestamp on. After this time others may roll back the transaction, because
-   * its client may have crashed.
+   * In milliseconds, from the physical part of the start timestamp on. After this time others may roll back the
+   * transaction, because its client may have crashed.
    */
   readonly ttlMs: number;
   /** The change that the transaction makes to the key. Never `Rollback`. */
@@ -73,7 +73,11 @@ export function decodeLock(bytes: Uint8Array): Lock {
   const marked = bytes[end] ?? 0;
   const kind = marked & ~(HAS_ASYNC_COMMIT | HAS_ORIGIN);
   if (WriteKind[kind] === undefined) throw new TypeKVError('InvalidArgument', `${bytes.length} bytes are not a lock`);
-  const fixed = { startTimestamp: decodeUint64(bytes.subarray(end + 1)), ttlMs: indexAt(bytes, end + 1 + UINT64_BYTES), kind };
+  const fixed = {
+    startTimestamp: decodeUint64(bytes.subarray(end + 1)),
+    ttlMs: indexAt(bytes, end + 1 + UINT64_BYTES),
+    kind,
+  };
   if (marked === kind) return { primary: bytes.slice(0, end), ...fixed };
   const origin = (marked & HAS_ORIGIN) === 0 ? undefined : bytes[end - 1]!;
   const optional = { ...(origin !== undefined && { origin }) };

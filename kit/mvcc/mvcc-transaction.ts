@@ -1,9 +1,14 @@
 import type { WriteOperation } from '#kit/engine';
 import type { StorageReader } from '#kit/storage';
 
-/** A transaction in one request: what the request reads, and what it will write. The functions of lab4a read and change it. */
+/**
+ * A transaction in one request: what the request reads, and what it will write. The functions of lab4a read and change
+ * it.
+ */
 export interface MvccTransaction {
-  /** A snapshot of the region. It does not see the operations in `batch`. Its iterators return only keys of the region. */
+  /**
+   * A snapshot of the region. It does not see the operations in `batch`. Its iterators return only keys of the region.
+   */
   readonly reader: StorageReader;
   /** Identifies the transaction. It reads the versions that were committed up to this timestamp. */
   readonly startTimestamp: bigint;
@@ -14,13 +19,18 @@ export interface MvccTransaction {
 /** The data of the regions on a store, for the requests of transactions. */
 export interface MvccStore {
   /** Runs a request that only reads, on a snapshot. `request` must not add to the batch. */
-  read<Response>(startTimestamp: bigint, request: (transaction: MvccTransaction) => Promise<Response>): Promise<Response>;
+  read<Response>(
+    startTimestamp: bigint,
+    request: (transaction: MvccTransaction) => Promise<Response>,
+  ): Promise<Response>;
 
   /**
-   * Runs a request that reads and writes. It holds the **latches** of `keys` until its batch is written: another request that has one of
-   * these keys waits, and then sees this batch. Requests without a common key do not wait for each other.
+   * Runs a request that reads and writes. It holds the **latches** of `keys` until its batch is written: another
+   * request that has one of these keys waits, and then sees this batch. Requests without a common key do not wait for
+   * each other.
    *
-   * The snapshot is opened after the latches were acquired. If `request` throws, nothing is written. All of the batch is written or nothing.
+   * The snapshot is opened after the latches were acquired. If `request` throws, nothing is written. All of the batch
+   * is written or nothing.
    *
    * @param keys the user keys whose locks, writes or values the request changes
    * @returns the response of `request`, after the batch is durable

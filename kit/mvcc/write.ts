@@ -3,7 +3,9 @@ import { concatBytes } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
 import { Op } from '#kit/wire/kvrpc';
 
-/** The change that a transaction made to a key. The numbers are part of the on-disk format; they are those of TinyKV. */
+/**
+ * The change that a transaction made to a key. The numbers are part of the on-disk format; they are those of TinyKV.
+ */
 export enum WriteKind {
   /** It wrote the value that is stored under its start timestamp. */
   Put = 1,
@@ -16,14 +18,17 @@ export enum WriteKind {
 }
 
 /**
- * The record of a transaction in the column family `write` (Percolator, figure 4). It makes a write visible. A rollback has a record too: at the start
- * timestamp, because the transaction has no commit timestamp.
+ * The record of a transaction in the column family `write` (Percolator, figure 4). It makes a write visible. A rollback
+ * has a record too: at the start timestamp, because the transaction has no commit timestamp.
  */
 export interface Write {
   readonly kind: WriteKind;
   /** The start timestamp of the transaction. The value of a `Put` is stored under it. */
   readonly startTimestamp: bigint;
-  /** Only if the write was copied from another cluster: the number of the copier, from 1 to 255. Labs 1 to 5 never set it. */
+  /**
+   * Only if the write was copied from another cluster: the number of the copier, from 1 to 255. Labs 1 to 5 never set
+   * it.
+   */
   readonly origin?: number;
 }
 
@@ -35,7 +40,11 @@ export interface CommittedWrite extends Write {
 
 /** One byte for the kind, then the start timestamp, big-endian. One more byte for the origin, if there is one. */
 export function encodeWrite({ kind, startTimestamp, origin }: Write): Uint8Array {
-  return concatBytes(Uint8Array.of(kind), encodeUint64(startTimestamp), ...(origin === undefined ? [] : [Uint8Array.of(origin)]));
+  return concatBytes(
+    Uint8Array.of(kind),
+    encodeUint64(startTimestamp),
+    ...(origin === undefined ? [] : [Uint8Array.of(origin)]),
+  );
 }
 
 /** @throws TypeKVError `InvalidArgument` if `bytes` is not the record of a write */
@@ -47,7 +56,11 @@ export function decodeWrite(bytes: Uint8Array): Write {
   return { kind, startTimestamp: uint64At(bytes, 1), ...(origin !== undefined && { origin }) };
 }
 
-const KINDS: Readonly<Partial<Record<Op, WriteKind>>> = { [Op.Put]: WriteKind.Put, [Op.Del]: WriteKind.Delete, [Op.Lock]: WriteKind.Lock };
+const KINDS: Readonly<Partial<Record<Op, WriteKind>>> = {
+  [Op.Put]: WriteKind.Put,
+  [Op.Del]: WriteKind.Delete,
+  [Op.Lock]: WriteKind.Lock,
+};
 
 /**
  * The kind of write that a mutation of a prewrite becomes.
@@ -55,6 +68,7 @@ const KINDS: Readonly<Partial<Record<Op, WriteKind>>> = { [Op.Put]: WriteKind.Pu
  */
 export function writeKindOf(operation: Op): WriteKind {
   const kind = KINDS[operation];
-  if (kind === undefined) throw new TypeKVError('InvalidArgument', `a mutation cannot have the operation ${Op[operation] ?? operation}`);
+  if (kind === undefined)
+    throw new TypeKVError('InvalidArgument', `a mutation cannot have the operation ${Op[operation] ?? operation}`);
   return kind;
 }

@@ -10,7 +10,9 @@ export function ascending(ids: Iterable<number>): number[] {
   return [...ids].sort((left, right) => left - right);
 }
 
-/** `voters 1 2 4 and 1 2 3, learners 5, learners next 3, auto-leave`: the voters of the new configuration come first. */
+/**
+ * `voters 1 2 4 and 1 2 3, learners 5, learners next 3, auto-leave`: the voters of the new configuration come first.
+ */
 export function describeConfState({ voters, learners, votersOutgoing, learnersNext, autoLeave }: ConfStateV2): string {
   const parts = [
     `voters ${voters.join(' ') || 'none'}${votersOutgoing.length > 0 ? ` and ${votersOutgoing.join(' ')}` : ''}`,

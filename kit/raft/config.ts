@@ -10,8 +10,9 @@ export interface RaftConfig {
   readonly members: readonly number[];
 
   /**
-   * The lower bound of the election timeout, in ticks; the upper bound is twice as high. A follower that hears from no leader
-   * for its timeout starts an election (Raft, section 5.2). Greater than `heartbeatTicks`; ten times as many is usual.
+   * The lower bound of the election timeout, in ticks; the upper bound is twice as high. A follower that hears from no
+   * leader for its timeout starts an election (Raft, section 5.2). Greater than `heartbeatTicks`; ten times as many is
+   * usual.
    */
   readonly electionTicks: number;
 
@@ -19,8 +20,8 @@ export interface RaftConfig {
   readonly heartbeatTicks: number;
 
   /**
-   * The maximum size of the entries' data in one append, in bytes. A single entry that is larger is sent alone. At least 1.
-   * Default 1 MiB.
+   * The maximum size of the entries' data in one append, in bytes. A single entry that is larger is sent alone. At
+   * least 1. Default 1 MiB.
    */
   readonly maxAppendBytes?: number;
 
@@ -28,8 +29,8 @@ export interface RaftConfig {
   readonly maxInflightAppends?: number;
 
   /**
-   * Whether a leader steps down if it has not heard from a majority for `electionTicks` ticks (Raft thesis, section 6.2), so
-   * that its clients look for the new leader. Default false.
+   * Whether a leader steps down if it has not heard from a majority for `electionTicks` ticks (Raft thesis, section
+   * 6.2), so that its clients look for the new leader. Default false.
    */
   readonly checkQuorum?: boolean;
 
@@ -39,41 +40,42 @@ export interface RaftConfig {
   readonly replicates?: boolean;
 
   /**
-   * Whether the leader sends a snapshot to a follower whose next entry was discarded (part lab2c). If false, that follower
-   * waits; the parts before lab2c are graded with it. Default true.
+   * Whether the leader sends a snapshot to a follower whose next entry was discarded (part lab2c). If false, that
+   * follower waits; the parts before lab2c are graded with it. Default true.
    */
   readonly sendsSnapshots?: boolean;
 
   /**
-   * Whether the members of the group can change, and the leadership can be transferred (part lab3a). If false, the node calls
-   * nothing of that part; the parts before lab3a are graded with it. Default false.
+   * Whether the members of the group can change, and the leadership can be transferred (part lab3a). If false, the node
+   * calls nothing of that part; the parts before lab3a are graded with it. Default false.
    */
   readonly changesMembers?: boolean;
 
   /**
-   * What this node does with PreVote (part lab5a). `none`: it calls nothing of that part. `answers`: it answers pre-votes, and ignores vote
-   * requests while it hears from a leader, but campaigns without asking. `asks`: it also asks before it campaigns. As long as one member has
-   * `none`, no other may ask: it would wait for answers forever. Needs `checkQuorum`: a leader that nobody answers must step down, because its
-   * members ignore all vote requests while they hear from it. Default `none`.
+   * What this node does with PreVote (part lab5a). `none`: it calls nothing of that part. `answers`: it answers
+   * pre-votes, and ignores vote requests while it hears from a leader, but campaigns without asking. `asks`: it also
+   * asks before it campaigns. As long as one member has `none`, no other may ask: it would wait for answers forever.
+   * Needs `checkQuorum`: a leader that nobody answers must step down, because its members ignore all vote requests
+   * while they hear from it. Default `none`.
    */
   readonly preVote?: 'none' | 'answers' | 'asks';
 
   /**
-   * Whether several members can change at once, and members can be learners (part lab5c). If false, the node calls nothing of that part. All
-   * members must have the same value. Needs `changesMembers`. Default false.
+   * Whether several members can change at once, and members can be learners (part lab5c). If false, the node calls
+   * nothing of that part. All members must have the same value. Needs `changesMembers`. Default false.
    */
   readonly jointConsensus?: boolean;
 
   /**
-   * Whether reads need not go through the log (part lab5b). If false, the node calls nothing of that part. A node that has it off does not answer
-   * those that have it on, so all members must have it. Default false.
+   * Whether reads need not go through the log (part lab5b). If false, the node calls nothing of that part. A node that
+   * has it off does not answer those that have it on, so all members must have it. Default false.
    */
   readonly readsWithoutLog?: boolean;
 
   /**
-   * With a clock, a leader has leases: for some time after a round it reads without asking anyone (part lab5b). All members must have it. Needs
-   * `readsWithoutLog` and `checkQuorum`. With `changesMembers`, it also needs `preVote`, which marks the vote requests of a leader transfer.
-   * Default null: no leases.
+   * With a clock, a leader has leases: for some time after a round it reads without asking anyone (part lab5b). All
+   * members must have it. Needs `readsWithoutLog` and `checkQuorum`. With `changesMembers`, it also needs `preVote`,
+   * which marks the vote requests of a leader transfer. Default null: no leases.
    */
   readonly lease?: LeaseClock | null;
 
@@ -94,7 +96,10 @@ const DEFAULTS = {
   lease: null,
 };
 
-/** Checks `config` and fills in the defaults. @throws TypeKVError `InvalidArgument`; the message names the field and its value */
+/**
+ * Checks `config` and fills in the defaults.
+ * @throws TypeKVError `InvalidArgument`; the message names the field and its value
+ */
 export function raftConfigWithDefaults(config: RaftConfig): Required<RaftConfig> {
   const complete = { ...DEFAULTS, ...config };
   for (const field of ['id', 'electionTicks', 'heartbeatTicks', 'maxAppendBytes', 'maxInflightAppends'] as const) {
@@ -104,7 +109,10 @@ export function raftConfigWithDefaults(config: RaftConfig): Required<RaftConfig>
     );
   }
   const { electionTicks, heartbeatTicks, members } = complete;
-  check(electionTicks > heartbeatTicks, `electionTicks (${electionTicks}) must be greater than heartbeatTicks (${heartbeatTicks})`);
+  check(
+    electionTicks > heartbeatTicks,
+    `electionTicks (${electionTicks}) must be greater than heartbeatTicks (${heartbeatTicks})`,
+  );
   check(new Set(members).size === members.length, `members must be different ids, not ${members.join(', ')}`);
   check(
     members.every((id) => Number.isSafeInteger(id) && id > 0),

@@ -4,7 +4,10 @@ import type { Message } from '#kit/wire/raft';
 /** The context of the vote requests of a leader transfer, as in etcd's raft. */
 export const TRANSFER_CONTEXT: Uint8Array = bytesOf('CampaignTransfer');
 
-/** The context of the requests of a round. The receivers send it back, so that the sender knows to which round an answer belongs. */
+/**
+ * The context of the requests of a round. The receivers send it back, so that the sender knows to which round an answer
+ * belongs.
+ */
 export function contextOf(round: number): Uint8Array {
   return bytesOf(`${round}`);
 }

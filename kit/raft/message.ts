@@ -14,10 +14,27 @@ import {
 
 /** A message with `fields`; all other fields are 0, false or empty. The host fills in `from` and `term`. */
 export function makeMessage(msgType: MessageType, to: number, fields: Partial<Message> = {}): Message {
-  return { msgType, to, from: 0, term: 0, logTerm: 0, index: 0, entries: [], commit: 0, snapshot: undefined, reject: false, ...fields };
+  return {
+    msgType,
+    to,
+    from: 0,
+    term: 0,
+    logTerm: 0,
+    index: 0,
+    entries: [],
+    commit: 0,
+    snapshot: undefined,
+    reject: false,
+    ...fields,
+  };
 }
 
-export function makeEntry(term: number, index: number, data: Uint8Array = EMPTY_BYTES, entryType = EntryType.EntryNormal): Entry {
+export function makeEntry(
+  term: number,
+  index: number,
+  data: Uint8Array = EMPTY_BYTES,
+  entryType = EntryType.EntryNormal,
+): Entry {
   return { entryType, term, index, data };
 }
 
@@ -48,9 +65,15 @@ export function messageName(msgType: MessageType): string {
 /** Describes an entry's data in human-readable form. */
 export type DescribeData = (data: Uint8Array) => string;
 
-/** One human-readable line: `append 1→2 term 3: entries 5..7 after 4@2, commit 4`. Up to three entries are shown with their data. */
+/**
+ * One human-readable line: `append 1→2 term 3: entries 5..7 after 4@2, commit 4`. Up to three entries are shown with
+ * their data.
+ */
 export function describeMessage(message: Message, describeData?: DescribeData): string {
-  return `${messageName(message.msgType)} ${message.from}→${message.to} term ${message.term}${details(message, describeData)}`;
+  return (
+    `${messageName(message.msgType)} ${message.from}→${message.to} term ` +
+    `${message.term}${details(message, describeData)}`
+  );
 }
 
 function details(message: Message, describeData?: DescribeData): string {
@@ -63,7 +86,10 @@ function details(message: Message, describeData?: DescribeData): string {
     case MessageType.MsgAppendResponse:
       return reject ? `: rejected, try ${index}@${logTerm}` : `: matches to ${index}`;
     case MessageType.MsgRequestVote:
-      return `: log ends at ${index}@${logTerm}${hasContext(message, TRANSFER_CONTEXT) ? ', for a leader transfer' : ''}`;
+      return (
+        ': log ends at ' +
+        `${index}@${logTerm}${hasContext(message, TRANSFER_CONTEXT) ? ', for a leader transfer' : ''}`
+      );
     case MessageType.MsgRequestVoteResponse:
       return reject ? ': rejected' : ': granted';
     case MessageType.MsgPreVote:
@@ -89,7 +115,8 @@ function describeEntries(entries: readonly Entry[], describeData?: DescribeData)
   if (entries.length === 0) return 'no entries';
   const place = ({ index, term }: Entry): string => `${index}@${term}`;
   if (entries.length > FEW) return `entries ${place(entries[0]!)}..${place(entries.at(-1)!)}`;
-  const describe = (entry: Entry): string => (describeData === undefined ? place(entry) : `${place(entry)} (${describeData(entry.data)})`);
+  const describe = (entry: Entry): string =>
+    describeData === undefined ? place(entry) : `${place(entry)} (${describeData(entry.data)})`;
   return `entries ${entries.map(describe).join(' ')}`;
 }
 

@@ -11,8 +11,8 @@ const ROUNDS = 2 ** 30;
 /**
  * The state of a node when it starts, for the first time or after a crash. It has exactly what the storage has.
  *
- * Term and vote are the persisted ones: a node that forgot its vote could vote twice in one term. Entries up to the applied
- * index are not applied again.
+ * Term and vote are the persisted ones: a node that forgot its vote could vote twice in one term. Entries up to the
+ * applied index are not applied again.
  *
  * @throws TypeKVError `InvalidArgument` for an invalid configuration
  */
@@ -49,8 +49,9 @@ export function newRaftState(config: RaftConfig, storage: RaftStorage): RaftStat
 }
 
 /**
- * A copy of `fields` in which no accessor can replace a field: the invariants read what the parts read. A solution may add fields of its own. To
- * define a new property costs a quarter of a change to an existing one, and explorations make many thousand states.
+ * A copy of `fields` in which no accessor can replace a field: the invariants read what the parts read. A solution may
+ * add fields of its own. To define a new property costs a quarter of a change to an existing one, and explorations make
+ * many thousand states.
  */
 function fixed<State extends object>(fields: State): State {
   const state = {};
@@ -66,5 +67,12 @@ function restoreLog(storage: RaftStorage, commit: number): LogState {
   const last = index + entries.length;
   assert(applied <= last, `entry ${applied} was applied, but the log ends at ${last}`);
   // An applied entry was committed, even if the hard state with that commit index was not persisted.
-  return Object.seal({ snapshotIndex: index, snapshotTerm: term, entries, committed: Math.max(commit, applied), applied, stable: last });
+  return Object.seal({
+    snapshotIndex: index,
+    snapshotTerm: term,
+    entries,
+    committed: Math.max(commit, applied),
+    applied,
+    stable: last,
+  });
 }

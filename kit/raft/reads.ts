@@ -6,7 +6,10 @@ export interface ReadRequest {
   readonly context: Uint8Array;
 }
 
-/** A read whose index is known. When the entry at this index is applied, the data has every write that was acknowledged before the read. */
+/**
+ * A read whose index is known. When the entry at this index is applied, the data has every write that was acknowledged
+ * before the read.
+ */
 export interface ReadState {
   readonly context: Uint8Array;
   readonly index: number;
@@ -23,8 +26,8 @@ export interface LeaseClock {
 }
 
 /**
- * The reads of a node that do not go through the log (lab5b). A leader confirms the reads that wait in **rounds** of heartbeats: at most one round is in
- * flight, and all reads that arrive meanwhile share the next one.
+ * The reads of a node that do not go through the log (lab5b). A leader confirms the reads that wait in **rounds** of
+ * heartbeats: at most one round is in flight, and all reads that arrive meanwhile share the next one.
  */
 export interface Reads {
   /** Leader only: the reads that wait for the next round, oldest first. */
@@ -40,7 +43,10 @@ export interface Reads {
   /** The reads of this node whose index is known, until it is applied. */
   confirmed: ReadState[];
 
-  /** Only with leases: when this node has last promised its leader to vote for no other node, on its own clock. At first, when it started. */
+  /**
+   * Only with leases: when this node has last promised its leader to vote for no other node, on its own clock. At
+   * first, when it started.
+   */
   promisedAt: number;
   /** Leader only, with leases: when the latest round began, on its clock. */
   roundBeganAt: number;

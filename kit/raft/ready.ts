@@ -8,8 +8,8 @@ import type { Entry, HardState, Message, Snapshot } from '#kit/wire/raft';
  * 3. apply `committedEntries`;
  * 4. call `advance`.
  *
- * Nothing is handed out twice. The host must call `advance` before it takes the next ready. Messages and proposals may arrive
- * in between.
+ * Nothing is handed out twice. The host must call `advance` before it takes the next ready. Messages and proposals may
+ * arrive in between.
  */
 export interface Ready {
   /** The term, vote and commit index to persist; `undefined` if none of them has changed. */

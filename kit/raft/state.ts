@@ -5,8 +5,8 @@ import type { ConfStateV2, Entry, HardState, Message, Snapshot } from '#kit/wire
 export type Role = 'follower' | 'candidate' | 'leader';
 
 /**
- * The complete state of a Raft node: the state of figure 2 of the Raft paper, and what an efficient implementation adds. The
- * parts of lab2a, lab2c and lab3a are functions on this record. Only they change it.
+ * The complete state of a Raft node: the state of figure 2 of the Raft paper, and what an efficient implementation
+ * adds. The parts of lab2a, lab2c and lab3a are functions on this record. Only they change it.
  */
 export interface RaftState {
   readonly config: Required<RaftConfig>;
@@ -22,7 +22,10 @@ export interface RaftState {
 
   /** The ids of the members of the group, ascending. Includes this node, unless it was removed. */
   members: number[];
-  /** Which members vote, as of the applied index (lab5c). Without `config.jointConsensus`, all members vote, and nothing updates this field. */
+  /**
+   * Which members vote, as of the applied index (lab5c). Without `config.jointConsensus`, all members vote, and nothing
+   * updates this field.
+   */
   confState: ConfStateV2;
 
   log: LogState;
@@ -35,7 +38,10 @@ export interface RaftState {
 
   /** Ticks since the election timer was last reset. For a leader: ticks since the last quorum check. */
   electionElapsed: number;
-  /** The election timeout in ticks: a random value in [electionTicks, 2 · electionTicks), drawn at each reset of the timer. */
+  /**
+   * The election timeout in ticks: a random value in [electionTicks, 2 · electionTicks), drawn at each reset of the
+   * timer.
+   */
   electionTimeout: number;
   /** Leader only: ticks since it last sent heartbeats. */
   heartbeatElapsed: number;
@@ -55,14 +61,15 @@ export interface RaftState {
   transferElapsed: number;
 
   /**
-   * Leader only: no entry after this index is a membership change. The next change must wait until the entry at this index is
-   * applied (lab3a).
+   * Leader only: no entry after this index is a membership change. The next change must wait until the entry at this
+   * index is applied (lab3a).
    */
   pendingConfIndex: number;
 
   /**
-   * The number of the latest round of pre-votes of this node (lab5a). It begins at a random number, so that answers to an earlier incarnation
-   * belong to no round of this one. `RaftNode` also increases it when this node forgets its leader and may not ask: answers from before count no more.
+   * The number of the latest round of pre-votes of this node (lab5a). It begins at a random number, so that answers to
+   * an earlier incarnation belong to no round of this one. `RaftNode` also increases it when this node forgets its
+   * leader and may not ask: answers from before count no more.
    */
   preVoteRound: number;
   /** The nodes that agreed in that round, this node included (lab5a). */
@@ -94,13 +101,16 @@ export interface LogState {
 
 /** The replication progress of one member, as the leader knows it. */
 export interface Progress {
-  /** The highest index up to which the member's log is known to match the leader's (`matchIndex`). Never decreases in a term. */
+  /**
+   * The highest index up to which the member's log is known to match the leader's (`matchIndex`). Never decreases in a
+   * term.
+   */
   match: number;
   /** The index of the next entry to send (`nextIndex`). Greater than `match`. */
   next: number;
   /**
-   * True while the leader searches for the last matching entry; it then sends one append at a time. False while it pipelines:
-   * it sends without waiting for responses, up to `maxInflightAppends`.
+   * True while the leader searches for the last matching entry; it then sends one append at a time. False while it
+   * pipelines: it sends without waiting for responses, up to `maxInflightAppends`.
    */
   probing: boolean;
   /** The last index of each append in flight, ascending. At most one while probing. */

@@ -1,7 +1,9 @@
 import { assert } from '#kit/assert';
 import { type ConfState, ConfStateV2, type Entry, type HardState } from '#kit/wire/raft';
 
-/** The durable state of a Raft node, from which it restarts. Synchronous, because the store reads it into memory first. */
+/**
+ * The durable state of a Raft node, from which it restarts. Synchronous, because the store reads it into memory first.
+ */
 export interface RaftStorage {
   /** The last persisted hard state; all zero for a new node. */
   hardState(): HardState;
@@ -66,7 +68,10 @@ export class MemoryRaftStorage implements RaftStorage {
     const [first] = entries;
     if (first === undefined) return;
     const keep = first.index - this.start.index - 1;
-    assert(keep >= 0 && keep <= this.kept.length, `entry ${first.index} does not follow entry ${this.start.index + this.kept.length}`);
+    assert(
+      keep >= 0 && keep <= this.kept.length,
+      `entry ${first.index} does not follow entry ${this.start.index + this.kept.length}`,
+    );
     this.kept = [...this.kept.slice(0, keep), ...entries.map((entry) => ({ ...entry }))];
   }
 

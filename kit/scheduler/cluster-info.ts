@@ -3,7 +3,10 @@ import { RegionTree } from './region-tree';
 /** The regions of the cluster as the scheduler knows them from their heartbeats. */
 export class ClusterInfo {
   readonly regions = new RegionTree();
-  /** Keyed by store id. A store without peers may be missing. A store can have peers here before it has registered with the scheduler. */
+  /**
+   * Keyed by store id. A store without peers may be missing. A store can have peers here before it has registered with
+   * the scheduler.
+   */
   readonly counters = new Map<number, StoreCounters>();
 }
 
@@ -20,7 +23,12 @@ export interface StoreCounters {
 }
 
 /** Shared by all stores without peers, so it is frozen: copy it to count. */
-export const NO_COUNTERS: Readonly<StoreCounters> = Object.freeze({ regionCount: 0, leaderCount: 0, pendingCount: 0, regionSize: 0 });
+export const NO_COUNTERS: Readonly<StoreCounters> = Object.freeze({
+  regionCount: 0,
+  leaderCount: 0,
+  pendingCount: 0,
+  regionSize: 0,
+});
 
 /** The counters of a store; zeros if it has no peers. */
 export function countersOf({ counters }: ClusterInfo, storeId: number): Readonly<StoreCounters> {

@@ -80,7 +80,9 @@ function startsBeforeEnd(left: RegionInfo, right: RegionInfo): boolean {
 }
 
 function containsKey({ region }: RegionInfo, key: Uint8Array): boolean {
-  return compareBytes(region.startKey, key) <= 0 && (region.endKey.length === 0 || compareBytes(key, region.endKey) < 0);
+  return (
+    compareBytes(region.startKey, key) <= 0 && (region.endKey.length === 0 || compareBytes(key, region.endKey) < 0)
+  );
 }
 
 const KEYS = ['', 'a', 'b', 'c', 'd', 'e', 'f', 'g'];

@@ -4,11 +4,11 @@ import type { Region } from '#kit/wire/meta';
 import type { RegionInfo } from './region-info';
 
 /**
- * The regions that the scheduler knows, in the order of their start keys. No two of them overlap. Between them there can be gaps:
- * keys whose region is not known.
+ * The regions that the scheduler knows, in the order of their start keys. No two of them overlap. Between them there
+ * can be gaps: keys whose region is not known.
  *
- * It is a sorted array. A lookup takes O(log n) comparisons. To replace a region by one with the same range takes as long; to change
- * the ranges, which only splits do, moves O(n) references.
+ * It is a sorted array. A lookup takes O(log n) comparisons. To replace a region by one with the same range takes as
+ * long; to change the ranges, which only splits do, moves O(n) references.
  */
 export class RegionTree {
   private readonly sorted: RegionInfo[] = [];
@@ -20,8 +20,8 @@ export class RegionTree {
   }
 
   /**
-   * Adds `info`, and removes every region that overlaps it, and the region with the same id. The caller decides before whether `info`
-   * is newer than those.
+   * Adds `info`, and removes every region that overlaps it, and the region with the same id. The caller decides before
+   * whether `info` is newer than those.
    * @returns the regions that were removed
    */
   put(info: RegionInfo): RegionInfo[] {
@@ -32,7 +32,10 @@ export class RegionTree {
     return removed;
   }
 
-  /** The regions that a put of `region` would remove: those that overlap it, in ascending order, and the one with the same id. */
+  /**
+   * The regions that a put of `region` would remove: those that overlap it, in ascending order, and the one with the
+   * same id.
+   */
   replacedBy(region: Region): RegionInfo[] {
     const replaced = this.overlapping(region);
     const sameId = this.byId.get(region.id);
@@ -55,7 +58,9 @@ export class RegionTree {
   findPrevious(key: Uint8Array): RegionInfo | undefined {
     const info = this.find(key);
     const previous = info && this.sorted[this.firstAtOrAfter(info.region.startKey) - 1];
-    return previous !== undefined && compareBytes(previous.region.endKey, info!.region.startKey) === 0 ? previous : undefined;
+    return previous !== undefined && compareBytes(previous.region.endKey, info!.region.startKey) === 0
+      ? previous
+      : undefined;
   }
 
   /**
@@ -75,7 +80,9 @@ export class RegionTree {
   coversAllKeys(): boolean {
     const last = this.sorted.at(-1);
     if (last === undefined || this.sorted[0]!.region.startKey.length > 0 || last.region.endKey.length > 0) return false;
-    return this.sorted.every(({ region }, i) => i === 0 || compareBytes(this.sorted[i - 1]!.region.endKey, region.startKey) === 0);
+    return this.sorted.every(
+      ({ region }, i) => i === 0 || compareBytes(this.sorted[i - 1]!.region.endKey, region.startKey) === 0,
+    );
   }
 
   private overlapping({ startKey, endKey }: Pick<Region, 'startKey' | 'endKey'>, limit = Infinity): RegionInfo[] {

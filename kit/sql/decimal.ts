@@ -55,7 +55,10 @@ export class Decimal {
     return product.scale > SCALE_MAX ? product.round(SCALE_MAX) : product;
   }
 
-  /** Has at least `moreDigits` more digits after the point than this number, as MySQL computes it. @param other not 0 */
+  /**
+   * Has at least `moreDigits` more digits after the point than this number, as MySQL computes it.
+   * @param other not 0
+   */
   divide(other: Decimal, moreDigits: number): Decimal {
     const groups = [this.scale, other.scale].map((scale) => Math.ceil(scale / GROUP_DIGITS) * GROUP_DIGITS);
     const [own, others] = groups as [number, number];

@@ -12,12 +12,14 @@ export interface SchemaHost {
   readSchema(): Promise<Schema>;
 
   /**
-   * Makes the next version of the schema, in one transaction. If the version changes a table, it waits first until `nodesBehind` finds no node for that
-   * table. When it returns, all nodes use the new version for their next transactions. Older transactions can still be open.
+   * Makes the next version of the schema, in one transaction. If the version changes a table, it waits first until
+   * `nodesBehind` finds no node for that table. When it returns, all nodes use the new version for their next
+   * transactions. Older transactions can still be open.
    *
-   * @param edit gets the newest schema, and returns it with the change. If it returns the same object, nothing happens. It may be called several times,
-   *   each time with a newer schema
-   * @throws SqlError 1205 if another node or transaction uses an older definition of the table for too long. It says nothing about the change: try again later
+   * @param edit gets the newest schema, and returns it with the change. If it returns the same object, nothing happens.
+   *   It may be called several times, each time with a newer schema
+   * @throws SqlError 1205 if another node or transaction uses an older definition of the table for too long. It says
+   *   nothing about the change: try again later
    */
   changeSchema(edit: (schema: Schema) => Schema): Promise<void>;
 
@@ -31,10 +33,17 @@ export interface SchemaHost {
   liveNodes(): Promise<readonly string[]>;
 }
 
-/** A transaction of a backfill, with snapshot isolation. It must end with `commit`. If a call rejects, the batch is over, and nothing is written. */
+/**
+ * A transaction of a backfill, with snapshot isolation. It must end with `commit`. If a call rejects, the batch is
+ * over, and nothing is written.
+ */
 export interface BackfillBatch {
   /** The first `limit` entries from `start` on, in ascending order of keys. `end` is exclusive; missing: no end. */
-  scan(range: { readonly start: Uint8Array; readonly end?: Uint8Array; readonly limit: number }): Promise<readonly KeyValue[]>;
+  scan(range: {
+    readonly start: Uint8Array;
+    readonly end?: Uint8Array;
+    readonly limit: number;
+  }): Promise<readonly KeyValue[]>;
 
   /**
    * Writes the entries of rows in an index.
@@ -44,8 +53,8 @@ export interface BackfillBatch {
   addEntries(index: Index, rows: readonly KeyValue[]): Promise<void>;
 
   /**
-   * Makes all entries take effect together. @returns `false` if nothing was written, because another transaction has changed one of the rows since this one
-   * began. It waits for a moment before, so you can try again at once
+   * Makes all entries take effect together. @returns `false` if nothing was written, because another transaction has
+   * changed one of the rows since this one began. It waits for a moment before, so you can try again at once
    * @throws SqlError 1205 if too many batches have failed, one after the other. Then the index cannot be built
    */
   commit(): Promise<boolean>;

@@ -33,7 +33,10 @@ export interface Schema {
   readonly tables: readonly Table[];
   readonly nextTableId: number;
   readonly jobs: readonly SchemaJob[];
-  /** How the rows of the tables are written, as each solution of lab6a has its own format. Missing: as the reference writes them. */
+  /**
+   * How the rows of the tables are written, as each solution of lab6a has its own format. Missing: as the reference
+   * writes them.
+   */
   readonly rowFormat?: string;
 }
 
@@ -41,11 +44,17 @@ export interface Schema {
 export function withTable(schema: Schema, table: Table): Schema {
   const changed = { ...table, version: schema.version + 1 };
   const isNew = schema.tables.every(({ id }) => id !== table.id);
-  return { ...schema, tables: isNew ? [...schema.tables, changed] : schema.tables.map((old) => (old.id === table.id ? changed : old)) };
+  return {
+    ...schema,
+    tables: isNew ? [...schema.tables, changed] : schema.tables.map((old) => (old.id === table.id ? changed : old)),
+  };
 }
 
 /** The index of a job with its table; `undefined`: one of them does not exist. */
-export function indexOf({ tables }: Schema, job: IndexJob): { readonly table: Table; readonly index: Index } | undefined {
+export function indexOf(
+  { tables }: Schema,
+  job: IndexJob,
+): { readonly table: Table; readonly index: Index } | undefined {
   const table = tables.find(({ id }) => id === job.tableId);
   const index = table?.indexes.find(({ id }) => id === job.indexId);
   return table && index && { table, index };
@@ -56,7 +65,9 @@ export function withIndexState(schema: Schema, job: IndexJob, state: IndexState 
   const found = indexOf(schema, job);
   if (found === undefined) return schema;
   const { table, index } = found;
-  const indexes = table.indexes.flatMap((other) => (other !== index ? other : state === 'absent' ? [] : { ...index, state }));
+  const indexes = table.indexes.flatMap((other) =>
+    other !== index ? other : state === 'absent' ? [] : { ...index, state },
+  );
   return withTable(schema, { ...table, indexes });
 }
 

@@ -1,7 +1,8 @@
 import type { ColumnType } from './column-type';
 
 /**
- * A column. Its id is its position in `Table.columns`, and in every row in memory. So rows stay valid when other columns come and go.
+ * A column. Its id is its position in `Table.columns`, and in every row in memory. So rows stay valid when other
+ * columns come and go.
  */
 export interface Column {
   readonly name: string;
@@ -18,8 +19,8 @@ export interface Column {
   /** The value, as text, of rows that were written before the column existed. */
   readonly original?: string | null;
   /**
-   * `hidden`: nodes keep the values of the column when they write a row, and no statement sees it. It is the step between absent and public. `dropped`: only
-   * its place is left.
+   * `hidden`: nodes keep the values of the column when they write a row, and no statement sees it. It is the step
+   * between absent and public. `dropped`: only its place is left.
    */
   readonly state: 'hidden' | 'public' | 'dropped';
 }
@@ -27,8 +28,9 @@ export interface Column {
 /**
  * The states of an index while it is added or dropped. A missing index is `absent`.
  *
- * The nodes of a cluster learn of a change at different times. With these steps, every node can write rows as long as no two nodes are more than one step
- * apart: see Rae et al., Online, Asynchronous Schema Change in F1 (2013), section 3.
+ * The nodes of a cluster learn of a change at different times. With these steps, every node can write rows as long as
+ * no two nodes are more than one step apart: see Rae et al., Online, Asynchronous Schema Change in F1 (2013), section
+ * 3.
  */
 export type IndexState =
   /** Nodes delete entries, and write none. */

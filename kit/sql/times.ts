@@ -16,7 +16,13 @@ export function parseTime(text: string): number | undefined {
   return microseconds(sign, String(Number(days) * 24 + Number(hours)), minutes!, seconds, fraction);
 }
 
-function microseconds(sign: string, hours: string, minutes: string, seconds: string, fraction = ''): number | undefined {
+function microseconds(
+  sign: string,
+  hours: string,
+  minutes: string,
+  seconds: string,
+  fraction = '',
+): number | undefined {
   if (Number(minutes) > 59 || Number(seconds) > 59) return undefined;
   const whole = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000_000;
   const all = whole + Number(fraction.slice(0, 6).padEnd(6, '0'));
@@ -27,6 +33,8 @@ function microseconds(sign: string, hours: string, minutes: string, seconds: str
 export function formatTime(us: number, scale: number): string {
   const all = Math.abs(us);
   const [seconds, fraction] = [Math.floor(all / 1_000_000), all % 1_000_000];
-  const parts = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60, seconds % 60].map((part) => String(part).padStart(2, '0'));
+  const parts = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60, seconds % 60].map((part) =>
+    String(part).padStart(2, '0'),
+  );
   return `${us < 0 ? '-' : ''}${parts.join(':')}${scale > 0 ? `.${String(fraction).padStart(6, '0').slice(0, scale)}` : ''}`;
 }

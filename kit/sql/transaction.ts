@@ -1,11 +1,12 @@
 import type { KeyRange, KeyValue } from '#kit/engine';
 
 /**
- * The transaction in which a statement runs, with snapshot isolation. All reads see the data as of its start, and its own writes. Its writes take effect
- * together when the server commits it, or not at all. If another transaction has written or locked one of the same keys since the start, only one of the two
- * commits.
+ * The transaction in which a statement runs, with snapshot isolation. All reads see the data as of its start, and its
+ * own writes. Its writes take effect together when the server commits it, or not at all. If another transaction has
+ * written or locked one of the same keys since the start, only one of the two commits.
  *
- * Reads reject with `Unavailable` if a store does not answer. Then the server repeats the statement, or ends the transaction.
+ * Reads reject with `Unavailable` if a store does not answer. Then the server repeats the statement, or ends the
+ * transaction.
  */
 export interface SqlTransaction {
   /** The value of the key; `undefined` if the key does not exist. */

@@ -1,8 +1,8 @@
 import type { Decimal } from './decimal';
 
 /**
- * A value while a statement runs. Integers are `bigint`, so all 64 bits are exact. Dates are text in one form per type: `2024-02-29`,
- * `2024-02-29 12:00:00.5`. The type of an expression says what its text means.
+ * A value while a statement runs. Integers are `bigint`, so all 64 bits are exact. Dates are text in one form per type:
+ * `2024-02-29`, `2024-02-29 12:00:00.5`. The type of an expression says what its text means.
  */
 export type Value = null | bigint | number | Decimal | string | Uint8Array;
 

@@ -23,7 +23,10 @@ test('a batch becomes a command that writes the same, in the same order', () => 
 const COMPACT = { cmdType: AdminCmdType.CompactLog, compactLog: { compactIndex: 9, compactTerm: 2 } };
 
 test.each([
-  ['that writes', writeCommand(HEADER, [{ type: 'put', cf: 'default', key: new Uint8Array(0), value: new Uint8Array(0) }])],
+  [
+    'that writes',
+    writeCommand(HEADER, [{ type: 'put', cf: 'default', key: new Uint8Array(0), value: new Uint8Array(0) }]),
+  ],
   ['that reads', readCommand(HEADER)],
   ['of an administrator', adminCommand(HEADER, COMPACT)],
 ])('a command %s is read from an entry as it was', (_, command) => {
@@ -39,5 +42,8 @@ test('a success has no error and a refusal has one; both say the term', () => {
     header: { error: undefined, currentTerm: 3 },
     responses: [{ put: {} }],
   });
-  expect(refusal(4, staleCommand())).toMatchObject({ header: { error: staleCommand(), currentTerm: 4 }, responses: [] });
+  expect(refusal(4, staleCommand())).toMatchObject({
+    header: { error: staleCommand(), currentTerm: 4 },
+    responses: [],
+  });
 });

@@ -25,7 +25,9 @@ function toRequest(operation: WriteBatch[number]): Request {
   return { cmdType: CmdType.Put, put: { cf, key, value: operation.value } };
 }
 
-/** A read command. Its answer has a reader that sees every write that was acknowledged before the command was proposed. */
+/**
+ * A read command. Its answer has a reader that sees every write that was acknowledged before the command was proposed.
+ */
 export function readCommand(header: Header): RaftCmdRequest {
   return { header, requests: [{ cmdType: CmdType.Snap, snap: {} }] };
 }
@@ -43,12 +45,18 @@ export function decodeCommand(data: Uint8Array): RaftCmdRequest {
   return RaftCmdRequest.decode(data);
 }
 
-/** The command with which a region leaves its joint configuration. Raft proposes it without the host, so it names no epoch. */
-const LEAVE_JOINT = encodeCommand({ requests: [], adminRequest: { cmdType: AdminCmdType.ChangePeerV2, changePeerV2: { changes: [] } } });
+/**
+ * The command with which a region leaves its joint configuration. Raft proposes it without the host, so it names no
+ * epoch.
+ */
+const LEAVE_JOINT = encodeCommand({
+  requests: [],
+  adminRequest: { cmdType: AdminCmdType.ChangePeerV2, changePeerV2: { changes: [] } },
+});
 
 /**
- * The encoded command of an entry. Empty for the no-op of a new leader. In an entry that changes several members (lab5c), the command is the context
- * of the change.
+ * The encoded command of an entry. Empty for the no-op of a new leader. In an entry that changes several members
+ * (lab5c), the command is the context of the change.
  */
 export function commandOf({ entryType, data }: Pick<Entry, 'entryType' | 'data'>): Uint8Array {
   if (entryType !== EntryType.EntryConfChangeV2) return data;

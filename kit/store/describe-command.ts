@@ -6,7 +6,10 @@ import type { AdminRequest, ChangePeerRequest, RaftCmdRequest, Request } from '#
 
 import { decodeCommand } from './command';
 
-/** Describes an entry's data for people: `put "a"="1", delete lock/"b"`; `no-op` for the entry with which a leader starts its term. */
+/**
+ * Describes an entry's data for people: `put "a"="1", delete lock/"b"`; `no-op` for the entry with which a leader
+ * starts its term.
+ */
 export function describeCommand(data: Uint8Array): string {
   if (data.length === 0) return 'no-op';
   try {
@@ -17,12 +20,16 @@ export function describeCommand(data: Uint8Array): string {
 }
 
 function describe({ requests, adminRequest }: RaftCmdRequest): string {
-  const parts = [...requests.map(describeRequest), ...(adminRequest === undefined ? [] : [describeAdmin(adminRequest)])];
+  const parts = [
+    ...requests.map(describeRequest),
+    ...(adminRequest === undefined ? [] : [describeAdmin(adminRequest)]),
+  ];
   return parts.join(', ') || 'nothing';
 }
 
 function describeRequest({ put, delete: remove, snap }: Request): string {
-  if (put !== undefined) return describeMvccOperation({ type: 'put', ...put }) ?? `put ${place(put)}=${printBytes(put.value)}`;
+  if (put !== undefined)
+    return describeMvccOperation({ type: 'put', ...put }) ?? `put ${place(put)}=${printBytes(put.value)}`;
   if (remove !== undefined) return describeMvccOperation({ type: 'delete', ...remove }) ?? `delete ${place(remove)}`;
   return snap === undefined ? 'an unknown request' : 'read';
 }
@@ -32,13 +39,19 @@ function place({ cf, key }: { readonly cf: string; readonly key: Uint8Array }): 
 }
 
 function describeAdmin({ compactLog, changePeer, changePeerV2, split, transferLeader }: AdminRequest): string {
-  if (changePeerV2 !== undefined) return changePeerV2.changes.map(describeRole).join(', ') || 'leave the joint configuration';
+  if (changePeerV2 !== undefined)
+    return changePeerV2.changes.map(describeRole).join(', ') || 'leave the joint configuration';
   if (compactLog !== undefined) return `compact up to ${compactLog.compactIndex}`;
   if (changePeer !== undefined)
     return `${changePeer.changeType === ConfChangeType.AddNode ? 'add' : 'remove'} ${describePeer(changePeer.peer)}`;
   if (split !== undefined)
-    return `split at ${printBytes(split.splitKey)} into region ${split.newRegionId} with peers ${split.newPeerIds.join(', ')}`;
-  return transferLeader === undefined ? 'an admin command' : `transfer the leadership to ${describePeer(transferLeader.peer)}`;
+    return (
+      `split at ${printBytes(split.splitKey)} into region ${split.newRegionId} with peers ` +
+      `${split.newPeerIds.join(', ')}`
+    );
+  return transferLeader === undefined
+    ? 'an admin command'
+    : `transfer the leadership to ${describePeer(transferLeader.peer)}`;
 }
 
 function describeRole({ changeType, peer }: ChangePeerRequest): string {

@@ -4,7 +4,14 @@ import { makeEntry } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';
 import { CmdType } from '#kit/wire/raft-command';
 import { describeBatch, describeKey, describeRecord } from '#kit/store/describe-record';
-import { applyStateKey, entryKey, parseRecordKey, raftStateKey, regionStateKey, storeIdentKey } from '#kit/store/layout';
+import {
+  applyStateKey,
+  entryKey,
+  parseRecordKey,
+  raftStateKey,
+  regionStateKey,
+  storeIdentKey,
+} from '#kit/store/layout';
 import { deleteEntry, putApplyState, putEntry, putRaftState } from '#kit/store/records';
 
 test('each key of the layout is parsed', () => {
@@ -39,8 +46,17 @@ test('a batch of records is described by its contents', () => {
 });
 
 test('consecutive entries of a region that are deleted are one item', () => {
-  const batch = [deleteEntry(7, 4), deleteEntry(7, 5), deleteEntry(7, 6), deleteEntry(7, 8), deleteEntry(1, 9), deleteEntry(1, 10)];
-  expect(describeBatch(batch)).toBe('delete region 7: entries 4 to 6; delete region 7: entry 8; delete entries 9 to 10');
+  const batch = [
+    deleteEntry(7, 4),
+    deleteEntry(7, 5),
+    deleteEntry(7, 6),
+    deleteEntry(7, 8),
+    deleteEntry(1, 9),
+    deleteEntry(1, 10),
+  ];
+  expect(describeBatch(batch)).toBe(
+    'delete region 7: entries 4 to 6; delete region 7: entry 8; delete entries 9 to 10',
+  );
 });
 
 test('what is no record is described as bytes', () => {

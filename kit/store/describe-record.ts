@@ -8,8 +8,8 @@ import { RAFT_COLUMN_FAMILY, type RecordKey, parseRecordKey } from './layout';
 import { decodeApplyState, decodeEntry, decodeRaftState, decodeRegion } from './records';
 
 /**
- * Describes a batch for people: `put hard state term 3 vote 2 commit 7, last entry 6@3; delete entries 7 to 9`. Consecutive entries that
- * are deleted are one item.
+ * Describes a batch for people: `put hard state term 3 vote 2 commit 7, last entry 6@3; delete entries 7 to 9`.
+ * Consecutive entries that are deleted are one item.
  */
 export function describeBatch(batch: WriteBatch): string {
   const items: string[] = [];
@@ -53,12 +53,13 @@ function describeOperation(operation: WriteOperation): string {
 }
 
 /**
- * Describes a record of any column family for people: `applied 3`, `write of "a" at 7: put by transaction 5`, or `default/"a"="1"` for data of raw
- * requests.
+ * Describes a record of any column family for people: `applied 3`, `write of "a" at 7: put by transaction 5`, or
+ * `default/"a"="1"` for data of raw requests.
  */
 export function describeRecord(cf: string, key: Uint8Array, value: Uint8Array): string {
   const record = cf === RAFT_COLUMN_FAMILY ? parseRecordKey(key) : undefined;
-  if (record === undefined) return describeMvccRecord(cf, key, value) ?? `${cf}/${printBytes(key)}=${printBytes(value)}`;
+  if (record === undefined)
+    return describeMvccRecord(cf, key, value) ?? `${cf}/${printBytes(key)}=${printBytes(value)}`;
   try {
     return `${regionPrefix(record)}${describeValue(record, value)}`;
   } catch {
@@ -94,7 +95,9 @@ function describeValue({ kind }: RecordKey, value: Uint8Array): string {
     }
     case 'region': {
       const { id, peers } = decodeRegion(value);
-      return `region ${id} with peers ${peers.map(({ id: peer, storeId }) => `${peer} on store ${storeId}`).join(', ')}`;
+      return (
+        `region ${id} with peers ` + `${peers.map(({ id: peer, storeId }) => `${peer} on store ${storeId}`).join(', ')}`
+      );
     }
     case 'store identity':
       return 'store identity';

@@ -15,8 +15,9 @@ const INITIAL_INDEX = 5;
 const INITIAL_TERM = 5;
 
 /**
- * The state of the log with which all peers of a new region start, as in TinyKV. The log is empty, as if entries up to index 5 had been
- * discarded. So a peer that is added later always gets a snapshot first: no log contains all data of its region.
+ * The state of the log with which all peers of a new region start, as in TinyKV. The log is empty, as if entries up to
+ * index 5 had been discarded. So a peer that is added later always gets a snapshot first: no log contains all data of
+ * its region.
  */
 export function initialLog(): Pick<InitialPeer, 'raftState' | 'applyState'> {
   const [index, term] = [INITIAL_INDEX, INITIAL_TERM];

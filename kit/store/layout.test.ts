@@ -1,7 +1,15 @@
 import * as fc from 'fast-check';
 import { compareBytes, toHex } from '#kit/bytes';
 
-import { applyStateKey, entryKey, entryRange, raftStateKey, regionStateKey, regionStateRange, storeIdentKey } from './layout';
+import {
+  applyStateKey,
+  entryKey,
+  entryRange,
+  raftStateKey,
+  regionStateKey,
+  regionStateRange,
+  storeIdentKey,
+} from './layout';
 
 const numbers = fc.nat({ max: Number.MAX_SAFE_INTEGER });
 const SEED = { seed: 1 };
@@ -11,7 +19,9 @@ function isIn({ start, end }: ReturnType<typeof entryRange>, key: Uint8Array): b
 }
 
 test('keys have the bytes that the format gives them', () => {
-  expect([storeIdentKey(), regionStateKey(258), raftStateKey(1), applyStateKey(1), entryKey(1, 2 ** 40)].map(toHex)).toEqual([
+  expect(
+    [storeIdentKey(), regionStateKey(258), raftStateKey(1), applyStateKey(1), entryKey(1, 2 ** 40)].map(toHex),
+  ).toEqual([
     '01',
     '02' + '0000000000000102',
     '03' + '0000000000000001' + '01',
@@ -40,9 +50,11 @@ test("the range of a region's entries has all of them, no other region's, and no
 });
 
 test('the range of regions has all their states, in the order of their ids, and nothing else', () => {
-  for (const id of [0, 1, 255, 256, Number.MAX_SAFE_INTEGER]) expect(isIn(regionStateRange(), regionStateKey(id))).toBe(true);
+  for (const id of [0, 1, 255, 256, Number.MAX_SAFE_INTEGER])
+    expect(isIn(regionStateRange(), regionStateKey(id))).toBe(true);
   expect(compareBytes(regionStateKey(255), regionStateKey(256))).toBeLessThan(0);
-  for (const key of [storeIdentKey(), raftStateKey(1), applyStateKey(1), entryKey(1, 1)]) expect(isIn(regionStateRange(), key)).toBe(false);
+  for (const key of [storeIdentKey(), raftStateKey(1), applyStateKey(1), entryKey(1, 1)])
+    expect(isIn(regionStateRange(), key)).toBe(false);
 });
 
 test.each([-1, 1.5, NaN])('%p is no id and no index', (number) => {

@@ -7,8 +7,8 @@
  *     0x03 region id 0x02               RaftApplyState
  *     0x03 region id 0x03 index         Entry
  *
- * Region ids and indexes have 8 bytes, big-endian. So the entries of a log are in the order of their indexes, and all records
- * of a region's log are contiguous.
+ * Region ids and indexes have 8 bytes, big-endian. So the entries of a log are in the order of their indexes, and all
+ * records of a region's log are contiguous.
  */
 import { UINT64_BYTES, indexAt, putIndex } from '#kit/codec/uint64';
 import type { ColumnFamily } from '#kit/column-family';
@@ -98,7 +98,8 @@ export function parseRecordKey(key: Uint8Array): RecordKey | undefined {
   const regionId = indexAt(key, 1);
   if (family === REGION && kind === undefined) return { kind: 'region', regionId };
   if (family !== RAFT) return undefined;
-  if (kind === ENTRY && key.length === ENTRY_KEY_BYTES) return { kind: 'entry', regionId, index: indexAt(key, RAFT_KEY_BYTES) };
+  if (kind === ENTRY && key.length === ENTRY_KEY_BYTES)
+    return { kind: 'entry', regionId, index: indexAt(key, RAFT_KEY_BYTES) };
   if (key.length !== RAFT_KEY_BYTES) return undefined;
   if (kind === RAFT_STATE) return { kind: 'raft state', regionId };
   return kind === APPLY_STATE ? { kind: 'apply state', regionId } : undefined;

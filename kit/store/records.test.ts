@@ -33,7 +33,13 @@ const RAFT = { hardState: { term: 3, vote: 11, commit: 8 }, lastIndex: 9, lastTe
 const APPLY = { appliedIndex: 8, truncatedIndex: 5, truncatedTerm: 2 };
 
 /** Each kind of record: the operation that writes it, its key, the function that decodes it, and its content. */
-const RECORDS: [what: string, put: PutOperation, key: Uint8Array, decode: (bytes: Uint8Array) => unknown, content: unknown][] = [
+const RECORDS: [
+  what: string,
+  put: PutOperation,
+  key: Uint8Array,
+  decode: (bytes: Uint8Array) => unknown,
+  content: unknown,
+][] = [
   ['an entry', putEntry(7, ENTRY), entryKey(7, 9), decodeEntry, ENTRY],
   ['the state of a log', putRaftState(7, RAFT), raftStateKey(7), decodeRaftState, RAFT],
   ['the state of the data', putApplyState(7, APPLY), applyStateKey(7), decodeApplyState, APPLY],
@@ -45,9 +51,12 @@ test.each(RECORDS)('%s is written where the layout has it, and is read as it was
   expect(decode(put.value)).toEqual(content);
 });
 
-test.each(RECORDS)('%s that is cut off in the middle of a field is an error, not another record', (_, put, _key, decode) => {
-  expect(() => decode(put.value.subarray(0, put.value.length - 1))).toThrow();
-});
+test.each(RECORDS)(
+  '%s that is cut off in the middle of a field is an error, not another record',
+  (_, put, _key, decode) => {
+    expect(() => decode(put.value.subarray(0, put.value.length - 1))).toThrow();
+  },
+);
 
 test.each(RECORDS)('%s whose bytes make no sense is an error', (_, _put, _key, decode) => {
   expect(() => decode(new Uint8Array(20).fill(0xff))).toThrow();

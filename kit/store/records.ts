@@ -3,7 +3,13 @@ import { assert } from '#kit/assert';
 import type { DeleteOperation, PutOperation } from '#kit/engine';
 import type { Peer, Region } from '#kit/wire/meta';
 import { Entry, type HardState } from '#kit/wire/raft';
-import { type CommittedEntry, PeerState, RaftApplyState, RaftLocalState, RegionLocalState } from '#kit/wire/raft-server';
+import {
+  type CommittedEntry,
+  PeerState,
+  RaftApplyState,
+  RaftLocalState,
+  RegionLocalState,
+} from '#kit/wire/raft-server';
 
 import { RAFT_COLUMN_FAMILY, applyStateKey, entryKey, raftStateKey, regionStateKey } from './layout';
 import { withRemoved } from './region';
@@ -41,7 +47,10 @@ export function putApplyState(
   regionId: number,
   { appliedIndex, truncatedIndex: index, truncatedTerm: term }: DurableApplyState,
 ): PutOperation {
-  return put(applyStateKey(regionId), RaftApplyState.encode({ appliedIndex, truncatedState: { index, term } }).finish());
+  return put(
+    applyStateKey(regionId),
+    RaftApplyState.encode({ appliedIndex, truncatedState: { index, term } }).finish(),
+  );
 }
 
 export function putRegion(region: Region): PutOperation {
@@ -49,14 +58,17 @@ export function putRegion(region: Region): PutOperation {
 }
 
 /**
- * The record of a region whose peer `removed` was removed from this store. The store deletes the region's keys. The record names the removed
- * peer, so that no late message creates it again.
+ * The record of a region whose peer `removed` was removed from this store. The store deletes the region's keys. The
+ * record names the removed peer, so that no late message creates it again.
  *
  * @param committed what the peer knew to be committed. Only the store gives it, when it has deleted the peer's log
  */
 export function putTombstone(region: Region, removed: Peer, committed?: CommittedEntry): PutOperation {
   const tombstone = withRemoved(region, removed);
-  return put(regionStateKey(region.id), RegionLocalState.encode({ state: PeerState.Tombstone, region: tombstone, committed }).finish());
+  return put(
+    regionStateKey(region.id),
+    RegionLocalState.encode({ state: PeerState.Tombstone, region: tombstone, committed }).finish(),
+  );
 }
 
 function put(key: Uint8Array, value: Uint8Array): PutOperation {

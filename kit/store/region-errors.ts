@@ -1,5 +1,6 @@
 /**
- * Reasons why a region rejected a command, as in responses. In all cases the command did not take effect and never will.
+ * Reasons why a region rejected a command, as in responses. In all cases the command did not take effect and never
+ * will.
  *
  * The messages are part of the simulated responses, and so of the trace hashes.
  */
@@ -9,13 +10,20 @@ import type { Peer, Region } from '#kit/wire/meta';
 
 /** @param leader `undefined` if this peer does not know it */
 export function notLeader(regionId: number, leader: Peer | undefined): RegionError {
-  const where = leader === undefined ? 'and its leader is not known here' : `peer ${leader.id} on store ${leader.storeId} does`;
-  return RegionError.create({ message: `this peer does not lead region ${regionId}; ${where}`, notLeader: { regionId, leader } });
+  const where =
+    leader === undefined ? 'and its leader is not known here' : `peer ${leader.id} on store ${leader.storeId} does`;
+  return RegionError.create({
+    message: `this peer does not lead region ${regionId}; ${where}`,
+    notLeader: { regionId, leader },
+  });
 }
 
 /** Another leader's entry took the command's index, or the command was for an earlier term. */
 export function staleCommand(): RegionError {
-  return RegionError.create({ message: 'the command was lost to a change of leader, and did not take effect', staleCommand: {} });
+  return RegionError.create({
+    message: 'the command was lost to a change of leader, and did not take effect',
+    staleCommand: {},
+  });
 }
 
 export function regionNotFound(regionId: number): RegionError {
@@ -29,7 +37,8 @@ export function storeNotMatch(requestStoreId: number, actualStoreId: number): Re
 
 /** The store had another peer of the region before. */
 export function peerNotMatch(regionId: number, requestPeerId: number, actualPeerId: number): RegionError {
-  const message = `the request is for peer ${requestPeerId} of region ${regionId}, and this store has peer ${actualPeerId}`;
+  const message =
+    `the request is for peer ${requestPeerId} of region ${regionId}, and this store has peer ` + `${actualPeerId}`;
   return RegionError.create({ message });
 }
 
@@ -44,7 +53,9 @@ export function epochNotMatch(currentRegions: readonly Region[]): RegionError {
 
 export function keyNotInRegion(key: Uint8Array, { id: regionId, startKey, endKey }: Region): RegionError {
   const end = endKey.length === 0 ? 'the last key' : printBytes(endKey);
-  const message = `key ${printBytes(key)} is not in region ${regionId}, which has the keys from ${printBytes(startKey)} to ${end}`;
+  const message =
+    `key ${printBytes(key)} is not in region ${regionId}, which has the keys from ` +
+    `${printBytes(startKey)} to ${end}`;
   return RegionError.create({ message, keyNotInRegion: { key, regionId, startKey, endKey } });
 }
 

@@ -40,7 +40,10 @@ export function versionOf({ regionEpoch }: { readonly regionEpoch?: RegionEpoch 
 /** The keys of a region, for people: `"a" to "m"`; `all keys`. The end is not included. */
 export function printRange({ startKey, endKey }: Pick<Region, 'startKey' | 'endKey'>): string {
   if (startKey.length === 0 && endKey.length === 0) return 'all keys';
-  return `${startKey.length === 0 ? 'the first key' : printBytes(startKey)} to ${endKey.length === 0 ? 'the last key' : printBytes(endKey)}`;
+  return (
+    `${startKey.length === 0 ? 'the first key' : printBytes(startKey)} to ` +
+    `${endKey.length === 0 ? 'the last key' : printBytes(endKey)}`
+  );
 }
 
 const ROLE_NAMES: Readonly<Record<PeerRole, string>> = {
@@ -52,6 +55,8 @@ const ROLE_NAMES: Readonly<Record<PeerRole, string>> = {
 
 /** A region for people: `"a" to "m", version 2, confVer 1, peers 1 on store 1, 2 on store 2`. */
 export function printRegion(region: Region): string {
-  const peers = region.peers.map(({ id, storeId, role }) => `${id} on store ${storeId}${ROLE_NAMES[role ?? PeerRole.Voter]}`).join(', ');
+  const peers = region.peers
+    .map(({ id, storeId, role }) => `${id} on store ${storeId}${ROLE_NAMES[role ?? PeerRole.Voter]}`)
+    .join(', ');
   return `${printRange(region)}, version ${versionOf(region)}, confVer ${confVerOf(region)}, peers ${peers || 'none'}`;
 }

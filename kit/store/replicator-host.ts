@@ -4,17 +4,20 @@ import type { Entry, Message } from '#kit/wire/raft';
 import type { PeerRaft } from './store-peer';
 
 /**
- * What a store gives to its `Replicator` (part lab5d): its Raft node, the commands of its clients, a disk, the links to the other stores, and a
- * state machine. Every object is of this store only, and of the time until its next crash.
+ * What a store gives to its `Replicator` (part lab5d): its Raft node, the commands of its clients, a disk, the links to
+ * the other stores, and a state machine. Every object is of this store only, and of the time until its next crash.
  */
 export interface ReplicatorHost {
   /**
-   * The Raft node of this store. The host passes ticks and messages to it. A ready can be advanced before it is processed; then the next one has only
-   * what is new, and the replicator must remember what it still has to do.
+   * The Raft node of this store. The host passes ticks and messages to it. A ready can be advanced before it is
+   * processed; then the next one has only what is new, and the replicator must remember what it still has to do.
    */
   readonly raft: Pick<PeerRaft, 'hasReady' | 'ready' | 'advance' | 'status'>;
 
-  /** The number of commands that have arrived and were not proposed yet. 0 unless this store leads: the host sends other clients to the leader. */
+  /**
+   * The number of commands that have arrived and were not proposed yet. 0 unless this store leads: the host sends other
+   * clients to the leader.
+   */
   waiting(): number;
 
   /** The number of commands that this store has proposed and not answered yet. */
@@ -27,8 +30,9 @@ export interface ReplicatorHost {
   propose(count: number): void;
 
   /**
-   * Writes entries and a hard state to the log on disk, with one sync. They replace everything from the first entry's index on. Completes when they
-   * survive a crash. Never rejects: if the disk fails, the store crashes. A second call waits for the first one.
+   * Writes entries and a hard state to the log on disk, with one sync. They replace everything from the first entry's
+   * index on. Completes when they survive a crash. Never rejects: if the disk fails, the store crashes. A second call
+   * waits for the first one.
    */
   persist(changes: Pick<Ready, 'entries' | 'hardState'>): Promise<void>;
 
@@ -36,8 +40,9 @@ export interface ReplicatorHost {
   send(message: Message): void;
 
   /**
-   * Applies committed entries to the state machine, in the order of their indexes and each once, and answers the clients whose commands they have.
-   * Completes when that is done. A second call waits for the first one. The state machine is in memory: after a restart, Raft gives all entries again.
+   * Applies committed entries to the state machine, in the order of their indexes and each once, and answers the
+   * clients whose commands they have. Completes when that is done. A second call waits for the first one. The state
+   * machine is in memory: after a restart, Raft gives all entries again.
    */
   apply(entries: readonly Entry[]): Promise<void>;
 

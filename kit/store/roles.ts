@@ -1,6 +1,6 @@
 /**
- * The roles of a region's peers. They say which configuration its Raft group has (`ConfStateV2`): a region on disk, in a snapshot or in a heartbeat needs no
- * other record of it.
+ * The roles of a region's peers. They say which configuration its Raft group has (`ConfStateV2`): a region on disk, in
+ * a snapshot or in a heartbeat needs no other record of it.
  */
 import { ascending } from '#kit/raft/conf-state';
 import { type Peer, PeerRole, type Region } from '#kit/wire/meta';
@@ -47,11 +47,12 @@ export function confStateOf(region: Pick<Region, 'peers'>): ConfState {
 
 /**
  * The region after a change of roles. Like every change of peers, it increases the confVer by 1.
- * @param request `AddNode` makes a voter, `AddLearnerNode` a learner, which can be a new peer. Several changes lead to a joint configuration. Without
- *   changes, the region leaves it
+ * @param request `AddNode` makes a voter, `AddLearnerNode` a learner, which can be a new peer. Several changes lead to
+ *   a joint configuration. Without changes, the region leaves it
  */
 export function withChangedRoles(region: Region, { changes }: ChangePeerV2Request): Region {
-  const peers = changes.length === 0 ? region.peers.map(settled) : changes.reduce(changed(changes.length > 1), region.peers);
+  const peers =
+    changes.length === 0 ? region.peers.map(settled) : changes.reduce(changed(changes.length > 1), region.peers);
   return { ...region, peers, regionEpoch: { confVer: confVerOf(region) + 1, version: versionOf(region) } };
 }
 
@@ -63,8 +64,14 @@ function settled(peer: Peer): Peer {
 function changed(isJointChange: boolean): (peers: Peer[], change: ChangePeerRequest) => Peer[] {
   return (peers, { changeType, peer }) => {
     const before = peers.find(({ id }) => id === peer!.id);
-    const role = nextRole(before !== undefined && !isLearner(before), changeType === ConfChangeType.AddNode, isJointChange);
-    return [...peers.filter(({ id }) => id !== peer!.id), withRole(peer!, role)].sort((left, right) => left.id - right.id);
+    const role = nextRole(
+      before !== undefined && !isLearner(before),
+      changeType === ConfChangeType.AddNode,
+      isJointChange,
+    );
+    return [...peers.filter(({ id }) => id !== peer!.id), withRole(peer!, role)].sort(
+      (left, right) => left.id - right.id,
+    );
   };
 }
 

@@ -1,6 +1,12 @@
 import { bytesOf, concatBytes } from '#kit/bytes';
 
-import { type SnapshotEntry, decodeSnapshotData, encodeSnapshotEntries, encodeSnapshotRegion, rangeOf } from './snapshot-data';
+import {
+  type SnapshotEntry,
+  decodeSnapshotData,
+  encodeSnapshotEntries,
+  encodeSnapshotRegion,
+  rangeOf,
+} from './snapshot-data';
 
 const REGION = {
   id: 7,
@@ -14,11 +20,17 @@ function entry(cf: string, key: string, value: string): SnapshotEntry {
   return { cf, key: bytesOf(key), value: bytesOf(value) };
 }
 
-const ENTRIES = [entry('default', '', ''), entry('default', 'a', '1'), entry('lock', 'a', '2'), entry('write', 'a', '3')];
+const ENTRIES = [
+  entry('default', '', ''),
+  entry('default', 'a', '1'),
+  entry('lock', 'a', '2'),
+  entry('write', 'a', '3'),
+];
 
 test.each([1, 2, 3, 4])('pieces with %i entries each, one after the other, are the whole', (count) => {
   const pieces = [encodeSnapshotRegion(REGION)];
-  for (let from = 0; from < ENTRIES.length; from += count) pieces.push(encodeSnapshotEntries(ENTRIES.slice(from, from + count)));
+  for (let from = 0; from < ENTRIES.length; from += count)
+    pieces.push(encodeSnapshotEntries(ENTRIES.slice(from, from + count)));
   expect(decodeSnapshotData(concatBytes(...pieces))).toEqual({ region: REGION, entries: ENTRIES });
 });
 

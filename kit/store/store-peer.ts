@@ -10,8 +10,9 @@ import type { Callback } from './callback';
 import type { DurableApplyState, DurableRaftState } from './records';
 
 /**
- * One peer of a store: a region's Raft node, its persisted state, and the proposals that wait for answers. The parts of lab2b,
- * lab2c and lab3b are functions on this record. The given host (cluster/store/peer) creates it and implements its methods.
+ * One peer of a store: a region's Raft node, its persisted state, and the proposals that wait for answers. The parts of
+ * lab2b, lab2c and lab3b are functions on this record. The given host (cluster/store/peer) creates it and implements
+ * its methods.
  */
 export interface StorePeer {
   readonly regionId: number;
@@ -29,9 +30,9 @@ export interface StorePeer {
   applyState: DurableApplyState;
 
   /**
-   * The commands that were proposed here and are not answered yet, in the order in which they were proposed: ascending by term,
-   * and by index within a term. Several proposals can have the same index. One of a higher term can have a lower index, if
-   * this peer's log was truncated in between.
+   * The commands that were proposed here and are not answered yet, in the order in which they were proposed: ascending
+   * by term, and by index within a term. Several proposals can have the same index. One of a higher term can have a
+   * lower index, if this peer's log was truncated in between.
    */
   proposals: Proposal[];
 
@@ -39,16 +40,16 @@ export interface StorePeer {
   send(message: Message): void;
 
   /**
-   * Whether the command of a committed entry may still take effect: the region may have changed since the command was proposed.
-   * In lab2 regions never change, and every command may take effect.
+   * Whether the command of a committed entry may still take effect: the region may have changed since the command was
+   * proposed. In lab2 regions never change, and every command may take effect.
    *
    * @returns why it may not, for the answer; `undefined` if it may
    */
   checkApply(command: RaftCmdRequest): RegionError | undefined;
 
   /**
-   * Applies a command that has an `adminRequest`: calls the part that owns it, which adds its operations to `batch`. It does
-   * not change the applied index.
+   * Applies a command that has an `adminRequest`: calls the part that owns it, which adds its operations to `batch`. It
+   * does not change the applied index.
    */
   applyAdmin(entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]): AppliedAdmin;
 
@@ -60,7 +61,10 @@ export interface StorePeer {
 export interface AppliedAdmin {
   /** The response for the caller. */
   readonly response: AdminResponse;
-  /** Call it after the batch was written. It completes the command on the host: for example, it starts the new peer of a split (lab3b). */
+  /**
+   * Call it after the batch was written. It completes the command on the host: for example, it starts the new peer of a
+   * split (lab3b).
+   */
   readonly afterWrite?: () => void;
 }
 
@@ -81,7 +85,9 @@ export interface PeerRaft {
    * @throws TypeKVError `NotLeader`
    */
   propose(data: Uint8Array): { index: number; term: number };
-  /** Discards the entries up to and including `index` from memory, as soon as `advance` has reported them as applied. */
+  /**
+   * Discards the entries up to and including `index` from memory, as soon as `advance` has reported them as applied.
+   */
   compact(index: number): void;
   status(): RaftStatus;
 }

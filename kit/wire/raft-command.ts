@@ -1,4 +1,7 @@
-/** The commands that a region replicates: the data of Raft entries. Their fields, with comments, are in `gen/raft_cmdpb`. */
+/**
+ * The commands that a region replicates: the data of Raft entries. Their fields, with comments, are in
+ * `gen/raft_cmdpb`.
+ */
 export {
   AdminCmdType,
   AdminRequest,

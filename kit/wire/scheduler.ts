@@ -1,6 +1,6 @@
 /**
- * The messages between the scheduler, stores and clients. The protocol's `Error` and `ErrorType` are `SchedulerError` and `SchedulerErrorType` here.
- * Their fields, with comments, are in `gen/schedulerpb`.
+ * The messages between the scheduler, stores and clients. The protocol's `Error` and `ErrorType` are `SchedulerError`
+ * and `SchedulerErrorType` here. Their fields, with comments, are in `gen/schedulerpb`.
  */
 export {
   AllocIDRequest,

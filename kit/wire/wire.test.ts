@@ -18,7 +18,12 @@ function varintField(fieldNumber: number, value: bigint): Uint8Array {
 
 test('a request has the bytes that the protocol gives it', () => {
   // Worked out by hand from the field numbers: context = 1 { region_id = 1 }, key = 2, value = 3, cf = 4.
-  const request = kvrpc.RawPutRequest.create({ context: { regionId: 300 }, key: bytesOf('k'), value: bytesOf('v'), cf: 'lock' });
+  const request = kvrpc.RawPutRequest.create({
+    context: { regionId: 300 },
+    key: bytesOf('k'),
+    value: bytesOf('v'),
+    cf: 'lock',
+  });
   expect(toHex(kvrpc.RawPutRequest.encode(request).finish())).toBe('0a0308ac02' + '12016b' + '1a0176' + '22046c6f636b');
 });
 
@@ -28,15 +33,22 @@ test('the term of a heartbeat has the field number that PD gives it', () => {
   expect(scheduler.RegionHeartbeatRequest.decode(bytes).term).toBe(5);
 });
 
-test('the fields for async commit have the numbers that TiKV gives them, and take no bytes in a transaction without it', () => {
-  const encode = (some: Partial<kvrpc.PrewriteRequest>) => toHex(kvrpc.PrewriteRequest.encode(kvrpc.PrewriteRequest.create(some)).finish());
-  expect(encode({ startVersion: 5n })).toBe('2005');
-  expect(encode({ useAsyncCommit: true, secondaries: [bytesOf('k')], tryOnePc: true })).toBe('5801' + '62016b' + '6801');
-  const response = kvrpc.PrewriteResponse.create({ minCommitTs: 5n, onePcCommitTs: 6n });
-  expect(toHex(kvrpc.PrewriteResponse.encode(response).finish())).toBe('1805' + '2006');
-  const lock = kvrpc.LockInfo.create({ useAsyncCommit: true, minCommitTs: 5n, secondaries: [bytesOf('k')] });
-  expect(toHex(kvrpc.LockInfo.encode(lock).finish())).toBe('4001' + '4805' + '52016b');
-});
+test(
+  'the fields for async commit have the numbers that TiKV gives them, and take no bytes in a ' +
+    'transaction without it',
+  () => {
+    const encode = (some: Partial<kvrpc.PrewriteRequest>) =>
+      toHex(kvrpc.PrewriteRequest.encode(kvrpc.PrewriteRequest.create(some)).finish());
+    expect(encode({ startVersion: 5n })).toBe('2005');
+    expect(encode({ useAsyncCommit: true, secondaries: [bytesOf('k')], tryOnePc: true })).toBe(
+      '5801' + '62016b' + '6801',
+    );
+    const response = kvrpc.PrewriteResponse.create({ minCommitTs: 5n, onePcCommitTs: 6n });
+    expect(toHex(kvrpc.PrewriteResponse.encode(response).finish())).toBe('1805' + '2006');
+    const lock = kvrpc.LockInfo.create({ useAsyncCommit: true, minCommitTs: 5n, secondaries: [bytesOf('k')] });
+    expect(toHex(kvrpc.LockInfo.encode(lock).finish())).toBe('4001' + '4805' + '52016b');
+  },
+);
 
 test('only a message about hibernation has the field for it', () => {
   const { RaftMessage } = raftServer;
@@ -125,6 +137,8 @@ test('fields that are not known are skipped, so that the protocol may grow', () 
 });
 
 test('a message that is cut off is refused', () => {
-  const whole = kvrpc.RawPutRequest.encode(kvrpc.RawPutRequest.create({ context: { regionId: 1 }, key: bytesOf('key') })).finish();
+  const whole = kvrpc.RawPutRequest.encode(
+    kvrpc.RawPutRequest.create({ context: { regionId: 1 }, key: bytesOf('key') }),
+  ).finish();
   expect(() => kvrpc.RawPutRequest.decode(whole.subarray(0, whole.length - 1))).toThrow();
 });

@@ -19,13 +19,25 @@ export type CallTimes = Pick<RegionRequestsOptions, 'tryTimeoutMs' | 'timeoutMs'
 export type TransactionTimes = CallTimes &
   Pick<
     TransactionOptions,
-    'lockWaitMs' | 'lockTtlMs' | 'usesOnePhaseCommit' | 'usesAsyncCommit' | 'usesEarlyTimestamps' | 'keyPrefix' | 'origin'
+    | 'lockWaitMs'
+    | 'lockTtlMs'
+    | 'usesOnePhaseCommit'
+    | 'usesAsyncCommit'
+    | 'usesEarlyTimestamps'
+    | 'keyPrefix'
+    | 'origin'
   >;
 
-/** After an election, a client notices the new leader within this time. The stores are few and near, so frequent attempts are cheap. */
+/**
+ * After an election, a client notices the new leader within this time. The stores are few and near, so frequent
+ * attempts are cheap.
+ */
 const RETRY_DELAY_MAX_MS = 80;
 
-/** On a busy machine, an answer can take longer than the usual timeout of an attempt. Then clients wait for up to this time. */
+/**
+ * On a busy machine, an answer can take longer than the usual timeout of an attempt. Then clients wait for up to this
+ * time.
+ */
 const TRY_TIMEOUT_MAX_MS = 5_000;
 
 /** The locks of crashed clients last this long. See `TransactionOptions`. */
@@ -59,7 +71,14 @@ export class ClusterClient {
   /** The options of everything that sends requests to regions. */
   requests(times: CallTimes = {}): RegionRequestsOptions {
     const { connection, regions, runtime } = this;
-    return { connection, regions, runtime, retryDelayMaxMs: RETRY_DELAY_MAX_MS, tryTimeoutMsMax: TRY_TIMEOUT_MAX_MS, ...times };
+    return {
+      connection,
+      regions,
+      runtime,
+      retryDelayMaxMs: RETRY_DELAY_MAX_MS,
+      tryTimeoutMsMax: TRY_TIMEOUT_MAX_MS,
+      ...times,
+    };
   }
 
   /** A client for keys outside of transactions. */
@@ -73,7 +92,9 @@ export class ClusterClient {
     if (scheduler === undefined) throw new NoTransactions();
     const { tryTimeoutMs, timeoutMs, ...times } = options;
     return new TransactionClient({
-      requests: new RegionRequests(this.requests({ ...(tryTimeoutMs && { tryTimeoutMs }), ...(timeoutMs && { timeoutMs }) })),
+      requests: new RegionRequests(
+        this.requests({ ...(tryTimeoutMs && { tryTimeoutMs }), ...(timeoutMs && { timeoutMs }) }),
+      ),
       runtime,
       keyPrefix: TRANSACTION_PREFIX,
       timestamp: () => scheduler.client.timestamp(),
@@ -81,8 +102,15 @@ export class ClusterClient {
     });
   }
 
-  /** The options of a `ChangeReader`, for the stored keys in a range. @throws NoTransactions if the cluster has no scheduler */
-  changes({ range, from, skipsCopies }: Pick<ChangeReaderOptions, 'range' | 'from' | 'skipsCopies'>): ChangeReaderOptions {
+  /**
+   * The options of a `ChangeReader`, for the stored keys in a range.
+   * @throws NoTransactions if the cluster has no scheduler
+   */
+  changes({
+    range,
+    from,
+    skipsCopies,
+  }: Pick<ChangeReaderOptions, 'range' | 'from' | 'skipsCopies'>): ChangeReaderOptions {
     const { scheduler, runtime } = this;
     if (scheduler === undefined) throw new NoTransactions();
     const requests = new RegionRequests(this.requests({ tryTimeoutMs: TRY_TIMEOUT_MAX_MS }));

@@ -25,9 +25,15 @@ export { Unavailable } from '#kit/unavailable';
 export interface ConnectOptions {
   /** The directory of the cluster. Default `.cluster`, as in `npx typekv cluster`. */
   readonly directory?: string;
-  /** The address of a store of a cluster on any machine: `10.0.0.1:20160`, or several with commas. Default: `TYPEKV_ADDRESS` of the environment. */
+  /**
+   * The address of a store of a cluster on any machine: `10.0.0.1:20160`, or several with commas. Default:
+   * `TYPEKV_ADDRESS` of the environment.
+   */
   readonly address?: string;
-  /** The file with the certificate of the authority, if connections are encrypted. Default: `TYPEKV_CA` of the environment. */
+  /**
+   * The file with the certificate of the authority, if connections are encrypted. Default: `TYPEKV_CA` of the
+   * environment.
+   */
   readonly ca?: string;
   /** The file with the token of the cluster. Default: `TYPEKV_TOKEN_FILE` of the environment. */
   readonly tokenFile?: string;
@@ -44,23 +50,32 @@ const CONNECT_MS = 2_000;
  */
 export async function connect(options: ConnectOptions = {}): Promise<Database> {
   const environment = placeInEnvironment();
-  const { directory = '.cluster', timeoutMs = 30_000, ca = environment.ca, tokenFile = environment.tokenFile } = options;
+  const {
+    directory = '.cluster',
+    timeoutMs = 30_000,
+    ca = environment.ca,
+    tokenFile = environment.tokenFile,
+  } = options;
   // A directory that the program names is meant, whatever the environment says.
   const { address = options.directory === undefined ? environment.address : undefined } = options;
   const cluster = await reachCluster({ directory, address, ca, tokenFile });
-  if (cluster === undefined) throw new Unavailable(`there is no cluster in ${directory}: start one with npx typekv cluster`);
+  if (cluster === undefined)
+    throw new Unavailable(`there is no cluster in ${directory}: start one with npx typekv cluster`);
   const client = new ClusterClient(cluster);
   if (await client.connection.reachesAny(CONNECT_MS)) return new Database(client, timeoutMs);
   client.close();
   throw new Unavailable(
-    `the cluster ${address === undefined ? `in ${directory}` : `at ${address}`} does not run: start it with npx typekv cluster`,
+    `the cluster ${address === undefined ? `in ${directory}` : `at ${address}`} does not run: ` +
+      'start it with npx typekv cluster',
   );
 }
 
 const decoder = new TextDecoder();
 
 /** The text of UTF-8 bytes; `undefined` for `undefined`, so it can be called with the result of `get`. */
-export function textOf<Value extends Uint8Array | undefined>(bytes: Value): Value extends Uint8Array ? string : string | undefined;
+export function textOf<Value extends Uint8Array | undefined>(
+  bytes: Value,
+): Value extends Uint8Array ? string : string | undefined;
 export function textOf(bytes: Uint8Array | undefined): string | undefined {
   return bytes && decoder.decode(bytes);
 }

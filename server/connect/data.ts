@@ -24,7 +24,9 @@ export interface Data {
   put(key: Bytes, value: Bytes): Promise<void>;
   /** Deletes the key. A key that does not exist is not an error. */
   delete(key: Bytes): Promise<void>;
-  /** The entries of a range, in ascending order of the bytes of their keys. They are read in pages while you iterate. */
+  /**
+   * The entries of a range, in ascending order of the bytes of their keys. They are read in pages while you iterate.
+   */
   scan(options?: ScanOptions): AsyncIterable<KeyValue>;
 }
 
@@ -40,8 +42,14 @@ type ReadPage = (range: KeyRange & { readonly start: Uint8Array }, limit: number
 export const PAGE_ENTRIES = 1_000;
 
 /** @internal */
-export async function* pages({ start = '', end, prefix = '', limit = Infinity }: ScanOptions, read: ReadPage): AsyncGenerator<KeyValue> {
-  const range = intersection({ start: toBytes(start), ...(end !== undefined && { end: toBytes(end) }) }, rangeOfPrefix(toBytes(prefix)));
+export async function* pages(
+  { start = '', end, prefix = '', limit = Infinity }: ScanOptions,
+  read: ReadPage,
+): AsyncGenerator<KeyValue> {
+  const range = intersection(
+    { start: toBytes(start), ...(end !== undefined && { end: toBytes(end) }) },
+    rangeOfPrefix(toBytes(prefix)),
+  );
   let [next, left]: [Uint8Array | undefined, number] = [range.start, limit];
   while (next !== undefined && left > 0 && (range.end === undefined || compareBytes(next, range.end) < 0)) {
     const page: TransactionPage = await read({ ...range, start: next }, Math.min(left, PAGE_ENTRIES));
@@ -51,7 +59,10 @@ export async function* pages({ start = '', end, prefix = '', limit = Infinity }:
   }
 }
 
-/** A transaction. All reads see the data as of its start, and its own writes. Its writes take effect together at its end, or not at all. */
+/**
+ * A transaction. All reads see the data as of its start, and its own writes. Its writes take effect together at its
+ * end, or not at all.
+ */
 export class Transaction implements Data {
   readonly #transaction: ClientTransaction;
 
@@ -76,7 +87,10 @@ export class Transaction implements Data {
     return pages(options, (range, limit) => this.#transaction.scanPage({ ...range, limit }));
   }
 
-  /** Makes this transaction conflict with others that write or lock the key. Use it for keys that you read, if your writes depend on them. */
+  /**
+   * Makes this transaction conflict with others that write or lock the key. Use it for keys that you read, if your
+   * writes depend on them.
+   */
   async lock(key: Bytes): Promise<void> {
     this.#transaction.lock(toBytes(key));
   }

@@ -6,11 +6,12 @@ import { type Bytes, type Data, type ScanOptions, Transaction } from './data';
 import { RawData } from './raw-data';
 
 /**
- * The data of a cluster. `get`, `put`, `delete` and `scan` are transactions with one operation each. So they see what other transactions have
- * written, and the other way round.
+ * The data of a cluster. `get`, `put`, `delete` and `scan` are transactions with one operation each. So they see what
+ * other transactions have written, and the other way round.
  *
- * All methods reject with `NotCommitted` or `Unavailable` if the cluster does not answer in time: then nothing was written. They reject with
- * `OutcomeUnknown` if a write may have taken effect, and with `RequestRefused` or `TypeKVError` if a request is invalid.
+ * All methods reject with `NotCommitted` or `Unavailable` if the cluster does not answer in time: then nothing was
+ * written. They reject with `OutcomeUnknown` if a write may have taken effect, and with `RequestRefused` or
+ * `TypeKVError` if a request is invalid.
  */
 export class Database implements Data {
   /** The data outside of transactions. A cluster without a scheduler has only these. */
@@ -27,8 +28,8 @@ export class Database implements Data {
   }
 
   /**
-   * Runs `work` in a transaction, and commits it. After a conflict with another transaction, it runs `work` again with a new one. So `work` should have no
-   * effect besides the transaction. If `work` throws, nothing is written.
+   * Runs `work` in a transaction, and commits it. After a conflict with another transaction, it runs `work` again with
+   * a new one. So `work` should have no effect besides the transaction. If `work` throws, nothing is written.
    *
    * @returns the result of `work`
    * @throws NoTransactions if the cluster has no scheduler
@@ -61,6 +62,10 @@ export class Database implements Data {
 
   get #client(): TransactionClient {
     const timeoutMs = this.#timeoutMs;
-    return (this.#transactions ??= this.#cluster.transactions({ timeoutMs, lockWaitMs: timeoutMs, usesOnePhaseCommit: true }));
+    return (this.#transactions ??= this.#cluster.transactions({
+      timeoutMs,
+      lockWaitMs: timeoutMs,
+      usesOnePhaseCommit: true,
+    }));
   }
 }

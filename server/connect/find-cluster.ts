@@ -21,7 +21,9 @@ export async function findCluster(places: string, security: Security | undefined
       const found = await askStore(address, security, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create());
       const members = (found as GetMembersResponse).members.flatMap(({ name, clientUrls }) => {
         const storeId = Number(/^store-(\d+)$/.exec(name)?.[1]);
-        return storeId > 0 && clientUrls.length > 0 ? [[storeId, clientUrls[0]!.replace(/^\w+:\/\//, '')] as const] : [];
+        return storeId > 0 && clientUrls.length > 0
+          ? [[storeId, clientUrls[0]!.replace(/^\w+:\/\//, '')] as const]
+          : [];
       });
       if (members.length > 0) return new Map(members);
       problems.push(`the store at ${address} does not know the scheduler yet`);
@@ -36,7 +38,9 @@ export async function findCluster(places: string, security: Security | undefined
 export interface ClusterPlace {
   /** The directory of a cluster on this machine. */
   readonly directory: string;
-  /** The address of a store of a cluster on any machine, or several of them with commas. Then the directory is not read. */
+  /**
+   * The address of a store of a cluster on any machine, or several of them with commas. Then the directory is not read.
+   */
   readonly address?: string | undefined;
   /** See `SecurityFiles`. */
   readonly ca?: string | undefined;
@@ -48,15 +52,27 @@ export interface ClusterPlace {
  * @throws ClusterError if a file is missing or wrong
  * @throws Unavailable if no store answers at the address
  */
-export async function reachCluster({ directory, address, ca, tokenFile }: ClusterPlace): Promise<ReachableCluster | undefined> {
-  if ((ca === undefined) !== (tokenFile === undefined)) throw new ClusterError('--ca and --token-file belong together: name both, or none');
+export async function reachCluster({
+  directory,
+  address,
+  ca,
+  tokenFile,
+}: ClusterPlace): Promise<ReachableCluster | undefined> {
+  if ((ca === undefined) !== (tokenFile === undefined))
+    throw new ClusterError('--ca and --token-file belong together: name both, or none');
   const security = ca !== undefined && tokenFile !== undefined ? { ca, tokenFile } : undefined;
   if (address !== undefined) {
     const addresses = await findCluster(address, security && readSecurity(security));
-    return { addresses, scheduler: {}, ...(security && { network: { listen: addresses, others: new Map(), security } }) };
+    return {
+      addresses,
+      scheduler: {},
+      ...(security && { network: { listen: addresses, others: new Map(), security } }),
+    };
   }
   const found = readClusterFile(directory);
-  return found?.network !== undefined && security !== undefined ? { ...found, network: { ...found.network, security } } : found;
+  return found?.network !== undefined && security !== undefined
+    ? { ...found, network: { ...found.network, security } }
+    : found;
 }
 
 /** What the user has set for all programs of a terminal. */

@@ -10,8 +10,8 @@ import { Unavailable } from '#kit/unavailable';
 import { type Bytes, type Data, PAGE_ENTRIES, type ScanOptions, pages, toBytes } from './data';
 
 /**
- * Data outside of transactions: those of `npx typekv kv get`. Each write is atomic, and nothing more. A scan sees writes that happen meanwhile.
- * Transactions do not see these data.
+ * Data outside of transactions: those of `npx typekv kv get`. Each write is atomic, and nothing more. A scan sees
+ * writes that happen meanwhile. Transactions do not see these data.
  */
 export class RawData implements Data {
   readonly #client: KvClient;
@@ -36,7 +36,9 @@ export class RawData implements Data {
   }
 
   scan(options: ScanOptions = {}): AsyncIterable<KeyValue> {
-    return pages(options, ({ start, end }, limit) => this.#page({ startKey: start, ...(end && { endKey: end }) }, limit));
+    return pages(options, ({ start, end }, limit) =>
+      this.#page({ startKey: start, ...(end && { endKey: end }) }, limit),
+    );
   }
 
   #page(range: Pick<KvScan, 'startKey' | 'endKey'>, max: number): Promise<TransactionPage> {

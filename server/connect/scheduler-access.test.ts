@@ -12,17 +12,24 @@ function serve(id: number, other = ''): Promise<RunningServer> {
     getAllStores: () => Promise.resolve(GetAllStoresResponse.create()),
     allocID: () => Promise.resolve(AllocIDResponse.create({ id })),
   } as unknown as StoreHandlers['scheduler'];
-  const handlers = { calls: { rawPut: () => Promise.reject(new Error()) }, receive: () => undefined, scheduler: scheduler! };
+  const handlers = {
+    calls: { rawPut: () => Promise.reject(new Error()) },
+    receive: () => undefined,
+    scheduler: scheduler!,
+  };
   return startStoreServer({ listen: '127.0.0.1:0', handlers });
 }
 
-test('a client finds the scheduler on a store that was added, when all stores that it knew at first are gone', async () => {
-  const added = await serve(44);
-  const first = await serve(11, added.address);
-  const access = new SchedulerAccess(new Map([[1, first.address]]));
-  expect(await access.addressOf(4)).toBe(added.address);
-  await first.stop();
-  expect(await access.client.allocateId()).toBe(44);
-  access.close();
-  await added.stop();
-});
+test(
+  'a client finds the scheduler on a store that was added, when all stores that it knew at ' + 'first are gone',
+  async () => {
+    const added = await serve(44);
+    const first = await serve(11, added.address);
+    const access = new SchedulerAccess(new Map([[1, first.address]]));
+    expect(await access.addressOf(4)).toBe(added.address);
+    await first.stop();
+    expect(await access.client.allocateId()).toBe(44);
+    access.close();
+    await added.stop();
+  },
+);

@@ -15,12 +15,18 @@ export class SchedulerAccess {
   readonly regions: RegionSource;
   private readonly connection: SchedulerConnection;
 
-  /** @param addresses of the stores, by their ids: one of them is the scheduler. If it is a list, no other store is ever asked */
+  /**
+   * @param addresses of the stores, by their ids: one of them is the scheduler. If it is a list, no other store is ever
+   *   asked
+   */
   constructor(addresses: ReadonlyMap<number, string> | readonly string[], options: SchedulerConnectionOptions = {}) {
     const request = { header: { clusterId: CLUSTER_ID }, excludeTombstoneStores: false };
     this.connection =
       addresses instanceof Map
-        ? new SchedulerConnection(addresses, { ...options, stores: async () => (await this.connection.calls.getAllStores(request)).stores })
+        ? new SchedulerConnection(addresses, {
+            ...options,
+            stores: async () => (await this.connection.calls.getAllStores(request)).stores,
+          })
         : new SchedulerConnection(new Map((addresses as readonly string[]).entries()), options);
     this.client = new SchedulerCallClient(CLUSTER_ID, this.connection.calls);
     this.regions = regionsOf(this.client);

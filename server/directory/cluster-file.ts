@@ -21,17 +21,21 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
     return clusterIn(decodeText(readFileSync(file)));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new ClusterError(`${file} cannot be read: ${(error as Error).message}. Use another directory with --directory.`);
+    throw new ClusterError(
+      `${file} cannot be read: ${(error as Error).message}. Use another directory with --directory.`,
+    );
   }
 }
 
 /** @throws Error if the text does not have the format of `writeClusterFile` */
 function clusterIn(text: string): ClusterFile {
-  const { schema, stores, initialized, scheduler, network } = (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
+  const { schema, stores, initialized, scheduler, network } =
+    (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
   const found = network === undefined ? storesIn(stores) : networkIn(network);
-  // The first release recorded no list. Its stores exist since the cluster was started, so none of them may start on an empty disk.
+  // The first release recorded no list. Its stores exist since the cluster was started, so none of them may start on an
+  // empty disk.
   const ids = initialized ?? [...found.addresses.keys()];
   if (!isIds(ids)) throw new Error('its list of initialized stores is not a list of ids');
   return { ...found, initialized: new Set(ids), ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }) };
@@ -81,7 +85,9 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     replaceFile(`${file}.new`, file);
     syncFolder(directory);
   } catch (error) {
-    throw new ClusterError(`${directory} cannot be written to: ${(error as Error).message}. Use another directory with --directory.`);
+    throw new ClusterError(
+      `${directory} cannot be written to: ${(error as Error).message}. Use another directory with --directory.`,
+    );
   }
 }
 

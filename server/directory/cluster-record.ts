@@ -1,6 +1,8 @@
 import type { SecurityFiles } from './security-files';
 
-/** The address of each store of a cluster, by its id (from 1 on): `127.0.0.1:20160`. Without stores that were removed. */
+/**
+ * The address of each store of a cluster, by its id (from 1 on): `127.0.0.1:20160`. Without stores that were removed.
+ */
 export type StoreAddresses = ReadonlyMap<number, string>;
 
 /** The record of the stores in a cluster's directory. */

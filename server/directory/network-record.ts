@@ -15,7 +15,10 @@ export function securityOf({ network }: Reachable): Security | undefined {
   return network?.security && readSecurity(network.security);
 }
 
-/** The record as JSON, with the addresses of the directory's stores. An earlier release must not find them: it would serve them to everybody. */
+/**
+ * The record as JSON, with the addresses of the directory's stores. An earlier release must not find them: it would
+ * serve them to everybody.
+ */
 export function networkJson({ addresses, removed = new Set(), network }: ClusterFile): object {
   const { listen, others, security } = network!;
   return {

@@ -7,7 +7,10 @@ import type { Security } from '#server/grpc/security';
 import { decodeText } from '#kit/decode-text';
 import { ClusterError } from './cluster-error';
 
-/** The files with which a process proves that it belongs to a cluster. The paths are no secrets, so command lines and records may have them. */
+/**
+ * The files with which a process proves that it belongs to a cluster. The paths are no secrets, so command lines and
+ * records may have them.
+ */
 export interface SecurityFiles {
   /** The certificate of the authority. */
   readonly ca: string;
@@ -26,7 +29,9 @@ export function readSecurity({ ca, cert, key, tokenFile }: SecurityFiles): Secur
   certificateIn('--ca', ca, authority);
   const token = decodeText(read('--token-file', tokenFile)).trim();
   if (!/^[\x21-\x7e]*$/.test(token) || token.length < TOKEN_CHARACTERS_MIN)
-    throw new ClusterError(`--token-file ${tokenFile}: a token is one line of at least ${TOKEN_CHARACTERS_MIN} letters and digits`);
+    throw new ClusterError(
+      `--token-file ${tokenFile}: a token is one line of at least ${TOKEN_CHARACTERS_MIN} letters and digits`,
+    );
   if (cert === undefined || key === undefined) return { ca: authority, token };
   const identity = { certificate: readPem('--cert', cert), key: readPem('--key', key) };
   checkIdentity(identity, authority, { cert, key, ca });
@@ -60,7 +65,8 @@ export function checkCertificateFor(address: string, { identity }: Security, fil
   const certificate = new X509Certificate(identity!.certificate);
   if ((isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined) return;
   throw new ClusterError(
-    `the certificate ${file} is not for the advertised address ${address}, but for ${certificate.subjectAltName ?? 'none'}. Change --advertise, or make a certificate for this address`,
+    `the certificate ${file} is not for the advertised address ${address}, but for ` +
+      `${certificate.subjectAltName ?? 'none'}. Change --advertise, or make a certificate for this address`,
   );
 }
 

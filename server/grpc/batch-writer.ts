@@ -8,8 +8,8 @@ interface MessageStream {
 }
 
 /**
- * Writes messages to a stream. Those of one turn of the event loop leave as one message, because gRPC takes about as long for a large message as for a
- * small one.
+ * Writes messages to a stream. Those of one turn of the event loop leave as one message, because gRPC takes about as
+ * long for a large message as for a small one.
  */
 export class BatchWriter {
   private readonly queue: Uint8Array[] = [];

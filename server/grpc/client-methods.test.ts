@@ -34,8 +34,12 @@ function inMemory(): RawCalls {
       return RawDeleteResponse.create();
     },
     async rawScan(request) {
-      const found = entries.filter((entry) => entry.cf === request.cf && compareBytes(entry.key, request.startKey) >= 0);
-      return RawScanResponse.create({ kvs: found.sort((left, right) => compareBytes(left.key, right.key)).slice(0, request.limit) });
+      const found = entries.filter(
+        (entry) => entry.cf === request.cf && compareBytes(entry.key, request.startKey) >= 0,
+      );
+      return RawScanResponse.create({
+        kvs: found.sort((left, right) => compareBytes(left.key, right.key)).slice(0, request.limit),
+      });
     },
   };
 }
@@ -62,14 +66,17 @@ afterEach(async () => {
 const a = bytesOf('a');
 
 /** Makes a call with the callback of grpc-js, and returns its error. */
-function outcome(send: (done: (error: ServiceError | null, response: unknown) => void) => void): Promise<ServiceError | null> {
+function outcome(
+  send: (done: (error: ServiceError | null, response: unknown) => void) => void,
+): Promise<ServiceError | null> {
   return new Promise((resolve) => send((error) => resolve(error)));
 }
 
 describe('raw requests over gRPC', () => {
   test('what was put is got, scanned in order, and gone after it was deleted', async () => {
     const client = await serve();
-    for (const text of ['c', 'a', 'b']) await client.put({ cf: 'default', key: bytesOf(text), value: bytesOf(`${text}1`) });
+    for (const text of ['c', 'a', 'b'])
+      await client.put({ cf: 'default', key: bytesOf(text), value: bytesOf(`${text}1`) });
     expect(await client.get({ cf: 'default', key: a })).toEqual(bytesOf('a1'));
     expect(await client.get({ cf: 'write', key: a })).toBeUndefined();
     expect(await client.scan({ cf: 'default', startKey: bytesOf('b'), limit: 9 })).toEqual([
@@ -101,8 +108,13 @@ describe('raw requests over gRPC', () => {
       rawGet: async () => RawGetResponse.create({ error: 'UnknownColumnFamily: no' }),
       rawPut: async () => RawPutResponse.create({ regionError: { message: 'not leader', notLeader: { regionId: 7 } } }),
     });
-    await expect(client.get({ key: a })).rejects.toMatchObject({ name: 'RequestError', message: 'UnknownColumnFamily: no' });
-    await expect(client.put({ key: a, value: a })).rejects.toMatchObject({ regionError: { notLeader: { regionId: 7 } } });
+    await expect(client.get({ key: a })).rejects.toMatchObject({
+      name: 'RequestError',
+      message: 'UnknownColumnFamily: no',
+    });
+    await expect(client.put({ key: a, value: a })).rejects.toMatchObject({
+      regionError: { notLeader: { regionId: 7 } },
+    });
   });
 });
 
@@ -181,7 +193,12 @@ describe('a failing handler', () => {
       status.INTERNAL,
       'cannot be converted to text',
     ],
-    ['that completes with nothing', async () => undefined as unknown as RawGetResponse, status.INTERNAL, 'rawGet completed with undefined'],
+    [
+      'that completes with nothing',
+      async () => undefined as unknown as RawGetResponse,
+      status.INTERNAL,
+      'rawGet completed with undefined',
+    ],
     ['whose response cannot be encoded', async () => ({ notFound: true }) as RawGetResponse, status.INTERNAL, ''],
     ['whose text has half a character', () => Promise.reject(new Error('\ud800')), status.INTERNAL, '\ufffd'],
     ['whose text is long', () => Promise.reject(new Error('試'.repeat(100_000))), status.INTERNAL, '試'.repeat(1000)],
@@ -194,10 +211,26 @@ describe('a failing handler', () => {
 
 describe('a method of a later lab', () => {
   // Has the fields of every request.
-  const timestamps = { version: 0n, startVersion: 0n, commitVersion: 0n, lockTs: 0n, currentTs: 0n, maxVersion: 0n, safePoint: 0n };
+  const timestamps = {
+    version: 0n,
+    startVersion: 0n,
+    commitVersion: 0n,
+    lockTs: 0n,
+    currentTs: 0n,
+    maxVersion: 0n,
+    safePoint: 0n,
+  };
   const keys = { key: a, keys: [], startKey: a, endKey: a, primaryLock: a, primaryKey: a, secondaries: [] };
   const ofCoprocessor = { data: a, ranges: [], startTs: 0n, pagingSize: 0 };
-  const anyRequest = { ...keys, ...timestamps, ...ofCoprocessor, mutations: [], limit: 0, lockTtl: 0, adviseLockTtl: 0 };
+  const anyRequest = {
+    ...keys,
+    ...timestamps,
+    ...ofCoprocessor,
+    mutations: [],
+    limit: 0,
+    lockTtl: 0,
+    adviseLockTtl: 0,
+  };
 
   test.each([
     ['kvGet', 'lab4b'],
@@ -240,14 +273,18 @@ describe('the size of messages', () => {
 
   test('a request beyond the limit fails, and the server continues', async () => {
     await serve();
-    const unlimited = opened(new TinyKvClient(server.address, credentials.createInsecure(), { 'grpc.max_send_message_length': -1 }));
+    const unlimited = opened(
+      new TinyKvClient(server.address, credentials.createInsecure(), { 'grpc.max_send_message_length': -1 }),
+    );
     const request = { key: a, value: new Uint8Array(MAX_MESSAGE_BYTES), cf: '' };
     expect(await outcome((done) => unlimited.rawPut(request, done))).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
     expect(await outcome((done) => unlimited.rawPut({ ...request, value: a }, done))).toBeNull();
   });
 
   test('a response beyond the limit fails, and the server continues', async () => {
-    const client = await serve({ rawGet: async () => RawGetResponse.create({ value: new Uint8Array(MAX_MESSAGE_BYTES) }) });
+    const client = await serve({
+      rawGet: async () => RawGetResponse.create({ value: new Uint8Array(MAX_MESSAGE_BYTES) }),
+    });
     await expect(client.get({ key: a })).rejects.toMatchObject({ code: status.RESOURCE_EXHAUSTED });
     await client.put({ key: a, value: a });
   });

@@ -13,7 +13,9 @@ export function addRawService(server: Server, calls: RawCalls): void {
   server.addService(STORE_SERVICE, clientMethods(calls));
 }
 
-/** Handlers for the whole service: the methods in `calls` are served, all others answer UNIMPLEMENTED with the reason. */
+/**
+ * Handlers for the whole service: the methods in `calls` are served, all others answer UNIMPLEMENTED with the reason.
+ */
 export function clientMethods(calls: Partial<StoreCalls>) {
   const names = methodNames(STORE_METHODS);
   const later = Object.fromEntries(names.map((name) => [name, addedBy(name, STORE_METHODS[name].part)]));
@@ -30,7 +32,9 @@ export function clientMethods(calls: Partial<StoreCalls>) {
 
 function addedBy(name: string, part: string) {
   const method = name[0]!.toUpperCase() + name.slice(1);
-  return unimplemented(`${method} is not available: this server only answers raw requests. Part ${part} adds ${method}`);
+  return unimplemented(
+    `${method} is not available: this server only answers raw requests. Part ${part} adds ${method}`,
+  );
 }
 
 /** A handler that answers UNIMPLEMENTED with `reason`. It works for unary and for streaming methods. */

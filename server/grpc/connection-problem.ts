@@ -7,7 +7,11 @@ import { identityCheck, secureContextOf, type Security } from './security';
  * Finds out why a store cannot be reached, because grpc-js does not say it. Sends nothing.
  * @returns a reason for people; `undefined` if a connection can be made
  */
-export async function connectionProblem(address: string, security: Security | undefined, timeoutMs = 2_000): Promise<string | undefined> {
+export async function connectionProblem(
+  address: string,
+  security: Security | undefined,
+  timeoutMs = 2_000,
+): Promise<string | undefined> {
   const { host, port } = parseListenAddress(address);
   return new Promise((resolve) => {
     const found = (problem: string | undefined): void => {
@@ -51,7 +55,10 @@ function certificateProblem(socket: TLSSocket): string | undefined {
   // Node declares an Error, and sets its code.
   const code = String(socket.authorizationError);
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return `its certificate is not for this address, but for ${names ?? 'none'}. Check the address, or make a certificate for it`;
+    return (
+      `its certificate is not for this address, but for ${names ?? 'none'}. ` +
+      'Check the address, or make a certificate for it'
+    );
   const isOld = code === 'CERT_HAS_EXPIRED';
   if (isOld || code === 'CERT_NOT_YET_VALID') return `its certificate ${periodProblem(isOld, from, to)}`;
   return `its certificate is not signed by the authority in the CA file (${code})`;
@@ -60,5 +67,8 @@ function certificateProblem(socket: TLSSocket): string | undefined {
 /** A wrong clock looks like a wrong certificate. */
 export function periodProblem(isOld: boolean, from: string, to: string): string {
   const now = new Date(Date.now()).toISOString();
-  return `${isOld ? `has expired: it is valid until ${to}` : `is not valid yet: it is valid from ${from}`}, and the clock of this machine says ${now}`;
+  return (
+    `${isOld ? `has expired: it is valid until ${to}` : `is not valid yet: it is valid from ${from}`}, and the ` +
+    `clock of this machine says ${now}`
+  );
 }

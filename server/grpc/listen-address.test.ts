@@ -9,10 +9,18 @@ test.each([
   expect(formatListenAddress(address)).toBe(text);
 });
 
-test.each(['', 'nonsense', '127.0.0.1', ':20160', '127.0.0.1:', '127.0.0.1:x', '127.0.0.1:65536', '::1:0', 'http://localhost:1', 'a b:1'])(
-  '%j is no address, and the error shows one',
-  (text) => {
-    const shown = { code: 'InvalidArgument', message: expect.stringContaining('127.0.0.1:20160') };
-    expect(() => parseListenAddress(text)).toThrow(expect.objectContaining(shown));
-  },
-);
+test.each([
+  '',
+  'nonsense',
+  '127.0.0.1',
+  ':20160',
+  '127.0.0.1:',
+  '127.0.0.1:x',
+  '127.0.0.1:65536',
+  '::1:0',
+  'http://localhost:1',
+  'a b:1',
+])('%j is no address, and the error shows one', (text) => {
+  const shown = { code: 'InvalidArgument', message: expect.stringContaining('127.0.0.1:20160') };
+  expect(() => parseListenAddress(text)).toThrow(expect.objectContaining(shown));
+});

@@ -30,7 +30,8 @@ export function formatListenAddress({ host, port }: ListenAddress): string {
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'the port is taken by another program. Stop that program, or listen on another port (0 takes any free one)',
+  EADDRINUSE:
+    'the port is taken by another program. Stop that program, or listen on another port (0 takes any free one)',
   EACCES: 'this user may not use the port. Choose a port from 1024 on',
   EADDRNOTAVAIL: 'this machine does not have the address. Choose an address of this machine, for example 127.0.0.1',
   ENOTFOUND: 'there is no host with this name. Check the name, or use an IP address',
@@ -56,7 +57,9 @@ export class ListenError extends Error {
 export function tryToListen(address: ListenAddress): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = createServer();
-    socket.once('error', (error: NodeJS.ErrnoException) => reject(new ListenError(address, error.code ?? error.message)));
+    socket.once('error', (error: NodeJS.ErrnoException) =>
+      reject(new ListenError(address, error.code ?? error.message)),
+    );
     socket.listen(address.port, address.host, () => socket.close(() => resolve()));
   });
 }

@@ -4,8 +4,9 @@ import { STORE_MESSAGE_LIMITS } from './limits';
 import { channelSecurity, type Security } from './security';
 
 /**
- * The reconnect and keepalive times of a connection to a store. Change them here. A store that restarts is usually back within an
- * election timeout, and there are few stores, so frequent attempts are cheap. Pings detect a machine that disappeared.
+ * The reconnect and keepalive times of a connection to a store. Change them here. A store that restarts is usually back
+ * within an election timeout, and there are few stores, so frequent attempts are cheap. Pings detect a machine that
+ * disappeared.
  */
 const CHANNEL_OPTIONS = {
   ...STORE_MESSAGE_LIMITS,
@@ -15,11 +16,18 @@ const CHANNEL_OPTIONS = {
   'grpc.keepalive_timeout_ms': 5_000,
 };
 
-/** Opens a client of one store. It connects at its first use, and reconnects automatically. Without `security`, the connection is not encrypted. */
+/**
+ * Opens a client of one store. It connects at its first use, and reconnects automatically. Without `security`, the
+ * connection is not encrypted.
+ */
 export function openChannel(address: string, security?: Security): TinyKvClient {
   const [credentials, options] = channelSecurity(address, security);
   // Not the process's shared pool: closing this client closes its connection.
-  return new TinyKvClient(address, credentials, { ...CHANNEL_OPTIONS, ...options, 'grpc.use_local_subchannel_pool': 1 });
+  return new TinyKvClient(address, credentials, {
+    ...CHANNEL_OPTIONS,
+    ...options,
+    'grpc.use_local_subchannel_pool': 1,
+  });
 }
 
 /** Whether the last attempt to connect has failed. The client retries automatically. */

@@ -35,7 +35,9 @@ afterEach(async () => {
   await server.stop();
 });
 
-function outcome<Response>(send: (done: (error: ServiceError | null, response: Response) => void) => void): Promise<Response> {
+function outcome<Response>(
+  send: (done: (error: ServiceError | null, response: Response) => void) => void,
+): Promise<Response> {
   return new Promise((resolve, reject) => send((error, response) => (error ? reject(error) : resolve(response))));
 }
 

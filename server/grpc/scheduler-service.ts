@@ -1,7 +1,12 @@
 import type { handleBidiStreamingCall, Server, ServerDuplexStream } from '@grpc/grpc-js';
 import { SchedulerService } from '#cluster/services/gen/schedulerpb_service';
 import { methodNames } from '#cluster/services/method-table';
-import { MEMBER_METHODS, type MemberCalls, SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
+import {
+  MEMBER_METHODS,
+  type MemberCalls,
+  SCHEDULER_METHODS,
+  type SchedulerCalls,
+} from '#cluster/services/scheduler-methods';
 import { serviceDefinition } from './service-definition';
 import { outcomeOf, statusOfError, unaryHandlers } from './unary-handler';
 
@@ -19,7 +24,10 @@ export function addSchedulerService(server: Server, calls: SchedulerCalls & Part
   });
 }
 
-/** Answers each request of a stream with one response, in the order of the requests. A handler that fails ends the stream. */
+/**
+ * Answers each request of a stream with one response, in the order of the requests. A handler that fails ends the
+ * stream.
+ */
 function streamHandler<Request, Response>(
   method: string,
   handle: (request: Request) => Promise<Response>,

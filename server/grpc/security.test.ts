@@ -1,4 +1,6 @@
-/** Goal: only those who have the token reach a store, only stores send Raft messages, and each refusal names its cause. */
+/**
+ * Goal: only those who have the token reach a store, only stores send Raft messages, and each refusal names its cause.
+ */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { bytesOf } from '#kit/bytes';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
@@ -66,7 +68,9 @@ test('a client with the token is answered, and warns of nothing', async () => {
 test('a wrong token is refused, and neither side prints it', async () => {
   await serve(store);
   const wrong = { ...client, token: 'another-token-for-tests' };
-  await expect(put(wrong)).rejects.toThrow(new RequestRefused(`the store at ${server.address} says that the token is wrong`));
+  await expect(put(wrong)).rejects.toThrow(
+    new RequestRefused(`the store at ${server.address} says that the token is wrong`),
+  );
   expect(refusals).toEqual(['127.0.0.1: the token is wrong']);
   const scheduler = new SchedulerConnection(new Map([[1, server.address]]), { security: wrong });
   await expect(scheduler.calls.allocID({ header: undefined })).rejects.toThrow('the token is wrong');
@@ -91,18 +95,27 @@ test('Raft messages are accepted only from stores with a valid certificate of th
     expect(received).toEqual([]);
   }
   const refusal =
-    '127.0.0.1: the certificate is missing, has expired, or is of another authority: only stores of this cluster may send this';
+    '127.0.0.1: the certificate is missing, has expired, or is of another authority: ' +
+    'only stores of this cluster may send this';
   expect(refusals).toEqual([refusal, refusal, refusal]);
 });
 
 test.each([
-  ['has expired', () => authority.security('IP:127.0.0.1', -1), /its certificate has expired: .* the clock of this machine says/],
+  [
+    'has expired',
+    () => authority.security('IP:127.0.0.1', -1),
+    /its certificate has expired: .* the clock of this machine says/,
+  ],
   [
     'is for another address',
     () => authority.security('IP:127.0.0.2'),
     /its certificate is not for this address, but for IP Address:127.0.0.2/,
   ],
-  ['is of another authority', () => other.security('IP:127.0.0.1'), /its certificate is not signed by the authority in the CA file/],
+  [
+    'is of another authority',
+    () => other.security('IP:127.0.0.1'),
+    /its certificate is not signed by the authority in the CA file/,
+  ],
 ])('a store whose certificate %s gets no request, and the reason is named', async (_, security, problem) => {
   await serve(security());
   expect(await put(client)).toEqual({ kind: 'refused' });

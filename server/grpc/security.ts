@@ -34,7 +34,9 @@ const contexts = new WeakMap<Security, SecureContext>();
 /** The context of all connections that this process opens. */
 export function secureContextOf(security: Security): SecureContext {
   const { ca, identity } = security;
-  const context = contexts.get(security) ?? createSecureContext({ ca, ...(identity && { cert: identity.certificate, key: identity.key }) });
+  const context =
+    contexts.get(security) ??
+    createSecureContext({ ca, ...(identity && { cert: identity.certificate, key: identity.key }) });
   contexts.set(security, context);
   return context;
 }
@@ -52,7 +54,10 @@ export function identityCheck(address: string): {
   };
 }
 
-/** The credentials of a connection to a store, and the options that belong to them. Without `security`, the connection is not encrypted. */
+/**
+ * The credentials of a connection to a store, and the options that belong to them. Without `security`, the connection
+ * is not encrypted.
+ */
 export function channelSecurity(address: string, security: Security | undefined): [ChannelCredentials, ChannelOptions] {
   if (security === undefined) return [credentials.createInsecure(), {}];
   const { servername, checkServerIdentity: check } = identityCheck(address);
@@ -68,8 +73,8 @@ function tokenMetadata({ token }: Security): Metadata {
 }
 
 /**
- * The credentials of a server. It asks for a certificate, and accepts connections without one: clients have only the token. `createSsl` of grpc-js
- * cannot do this: it asks for no certificate, or requires one.
+ * The credentials of a server. It asks for a certificate, and accepts connections without one: clients have only the
+ * token. `createSsl` of grpc-js cannot do this: it asks for no certificate, or requires one.
  */
 export function serverCredentials({ ca, identity }: Security): ServerCredentials {
   if (identity === undefined) throw new Error('a store needs a certificate');
@@ -85,7 +90,10 @@ export function serverCredentials({ ca, identity }: Security): ServerCredentials
 }
 
 /** @param refused called for each call that is refused, with the reason and the address of the caller */
-export function requireToken({ token }: Security, refused: (reason: string, caller: string) => void): ServerInterceptor {
+export function requireToken(
+  { token }: Security,
+  refused: (reason: string, caller: string) => void,
+): ServerInterceptor {
   return ({ path }, call) => {
     const listener = new ServerListenerBuilder().withOnReceiveMetadata((metadata, next) => {
       const reason = problemOf(String(metadata.get('authorization')[0] ?? ''));
@@ -100,7 +108,8 @@ export function requireToken({ token }: Security, refused: (reason: string, call
       const isStore = call.getAuthContext().sslPeerCertificate !== undefined;
       return isStore || !METHODS_OF_STORES.includes(path)
         ? undefined
-        : 'the certificate is missing, has expired, or is of another authority: only stores of this cluster may send this';
+        : 'the certificate is missing, has expired, or is of another authority: ' +
+            'only stores of this cluster may send this';
     };
     return new ServerInterceptingCall(call, new ResponderBuilder().withStart((next) => next(listener.build())).build());
   };

@@ -4,8 +4,8 @@ import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
 export type AnyMethod = MethodDefinition<object, object>;
 
 /**
- * A generated service, with its methods under the names of our tables. They are the names of the protocol with a small first letter:
- * `kvGC` for `/tinykvpb.TinyKv/KvGC`, which the generated code calls `kvGc`.
+ * A generated service, with its methods under the names of our tables. They are the names of the protocol with a small
+ * first letter: `kvGC` for `/tinykvpb.TinyKv/KvGC`, which the generated code calls `kvGc`.
  */
 export function serviceDefinition(generated: ServiceDefinition): Readonly<Record<string, AnyMethod>> {
   return Object.fromEntries(Object.values(generated).map((method) => [nameOf(method), method as AnyMethod]));

@@ -1,6 +1,8 @@
 import { concatBytes } from '#kit/bytes';
 
-/** The maximum size of a batch, in bytes: far below the limit of a gRPC message. A larger message is a batch of its own. */
+/**
+ * The maximum size of a batch, in bytes: far below the limit of a gRPC message. A larger message is a batch of its own.
+ */
 export const MAX_BATCH_BYTES = 1024 * 1024;
 
 /**

@@ -5,8 +5,8 @@ import { Unavailable } from '#kit/unavailable';
 import type { Outcome } from './outcome';
 
 /**
- * Makes a grpc-js handler from an async function. If the function throws, rejects, or completes without a response, the client
- * gets an error status, and the server keeps running.
+ * Makes a grpc-js handler from an async function. If the function throws, rejects, or completes without a response, the
+ * client gets an error status, and the server keeps running.
  */
 export function unaryHandler<Request, Response>(
   method: string,
@@ -21,10 +21,16 @@ export function unaryHandlers<Name extends string>(
   calls: { readonly [Method in Name]?: (request: never) => Promise<unknown> },
 ): UntypedServiceImplementation {
   const present = names.filter((name) => calls[name] !== undefined);
-  return Object.fromEntries(present.map((name) => [name, unaryHandler(name, (request: unknown) => calls[name]!(request as never))]));
+  return Object.fromEntries(
+    present.map((name) => [name, unaryHandler(name, (request: unknown) => calls[name]!(request as never))]),
+  );
 }
 
-async function answer<Response>(method: string, handle: () => Promise<Response>, callback: sendUnaryData<Response>): Promise<void> {
+async function answer<Response>(
+  method: string,
+  handle: () => Promise<Response>,
+  callback: sendUnaryData<Response>,
+): Promise<void> {
   const outcome = await outcomeOf(method, handle);
   if ('response' in outcome) callback(null, outcome.response);
   else callback(statusOfError(outcome.error));
@@ -51,8 +57,8 @@ interface ErrorStatus {
 const MAX_DETAILS_CHARACTERS = 1000;
 
 /**
- * The status for a value that a handler has thrown: UNIMPLEMENTED for a stub, UNAVAILABLE if the handler does not know the
- * outcome, INVALID_ARGUMENT if the request is invalid in every state of the server, INTERNAL for everything else.
+ * The status for a value that a handler has thrown: UNIMPLEMENTED for a stub, UNAVAILABLE if the handler does not know
+ * the outcome, INVALID_ARGUMENT if the request is invalid in every state of the server, INTERNAL for everything else.
  */
 export function statusOfError(error: unknown): ErrorStatus {
   if (isInvalidRequest(error)) return { code: status.INVALID_ARGUMENT, details: headerText(errorText(error)) };
@@ -61,12 +67,17 @@ export function statusOfError(error: unknown): ErrorStatus {
   return { code, details: headerText(textOf(error)) };
 }
 
-const CODES: Readonly<Record<string, status>> = { [NotImplemented.name]: status.UNIMPLEMENTED, [Unavailable.name]: status.UNAVAILABLE };
+const CODES: Readonly<Record<string, status>> = {
+  [NotImplemented.name]: status.UNIMPLEMENTED,
+  [Unavailable.name]: status.UNAVAILABLE,
+};
 
 const INVALID_REQUEST: readonly ErrorCode[] = ['InvalidArgument', 'KeyTooLarge', 'UnknownColumnFamily'];
 
 function isInvalidRequest(error: unknown): error is TypeKVError {
-  return error instanceof Error && error.name === TypeKVError.name && INVALID_REQUEST.includes((error as TypeKVError).code);
+  return (
+    error instanceof Error && error.name === TypeKVError.name && INVALID_REQUEST.includes((error as TypeKVError).code)
+  );
 }
 
 /** Never throws: nobody would catch the exception, and the process would end. */

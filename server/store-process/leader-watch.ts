@@ -3,7 +3,10 @@ import type { ObservedPeer, StoreObserver } from '#cluster/store/store-observer'
 import type { Region } from '#kit/wire/meta';
 import { inspectPeer, type PeerInspection } from './store-inspection';
 
-/** Reports when a peer becomes the leader of its region, and when that region changes. Counts the changes of terms. It is called for every message, so it must be cheap. */
+/**
+ * Reports when a peer becomes the leader of its region, and when that region changes. Counts the changes of terms. It
+ * is called for every message, so it must be cheap.
+ */
 export class LeaderWatch implements StoreObserver {
   /** The last report of each peer that leads, by region. */
   private readonly reported = new Map<number, { readonly term: number; readonly region: Region }>();

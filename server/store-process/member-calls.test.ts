@@ -3,7 +3,9 @@ import { memberCalls } from './member-calls';
 const ADDRESSES = new Map([1, 2, 3, 4].map((id) => [id, `127.0.0.1:2016${id}`]));
 
 function ask(members: ReturnType<Parameters<typeof memberCalls>[0]['members']>) {
-  return memberCalls({ members: () => members }, async (id) => ADDRESSES.get(id), [1, 2]).getMembers({ header: undefined });
+  return memberCalls({ members: () => members }, async (id) => ADDRESSES.get(id), [1, 2]).getMembers({
+    header: undefined,
+  });
 }
 
 test('a client that knows one store learns the id of the cluster, the members and the leader', async () => {

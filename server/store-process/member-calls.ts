@@ -6,8 +6,8 @@ import { GetMembersResponse, type Member } from '#kit/wire/scheduler';
 import { CLUSTER_ID } from '#server/connect/scheduler-access';
 
 /**
- * Tells clients where the scheduler is, and the id of the cluster: a client may know neither. A store that does not replicate the scheduler names the
- * `others`, without a leader. Then the client asks one of them.
+ * Tells clients where the scheduler is, and the id of the cluster: a client may know neither. A store that does not
+ * replicate the scheduler names the `others`, without a leader. Then the client asks one of them.
  *
  * @param others the stores that may replicate the scheduler
  * @param scheme `https` if connections are encrypted
@@ -23,7 +23,12 @@ export function memberCalls(
       const { peers, leader } = group.members() ?? { peers: others.map((id) => ({ id, storeId: id })), leader: 0 };
       const members = await Promise.all(peers.map((peer) => memberOf(peer, addressOf, scheme)));
       const scheduler = members.find(({ memberId }) => memberId === leader);
-      return GetMembersResponse.create({ header: { clusterId: CLUSTER_ID }, members, leader: scheduler, etcdLeader: scheduler });
+      return GetMembersResponse.create({
+        header: { clusterId: CLUSTER_ID },
+        members,
+        leader: scheduler,
+        etcdLeader: scheduler,
+      });
     },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: no output is lost without a message when a process ends. Method: a program that writes more than a pipe takes at once, with
- * readers and files that do not take everything.
+ * Goal: no output is lost without a message when a process ends. Method: a program that writes more than a pipe takes
+ * at once, with readers and files that do not take everything.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -26,7 +26,10 @@ const PROGRAM = `
   });
 `;
 
-/** Runs a command of the shell in which `$program` is the program, and `$file` a file. A pipe ends with the exit code of the program. */
+/**
+ * Runs a command of the shell in which `$program` is the program, and `$file` a file. A pipe ends with the exit code of
+ * the program.
+ */
 function run(command: string): readonly unknown[] {
   const env = { ...process.env, node: process.execPath, code: PROGRAM, file: join(folder, 'file') };
   const script = `set -o pipefail; program() { "$node" -r ./tools/typescript/register.js -e "$code"; }; ${command}`;

@@ -1,15 +1,19 @@
 import { fstatSync, writeSync } from 'node:fs';
 import { Writable } from 'node:stream';
 
-/** The reader has closed its end. Windows says `EOF`; the socket between two processes of Node says `ECONNRESET` if data are unread. */
+/**
+ * The reader has closed its end. Windows says `EOF`; the socket between two processes of Node says `ECONNRESET` if data
+ * are unread.
+ */
 const READER_IS_GONE: readonly (string | undefined)[] = ['EPIPE', 'EOF', 'ECONNRESET'];
 
 let problem: NodeJS.ErrnoException | undefined;
 let isUseful = true;
 
 /**
- * Makes the standard output and the standard error of this process complete, or says why they are not. Call it before the first
- * output. If a reader closes its end, as `head` does, the rest of the output is dropped, and the process continues.
+ * Makes the standard output and the standard error of this process complete, or says why they are not. Call it before
+ * the first output. If a reader closes its end, as `head` does, the rest of the output is dropped, and the process
+ * continues.
  */
 export function guardOutput(): void {
   for (const [name, descriptor] of [['stdout', 1] as const, ['stderr', 2] as const]) {
@@ -23,12 +27,15 @@ export function guardOutput(): void {
 }
 
 /**
- * Completes when all output has left this process. Wait for it before `process.exit`, which discards what a pipe has not taken yet.
+ * Completes when all output has left this process. Wait for it before `process.exit`, which discards what a pipe has
+ * not taken yet.
  *
  * @returns why some output could not be written, for example because the disk is full
  */
 export async function outputWritten(): Promise<NodeJS.ErrnoException | undefined> {
-  await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))));
+  await Promise.all(
+    [process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))),
+  );
   return problem;
 }
 

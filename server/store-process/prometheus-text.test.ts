@@ -34,7 +34,9 @@ test('each store has its own samples; one that does not answer is not up, and ha
 
 test('the buckets of a histogram are cumulative', () => {
   const empty = new MetricsCollector().collect(0, []);
-  const requests = { kvGet: { byDuration: [5, 0, 2, ...Array.from({ length: 10 }, () => 0)], seconds: 0.01, refused: 0 } };
+  const requests = {
+    kvGet: { byDuration: [5, 0, 2, ...Array.from({ length: 10 }, () => 0)], seconds: 0.01, refused: 0 },
+  };
   const text = prometheusText([{ id: 1, regions: 1, leaders: 1, metrics: { ...empty, requests } }]);
   const counts = [...text.matchAll(/_bucket\{.*?le="(.*?)"\} (\d+)/g)].map(([, limit, count]) => `${limit}: ${count}`);
   expect(counts.slice(0, 4)).toEqual(['0.001: 5', '0.0025: 5', '0.005: 7', '0.01: 7']);

@@ -31,7 +31,12 @@ interface Family {
   readonly of: (metrics: StoreMetrics, store: number) => readonly Sample[];
 }
 
-function single(name: string, type: 'counter' | 'gauge', help: string, valueOf: (metrics: StoreMetrics) => number): Family {
+function single(
+  name: string,
+  type: 'counter' | 'gauge',
+  help: string,
+  valueOf: (metrics: StoreMetrics) => number,
+): Family {
   return { name, type, help, of: (metrics, store) => [{ labels: { store }, value: valueOf(metrics) }] };
 }
 
@@ -46,17 +51,35 @@ const FAMILIES: readonly Family[] = [
     name: 'typekv_requests_refused_total',
     type: 'counter',
     help: 'Answers that were an error: the store does not lead the region, for example.',
-    of: ({ requests }, store) => Object.entries(requests).map(([method, { refused }]) => ({ labels: { store, method }, value: refused })),
+    of: ({ requests }, store) =>
+      Object.entries(requests).map(([method, { refused }]) => ({ labels: { store, method }, value: refused })),
   },
-  single('typekv_raft_term_changes_total', 'counter', 'How often a peer has moved to a later term.', ({ termChanges }) => termChanges),
+  single(
+    'typekv_raft_term_changes_total',
+    'counter',
+    'How often a peer has moved to a later term.',
+    ({ termChanges }) => termChanges,
+  ),
   single('typekv_raft_log_entries', 'gauge', 'Entries in the logs of all peers.', ({ logEntries }) => logEntries),
-  single('typekv_synced_writes_total', 'counter', 'Writes that were synced to disk.', ({ syncedWrites }) => syncedWrites),
+  single(
+    'typekv_synced_writes_total',
+    'counter',
+    'Writes that were synced to disk.',
+    ({ syncedWrites }) => syncedWrites,
+  ),
   single('process_cpu_seconds_total', 'counter', 'Processor time of the process.', ({ cpuSeconds }) => cpuSeconds),
   single('process_resident_memory_bytes', 'gauge', 'Memory of the process.', ({ memoryBytes }) => memoryBytes),
-  single('process_start_time_seconds', 'gauge', 'Start of the process, in seconds since 1970.', ({ startTime }) => startTime),
+  single(
+    'process_start_time_seconds',
+    'gauge',
+    'Start of the process, in seconds since 1970.',
+    ({ startTime }) => startTime,
+  ),
 ];
 
-/** The metrics of a cluster in the format that Prometheus reads. A store that does not answer has only the first three. */
+/**
+ * The metrics of a cluster in the format that Prometheus reads. A store that does not answer has only the first three.
+ */
 export function prometheusText(stores: readonly MeasuredStore[]): string {
   const ofAll = (name: string, help: string, valueOf: (store: MeasuredStore) => number): string =>
     family(
@@ -85,7 +108,11 @@ function durations({ requests }: StoreMetrics, store: number): Sample[] {
       return { suffix: '_bucket', labels, value: (value += count) };
     });
     const labels = { store, method };
-    return [...buckets, { suffix: '_sum', labels, value: request.seconds }, { suffix: '_count', labels, value: requestCount(request) }];
+    return [
+      ...buckets,
+      { suffix: '_sum', labels, value: request.seconds },
+      { suffix: '_count', labels, value: requestCount(request) },
+    ];
   });
 }
 

@@ -1,4 +1,6 @@
-/** Goal: the store of a process answers all requests of clients. Method: one store on LevelDB, and clients over gRPC. */
+/**
+ * Goal: the store of a process answers all requests of clients. Method: one store on LevelDB, and clients over gRPC.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -60,9 +62,15 @@ const prewrite = PrewriteRequest.create({
 
 test('what a transaction prewrites and commits can be read, at exactly its commit timestamp', async () => {
   const answered = { kind: 'answered' };
-  expect(await connection.call(1, 'kvPrewrite', prewrite, 5_000)).toMatchObject({ ...answered, response: { errors: [] } });
+  expect(await connection.call(1, 'kvPrewrite', prewrite, 5_000)).toMatchObject({
+    ...answered,
+    response: { errors: [] },
+  });
   const commit = CommitRequest.create({ keys: [KEY], startVersion: START, commitVersion: START + 1n });
-  expect(await connection.call(1, 'kvCommit', commit, 5_000)).toMatchObject({ ...answered, response: { error: undefined } });
+  expect(await connection.call(1, 'kvCommit', commit, 5_000)).toMatchObject({
+    ...answered,
+    response: { error: undefined },
+  });
   const read = (version: bigint) => connection.call(1, 'kvGet', GetRequest.create({ key: KEY, version }), 5_000);
   expect(await read(START)).toMatchObject({ ...answered, response: { notFound: true } });
   expect(await read(START + 1n)).toMatchObject({ ...answered, response: { notFound: false, value: VALUE } });
@@ -70,12 +78,18 @@ test('what a transaction prewrites and commits can be read, at exactly its commi
 
 test('a request with a key or with writes that are too large is RequestRefused, and the store continues', async () => {
   const mutation = prewrite.mutations[0]!;
-  const tooLarge = { ...prewrite, mutations: [{ ...mutation, value: new Uint8Array(MAX_BATCH_BYTES - 60) }], startVersion: START + 5n };
+  const tooLarge = {
+    ...prewrite,
+    mutations: [{ ...mutation, value: new Uint8Array(MAX_BATCH_BYTES - 60) }],
+    startVersion: START + 5n,
+  };
   await expect(connection.call(1, 'kvPrewrite', tooLarge, 20_000)).rejects.toMatchObject({
     name: 'RequestRefused',
     message: expect.stringMatching(/^InvalidArgument: a request writes \d+ bytes/),
   });
-  await expect(connection.call(1, 'kvGet', GetRequest.create({ key: new Uint8Array(4_000) }), 5_000)).rejects.toMatchObject({
+  await expect(
+    connection.call(1, 'kvGet', GetRequest.create({ key: new Uint8Array(4_000) }), 5_000),
+  ).rejects.toMatchObject({
     name: 'RequestRefused',
     message: expect.stringMatching(/^KeyTooLarge: a key has 4000 bytes/),
   });

@@ -65,7 +65,11 @@ export async function runStore(
   const eventLog = new EventLog(log);
   const security = options.security && readSecurity(options.security);
   const scheduler =
-    member && new SchedulerAccess(addresses, { reconnected: () => assembled.store.schedulerRestarted(), ...(security && { security }) });
+    member &&
+    new SchedulerAccess(addresses, {
+      reconnected: () => assembled.store.schedulerRestarted(),
+      ...(security && { security }),
+    });
   const book = new AddressBook(addresses, scheduler?.addressOf);
   const otherAddresses = new Map(options.addresses.filter(([id]) => id !== storeId));
   const transport = new GrpcTransport(otherAddresses, scheduler?.addressOf, {
@@ -149,7 +153,12 @@ export async function runStore(
         scheduler?.hear(sender);
       },
       ...(group &&
-        scheduler && { scheduler: { ...group.calls, ...memberCalls(group, (id) => book.find(id), member.founders, security && 'https') } }),
+        scheduler && {
+          scheduler: {
+            ...group.calls,
+            ...memberCalls(group, (id) => book.find(id), member.founders, security && 'https'),
+          },
+        }),
     },
   });
   eventLog.started(address, listen);

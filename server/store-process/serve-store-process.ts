@@ -4,8 +4,8 @@ import { type Log, StoreLog } from './log/store-log';
 import { type RunningStore, runStore, type ProcessCode } from './running-store';
 
 /**
- * The main function of a store's process, which `StoreProcess` starts. The process runs until it is told to stop, the process that
- * started it is gone, or the store fails.
+ * The main function of a store's process, which `StoreProcess` starts. The process runs until it is told to stop, the
+ * process that started it is gone, or the store fails.
  *
  * @param load loads the store's code. If it throws, the store could not start
  */
@@ -18,7 +18,12 @@ export async function serveStoreProcess(options: StoreProcessOptions, load: () =
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
   try {
-    const store = await runStore(options, load(), { initialized, leads: (region) => tell({ kind: 'leads', region }), failed: fail }, log);
+    const store = await runStore(
+      options,
+      load(),
+      { initialized, leads: (region) => tell({ kind: 'leads', region }), failed: fail },
+      log,
+    );
     stopWhenTold(store);
     tell({ kind: 'started' });
   } catch (error) {
@@ -63,7 +68,8 @@ function fail(error: unknown): void {
   hasFailed = true;
   const { message, stack } = failureOf(error);
   log?.write('error', 'store failed', { reason: message, stack });
-  if (process.connected) process.send!({ kind: 'failed', failure: failureOf(error) } satisfies FromStore, () => exit(1));
+  if (process.connected)
+    process.send!({ kind: 'failed', failure: failureOf(error) } satisfies FromStore, () => exit(1));
   else exit(1);
 }
 

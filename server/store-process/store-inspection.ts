@@ -32,7 +32,10 @@ export interface PeerInspection {
   readonly leads: boolean;
   /** The ids of the stores whose peers still receive their data. Only a leader knows them. */
   readonly pending: readonly number[];
-  /** How many entries of the leader's log the peers on other stores lack. Only a leader knows it, and only of peers that have answered it. */
+  /**
+   * How many entries of the leader's log the peers on other stores lack. Only a leader knows it, and only of peers that
+   * have answered it.
+   */
   readonly lag: readonly StoreLag[];
   /** The size of the region's data. Only a leader measures it; missing until then. */
   readonly bytes?: number;
@@ -79,7 +82,10 @@ export function inspectPeer(peer: Peer): PeerInspection {
 function describeRoles(region: Region): Pick<PeerInspection, 'learners' | 'joint'> {
   const storesOf = (...roles: readonly PeerRole[]): number[] =>
     region.peers.filter((peer) => roles.includes(roleOf(peer))).map(({ storeId }) => storeId);
-  const joint = { old: storesOf(PeerRole.Voter, PeerRole.DemotingVoter), new: storesOf(PeerRole.Voter, PeerRole.IncomingVoter) };
+  const joint = {
+    old: storesOf(PeerRole.Voter, PeerRole.DemotingVoter),
+    new: storesOf(PeerRole.Voter, PeerRole.IncomingVoter),
+  };
   return { learners: storesOf(PeerRole.Learner), ...(isJoint(region) && { joint }) };
 }
 

@@ -39,7 +39,9 @@ export interface SchedulerMemberOptions {
 }
 
 export type FromStore =
-  /** The store's disk is initialized. The store takes no part in the cluster until it is told that this was recorded. */
+  /**
+   * The store's disk is initialized. The store takes no part in the cluster until it is told that this was recorded.
+   */
   | { readonly kind: 'initialized' }
   /** The store accepts requests. */
   | { readonly kind: 'started' }

@@ -2,7 +2,10 @@ import { methodNames } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
 import type { Peer } from '#cluster/store/peer';
 
-/** What a store's process has done since its start. Plain data: all are totals, so a reader gets a rate from two of them. */
+/**
+ * What a store's process has done since its start. Plain data: all are totals, so a reader gets a rate from two of
+ * them.
+ */
 export interface StoreMetrics {
   /** Only the methods that were called. */
   readonly requests: Readonly<Record<string, RequestMetrics>>;
@@ -21,7 +24,9 @@ export interface StoreMetrics {
 
 /** The answered requests of one method. */
 export interface RequestMetrics {
-  /** The numbers of requests by duration: one for each of `DURATION_LIMITS_SECONDS`, and one for those that took longer. */
+  /**
+   * The numbers of requests by duration: one for each of `DURATION_LIMITS_SECONDS`, and one for those that took longer.
+   */
   readonly byDuration: readonly number[];
   readonly seconds: number;
   /** Those of them that a client must repeat or that failed: the store does not lead the region, for example. */
@@ -49,7 +54,10 @@ export class MetricsCollector {
     return {
       requests: Object.fromEntries(this.methods),
       termChanges,
-      logEntries: peers.reduce((sum, { raft, applyState }) => sum + raft.status().lastIndex - applyState.truncatedIndex, 0),
+      logEntries: peers.reduce(
+        (sum, { raft, applyState }) => sum + raft.status().lastIndex - applyState.truncatedIndex,
+        0,
+      ),
       syncedWrites: this.syncedWrites,
       cpuSeconds: (user + system) / 1e6,
       memoryBytes: process.memoryUsage.rss(),

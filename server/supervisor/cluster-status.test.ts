@@ -34,7 +34,19 @@ test('a region is as its leader knows it, also if another store still believes t
   const old = peer({ leads: true, term: 4, bytes: 7 });
   const leader = peer({ leads: true, confVer: 2, stores: [4, 2, 3], pending: [4], bytes: 9 });
   const expected = [
-    { id: 1, startKey: '', endKey: '', stores: [2, 3, 4], pending: [4], learners: [], joint: null, leader: 2, term: 5, lag: [], bytes: 9 },
+    {
+      id: 1,
+      startKey: '',
+      endKey: '',
+      stores: [2, 3, 4],
+      pending: [4],
+      learners: [],
+      joint: null,
+      leader: 2,
+      term: 5,
+      lag: [],
+      bytes: 9,
+    },
   ];
   expect(regionsOf(store(1, [old]), store(2, [leader]), store(3, [peer({})]))).toEqual(expected);
   expect(regionsOf(store(3, [peer({})]), store(2, [leader]), store(1, [old]))).toEqual(expected);
@@ -42,7 +54,9 @@ test('a region is as its leader knows it, also if another store still believes t
 
 test('a region without a leader is shown as its newest member knows it', () => {
   const newer = peer({ confVer: 3, stores: [2, 3] });
-  expect(regionsOf(store(1, [peer({})]), store(2, [newer]))).toMatchObject([{ leader: null, stores: [2, 3], bytes: null }]);
+  expect(regionsOf(store(1, [peer({})]), store(2, [newer]))).toMatchObject([
+    { leader: null, stores: [2, 3], bytes: null },
+  ]);
 });
 
 test('the scheduler knows which stores are leaving; the process that started them knows which are down', () => {

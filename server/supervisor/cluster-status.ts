@@ -43,13 +43,19 @@ export interface RegionStatus {
   readonly pending: readonly number[];
   /** Those of them that do not vote: they will be voters when they have the data, or will be removed. */
   readonly learners: readonly number[];
-  /** The voters before and after a change of several replicas, while the region is in a joint configuration; otherwise `null`. */
+  /**
+   * The voters before and after a change of several replicas, while the region is in a joint configuration; otherwise
+   * `null`.
+   */
   readonly joint: JointVoters | null;
   /** The store that leads the region; `null` if none does. */
   readonly leader: number | null;
   /** The latest term that one of its stores knows. */
   readonly term: number;
-  /** How many entries the other stores have to receive from the leader. Missing for a store that has not answered this leader. */
+  /**
+   * How many entries the other stores have to receive from the leader. Missing for a store that has not answered this
+   * leader.
+   */
   readonly lag: readonly StoreLag[];
   /** The approximate size of the data; `null` if it was not measured yet. */
   readonly bytes: number | null;
@@ -80,10 +86,22 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     leaders: regions.filter(({ leader }) => leader === id).length,
   }));
   const schedulerMembers = scheduler?.inspection!.scheduler!.members ?? [];
-  return { directory, process: process.pid, replicas, scheduler: scheduler?.id ?? null, schedulerMembers, stores, regions };
+  return {
+    directory,
+    process: process.pid,
+    replicas,
+    scheduler: scheduler?.id ?? null,
+    schedulerMembers,
+    stores,
+    regions,
+  };
 }
 
-function stateOf(address: string | null, process: number | undefined, recorded: StoreState | undefined): StoreStatus['state'] {
+function stateOf(
+  address: string | null,
+  process: number | undefined,
+  recorded: StoreState | undefined,
+): StoreStatus['state'] {
   if (address === null || recorded === StoreState.Tombstone) return 'tombstone';
   if (recorded === StoreState.Offline) return 'leaving';
   return process === undefined ? 'down' : 'up';
@@ -91,7 +109,9 @@ function stateOf(address: string | null, process: number | undefined, recorded: 
 
 /** Whether every key is in a region with a leader. If not, the stores do not know everything now. */
 export function isComplete(regions: readonly RegionStatus[]): boolean {
-  const hasGap = regions.some(({ startKey, leader }, i) => leader === null || startKey !== (regions[i - 1]?.endKey ?? ''));
+  const hasGap = regions.some(
+    ({ startKey, leader }, i) => leader === null || startKey !== (regions[i - 1]?.endKey ?? ''),
+  );
   return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
 }
 
@@ -107,7 +127,8 @@ function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
   for (const { id: storeId, inspection } of known)
     for (const peer of inspection?.peers ?? []) {
       const other = newest.get(peer.regionId)?.peer;
-      if (peer.stores.length > 0 && (other === undefined || isNewer(peer, other))) newest.set(peer.regionId, { storeId, peer });
+      if (peer.stores.length > 0 && (other === undefined || isNewer(peer, other)))
+        newest.set(peer.regionId, { storeId, peer });
     }
   const regions = [...newest.values()].map(({ storeId, peer }) => ({
     id: peer.regionId,

@@ -8,14 +8,19 @@ import { readControlFile } from '#server/directory/control-file';
  * @returns the result; `undefined` if no cluster runs there
  * @throws ClusterError if the cluster refuses the request
  */
-export async function callCluster<Result>(directory: string, method: 'GET' | 'POST', path: string): Promise<Result | undefined> {
+export async function callCluster<Result>(
+  directory: string,
+  method: 'GET' | 'POST',
+  path: string,
+): Promise<Result | undefined> {
   const control = readControlFile(directory);
   if (control === undefined) return undefined;
   const found = await send(control.port, control.token, method, path);
   const result = found && (jsonIn(found.body) as (Result & { readonly error?: string }) | undefined);
   // Another program, or another cluster, has the port of a cluster that was killed.
   if (result === undefined || found!.status === 401 || found!.status === 403) return undefined;
-  if (found!.status !== 200) throw new ClusterError(result.error ?? `the cluster answered with status ${found!.status}`);
+  if (found!.status !== 200)
+    throw new ClusterError(result.error ?? `the cluster answered with status ${found!.status}`);
   return result;
 }
 
@@ -28,7 +33,12 @@ function jsonIn(text: string): unknown {
 }
 
 /** `undefined` if nothing answers. */
-function send(port: number, token: string, method: string, path: string): Promise<{ status: number; body: string } | undefined> {
+function send(
+  port: number,
+  token: string,
+  method: string,
+  path: string,
+): Promise<{ status: number; body: string } | undefined> {
   return new Promise((resolve) => {
     const headers = { authorization: `Bearer ${token}` };
     const sent = request({ host: '127.0.0.1', port, method, path, headers, agent: false }, (response) => {

@@ -5,7 +5,10 @@ import { isSameSecret } from '#server/grpc/is-same-secret';
 import { ClusterError } from '#server/directory/cluster-error';
 import { removeControlFile, writeControlFile } from '#server/directory/control-file';
 
-/** The methods of the API by their request: `POST /stores/2/remove` has the key `POST /stores/:id/remove`. The result is sent as JSON. */
+/**
+ * The methods of the API by their request: `POST /stores/2/remove` has the key `POST /stores/:id/remove`. The result is
+ * sent as JSON.
+ */
 export type ControlRoutes = Readonly<Record<string, (storeId: number) => Promise<object>>>;
 
 /** A file that the server sends without a token, so it must not have data of the cluster's users. */
@@ -38,8 +41,9 @@ const CLOSE_GRACE_MS = 1_000;
 /**
  * Serves the API of a running cluster on 127.0.0.1, and writes the file with which other programs of this user find it.
  *
- * A request needs the token of that file, unless it is for a public file. The `Host` header must name this machine: otherwise a page in a browser could
- * reach the API under a name of its own that leads here. The `Origin` header, which browsers add, must be that of our own page.
+ * A request needs the token of that file, unless it is for a public file. The `Host` header must name this machine:
+ * otherwise a page in a browser could reach the API under a name of its own that leads here. The `Origin` header, which
+ * browsers add, must be that of our own page.
  */
 export async function startControlServer(
   directory: string,
@@ -78,7 +82,8 @@ async function answer(
   const { host, origin, authorization = '' } = request.headers;
   if (host !== `127.0.0.1:${expected.port}` && host !== `localhost:${expected.port}`)
     return refused(403, 'the Host header is not this machine');
-  if (origin !== undefined && origin !== `http://${host}`) return refused(403, 'the request comes from a page of another site');
+  if (origin !== undefined && origin !== `http://${host}`)
+    return refused(403, 'the request comes from a page of another site');
   if (request.method === 'GET' && Object.hasOwn(files, request.url!)) return fileAnswer(files[request.url!]!);
   if (!isSameSecret(authorization, `Bearer ${expected.token}`)) return refused(401, 'the token is missing or wrong');
   const path = `${request.method} ${request.url}`;
@@ -112,7 +117,8 @@ const HEADERS = {
   'cache-control': 'no-store',
   connection: 'close',
   'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   'cross-origin-resource-policy': 'same-origin',
   'referrer-policy': 'no-referrer',
   'x-content-type-options': 'nosniff',

@@ -9,7 +9,10 @@ import { securityOf } from '#server/directory/network-record';
 import { OtherStores } from './other-stores';
 import { type PlaceOptions, placeStores } from './place-stores';
 
-/** The stores of a cluster's directory, and what is recorded about them. After the start, each change is durable when its call returns. */
+/**
+ * The stores of a cluster's directory, and what is recorded about them. After the start, each change is durable when
+ * its call returns.
+ */
 export class DirectoryRecord {
   addresses: StoreAddresses;
   /** The stores of other machines. */
@@ -32,12 +35,16 @@ export class DirectoryRecord {
     // Without the file it is not known how many stores there are, and which of them existed.
     if (known === undefined && existsSync(directory) && readdirSync(directory).some((name) => /^store-\d+$/.test(name)))
       throw new ClusterError(
-        `${directory} has the data of stores, but no cluster.json, which says how many there are. Use another directory with --directory.`,
+        `${directory} has the data of stores, but no cluster.json, which says how many there are. ` +
+          'Use another directory with --directory.',
       );
     return known;
   }
 
-  /** Written before the stores start, so that their number is recorded. The ports of an earlier start stay until this start succeeds (`savePlaces`). */
+  /**
+   * Written before the stores start, so that their number is recorded. The ports of an earlier start stay until this
+   * start succeeds (`savePlaces`).
+   */
   begin(known: ClusterFile | undefined, scheduler: SchedulerRecord | undefined): void {
     this.save({ ...(known ?? { ...this.places(), initialized: new Set() }), ...(scheduler && { scheduler }) });
   }
@@ -75,7 +82,8 @@ export class DirectoryRecord {
     const { removed = new Set() } = this.file;
     const storeId = id ?? Math.max(...this.addresses.keys(), ...removed) + 1;
     const { listen, address } = await nextPlace(this);
-    if (this.network !== undefined) this.network = { ...this.network, listen: new Map([...this.network.listen, [storeId, listen]]) };
+    if (this.network !== undefined)
+      this.network = { ...this.network, listen: new Map([...this.network.listen, [storeId, listen]]) };
     this.addresses = new Map([...this.addresses, [storeId, address]]);
     this.savePlaces();
     return storeId;
@@ -89,7 +97,10 @@ export class DirectoryRecord {
     this.savePlaces();
   }
 
-  /** @param all the stores that the scheduler knows: some may have joined from other machines. @returns whether there is a new one */
+  /**
+   * @param all the stores that the scheduler knows: some may have joined from other machines.
+   * @returns whether there is a new one
+   */
   learn(all: readonly Store[]): boolean {
     const { removed } = this.file;
     if (!this.others.learn(all.filter(({ id }) => !this.addresses.has(id) && removed?.has(id) !== true))) return false;

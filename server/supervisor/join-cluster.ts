@@ -15,8 +15,8 @@ export interface JoinOptions extends PlaceOptions {
 }
 
 /**
- * Prepares a directory for one store that joins a running cluster. The next start of the directory is the start of this store. Does nothing if the
- * directory has such a store already.
+ * Prepares a directory for one store that joins a running cluster. The next start of the directory is the start of this
+ * store. Does nothing if the directory has such a store already.
  * @param at the address of a store of the cluster
  * @throws ClusterError if the cluster cannot be reached, or cannot reach the new store
  */
@@ -34,7 +34,9 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   await checkAdvertised(address!, parseListenAddress(listen!));
   const { storeId, others, replicas } = await register(at, security);
   if ([...others.values()].includes(address!))
-    throw new ClusterError(`another store of the cluster has the address ${address}. Choose another one with --listen or --advertise`);
+    throw new ClusterError(
+      `another store of the cluster has the address ${address}. Choose another one with --listen or --advertise`,
+    );
   writeClusterFile(directory, {
     addresses: new Map([[storeId, address!]]),
     initialized: new Set(),
@@ -58,7 +60,11 @@ async function register(
     access = new SchedulerAccess(await findCluster(at, security), { ...(security && { security }) });
     const stores = await access.client.allStores();
     const replicas = await access.replicas();
-    return { storeId: await access.client.allocateId(), others: new Map(stores.map(({ id, address }) => [id, address])), replicas };
+    return {
+      storeId: await access.client.allocateId(),
+      others: new Map(stores.map(({ id, address }) => [id, address])),
+      replicas,
+    };
   } catch (error) {
     throw new ClusterError(`cannot join the cluster at ${at}: ${(error as Error).message}`);
   } finally {
@@ -68,15 +74,19 @@ async function register(
 
 const CHECK_MS = 3_000;
 
-/** Other stores would wait in vain for a store with a wrong address. So this listens for a moment, and calls itself there. @throws ClusterError */
+/**
+ * Other stores would wait in vain for a store with a wrong address. So this listens for a moment, and calls itself
+ * there.
+ * @throws ClusterError
+ */
 async function checkAdvertised(address: string, listen: ListenAddress): Promise<void> {
   const greeting = randomBytes(16).toString('hex');
   const server = createServer((socket) => socket.on('error', () => undefined).end(greeting));
-  await new Promise<void>((resolve, reject) => server.once('error', reject).listen(listen.port, listen.host, resolve)).catch(
-    (error: Error) => {
-      throw new ClusterError(`the new store cannot listen: ${error.message}. Choose another address with --listen`);
-    },
-  );
+  await new Promise<void>((resolve, reject) =>
+    server.once('error', reject).listen(listen.port, listen.host, resolve),
+  ).catch((error: Error) => {
+    throw new ClusterError(`the new store cannot listen: ${error.message}. Choose another address with --listen`);
+  });
   const heard = await new Promise<string>((resolve) => {
     let text = '';
     const socket = connect(parseListenAddress(address));
@@ -88,6 +98,7 @@ async function checkAdvertised(address: string, listen: ListenAddress): Promise<
   if (heard === greeting) return;
   const reason = /^[\x20-\x7e]{1,200}$/.test(heard) ? heard : 'another program answers there';
   throw new ClusterError(
-    `the advertised address ${address} does not lead to the new store: ${reason}. Correct --advertise, or the forwarding of the port`,
+    `the advertised address ${address} does not lead to the new store: ${reason}. ` +
+      'Correct --advertise, or the forwarding of the port',
   );
 }

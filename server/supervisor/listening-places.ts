@@ -16,14 +16,18 @@ export async function checkPorts(listen: StoreAddresses, running: string): Promi
       if (!(error instanceof ListenError)) throw error;
       if (error.code !== 'EADDRINUSE') throw new ClusterError(`store ${storeId}: ${error.message}`);
       throw new ClusterError(
-        `store ${storeId} cannot listen on ${address}: the port is taken by another program${running}. Stop that program, or use other ports with --base-port.`,
+        `store ${storeId} cannot listen on ${address}: the port is taken by another program${running}. ` +
+          'Stop that program, or use other ports with --base-port.',
       );
     });
   }
 }
 
 /** The first free port after those of the other stores. @throws ClusterError if there is none */
-export async function nextPlace({ addresses, listen }: Places): Promise<{ readonly listen: string; readonly address: string }> {
+export async function nextPlace({
+  addresses,
+  listen,
+}: Places): Promise<{ readonly listen: string; readonly address: string }> {
   const [id] = addresses.keys();
   const own = parseListenAddress(addresses.get(id!)!);
   const { host, port: ownPort } = parseListenAddress(listen.get(id!)!);

@@ -24,7 +24,10 @@ export interface LocalClusterOptions extends PlaceOptions {
   readonly regionMaxBytes?: number;
   /** Default: `production`, as far as the code has it. */
   readonly raft?: RaftKind;
-  /** The addresses at which a store reaches all stores, for a test of the network between them. Default: their own addresses. */
+  /**
+   * The addresses at which a store reaches all stores, for a test of the network between them. Default: their own
+   * addresses.
+   */
   readonly addressesFrom?: (storeId: number) => StoreAddresses;
   /** The log of each store, `store-1.log` in the directory. Default: none. */
   readonly log?: Omit<LogOptions, 'file'>;
@@ -44,8 +47,8 @@ export interface ClusterEvents {
 }
 
 /**
- * A cluster of store processes on this machine, or the part of a cluster that runs on this machine. Each store has its own directory; they communicate over
- * gRPC.
+ * A cluster of store processes on this machine, or the part of a cluster that runs on this machine. Each store has its
+ * own directory; they communicate over gRPC.
  */
 export class LocalCluster {
   private readonly recorded: DirectoryRecord;
@@ -55,7 +58,10 @@ export class LocalCluster {
 
   private readonly raft: RaftFeatures;
 
-  /** @throws ClusterError if the directory has another number of stores, the stores would be open to everybody, or the code cannot do what `raft` says */
+  /**
+   * @throws ClusterError if the directory has another number of stores, the stores would be open to everybody, or the
+   *   code cannot do what `raft` says
+   */
   constructor(private readonly options: LocalClusterOptions) {
     this.raft = raftOf(options);
     this.recorded = new DirectoryRecord(options);
@@ -77,17 +83,23 @@ export class LocalCluster {
   }
 
   /**
-   * Completes when every store accepts requests, or a majority, if the others cannot start because of their own data or code. Otherwise, all
-   * are stopped.
+   * Completes when every store accepts requests, or a majority, if the others cannot start because of their own data or
+   * code. Otherwise, all are stopped.
    * @throws ClusterError if a port is taken or the directory is in use; StartFailed for other errors
    */
   async start(): Promise<void> {
     const { directory, program, replicas, regionMaxBytes } = this.options;
     const known = this.recorded.read();
-    await checkPorts(this.recorded.listen, known === undefined ? '' : `; the cluster of ${directory} may already be running`);
+    await checkPorts(
+      this.recorded.listen,
+      known === undefined ? '' : `; the cluster of ${directory} may already be running`,
+    );
     const founders = [...this.addresses.keys()];
     const { changesRegions } = program;
-    this.recorded.begin(known, schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }));
+    this.recorded.begin(
+      known,
+      schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }),
+    );
     const ends = await Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId)));
     const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
     const isMajority = errors.length * 2 < this.addresses.size;
@@ -137,12 +149,20 @@ export class LocalCluster {
     void store.ended.then((how) => this.shouldRun.delete(storeId) && events.ended?.(storeId, how));
   }
 
-  private schedulerOptions(storeId: number, { founders, initialized, replicas }: SchedulerRecord): SchedulerMemberOptions {
+  private schedulerOptions(
+    storeId: number,
+    { founders, initialized, replicas }: SchedulerRecord,
+  ): SchedulerMemberOptions {
     const directory = join(this.options.directory, `scheduler-${storeId}`);
     return { founders, directory, wasInitialized: initialized.has(storeId), replicas };
   }
 
-  /** Starts a new store, which joins the running cluster. @param id default: the next one. @returns its id. @throws ClusterError, StartFailed */
+  /**
+   * Starts a new store, which joins the running cluster.
+   * @param id default: the next one.
+   * @returns its id.
+   * @throws ClusterError, StartFailed
+   */
   async addStore(id?: number): Promise<number> {
     const storeId = await this.recorded.add(id);
     try {
@@ -178,8 +198,11 @@ export class LocalCluster {
   /** What the stores say about themselves, put together. */
   async status(): Promise<ClusterStatus> {
     for (;;) {
-      const inspections = new Map(await Promise.all(this.stores().map(async ({ id }) => [id, await this.inspect(id)] as const)));
-      const known = [...inspections.values()].find((inspection) => inspection?.scheduler !== undefined)?.scheduler!.stores ?? [];
+      const inspections = new Map(
+        await Promise.all(this.stores().map(async ({ id }) => [id, await this.inspect(id)] as const)),
+      );
+      const known =
+        [...inspections.values()].find((inspection) => inspection?.scheduler !== undefined)?.scheduler!.stores ?? [];
       if (this.recorded.learn(known)) continue;
       // The process of a store of another machine is known after its answer.
       return this.statusFrom(this.stores().map((store) => ({ ...store, inspection: inspections.get(store.id) })));
@@ -190,7 +213,8 @@ export class LocalCluster {
   stores(): Omit<KnownStore, 'inspection'>[] {
     const { removed = [] } = this.record;
     const ids = [...this.addresses.keys(), ...removed].sort((left, right) => left - right);
-    const pidOf = (id: number): number | undefined => (this.shouldRun.has(id) ? this.processes.get(id)?.pid : undefined);
+    const pidOf = (id: number): number | undefined =>
+      this.shouldRun.has(id) ? this.processes.get(id)?.pid : undefined;
     const own = ids.map((id) => ({ id, address: this.addresses.get(id) ?? null, process: pidOf(id) }));
     return [...own, ...this.others.all()].sort((left, right) => left.id - right.id);
   }
@@ -211,7 +235,10 @@ export class LocalCluster {
     await this.processes.get(storeId)?.kill();
   }
 
-  /** Stops the process of a store where it is, and lets it continue later. It does not notice. @throws ClusterError on Windows */
+  /**
+   * Stops the process of a store where it is, and lets it continue later. It does not notice.
+   * @throws ClusterError on Windows
+   */
   pause(storeId: number): void {
     this.processes.get(storeId)?.pause();
   }
@@ -230,12 +257,15 @@ export class LocalCluster {
 function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterError {
   const reasons = errors.map(({ message }) => message).join('\n');
   return new ClusterError(
-    `${reasons}\nOnly ${stores - errors.length} of ${stores} stores can start. This is no majority. If you cannot repair more of them, make a new cluster from what is left: npx typekv cluster recover`,
+    `${reasons}\nOnly ${stores - errors.length} of ${stores} stores can start. This is no majority. ` +
+      'If you cannot repair more of them, make a new cluster from what is left: npx typekv cluster recover',
   );
 }
 
 function raftOf({ program, raft }: LocalClusterOptions): RaftFeatures {
   if (raft === 'production' && !program.readsWithoutLog && !program.jointConsensus)
-    throw new ClusterError('--raft production has no effect: lab5b and lab5c of this solution are missing or have stubs.');
+    throw new ClusterError(
+      '--raft production has no effect: lab5b and lab5c of this solution are missing or have stubs.',
+    );
   return raftFeatures(raft ?? 'production', program);
 }

@@ -32,7 +32,10 @@ export class OtherStores {
     return [...this.known].map(([id, address]) => ({ id, address, process: this.processes.get(id) }));
   }
 
-  /** @param stores all that the scheduler knows, without those of this machine. @returns whether one of them is new or has changed */
+  /**
+   * @param stores all that the scheduler knows, without those of this machine.
+   * @returns whether one of them is new or has changed
+   */
   learn(stores: readonly Store[]): boolean {
     let isNews = false;
     for (const { id, address, state } of stores) {

@@ -9,7 +9,10 @@ export interface PlaceOptions {
   readonly directory: string;
   /** The number of stores. Default: that of the cluster in the directory; 3 for a new cluster. */
   readonly stores?: number;
-  /** The port of store 1; the other stores use the next ports. Default: the ports of the last start; 20160 for a new cluster. */
+  /**
+   * The port of store 1; the other stores use the next ports. Default: the ports of the last start; 20160 for a new
+   * cluster.
+   */
   readonly basePort?: number;
   /** Where store 1 listens: `host` or `host:port`. Default: as in the last start; 127.0.0.1 for a new cluster. */
   readonly listen?: string;
@@ -27,16 +30,21 @@ interface Place {
 
 export const DEFAULTS = { stores: 3, basePort: 20160, replicas: 3 };
 
-/** Where the stores of a directory listen, and where others reach them. @throws ClusterError if this is impossible, or would be open to everybody */
+/**
+ * Where the stores of a directory listen, and where others reach them.
+ * @throws ClusterError if this is impossible, or would be open to everybody
+ */
 export function placeStores(options: PlaceOptions, known: ClusterFile | undefined): Place {
   const { directory, stores } = options;
   if (known?.addresses.size === 0)
     throw new ClusterError(
-      `all stores in ${directory} have left the cluster. Start a new one with npx typekv cluster join, or use another directory`,
+      `all stores in ${directory} have left the cluster. ` +
+        'Start a new one with npx typekv cluster join, or use another directory',
     );
   if (known !== undefined && stores !== undefined && stores !== known.addresses.size) {
     throw new ClusterError(
-      `${directory} has a cluster of ${known.addresses.size} stores. Start it without --stores; add-store and remove-store change their number while it runs. Or use another directory with --directory.`,
+      `${directory} has a cluster of ${known.addresses.size} stores. Start it without --stores; ` +
+        'add-store and remove-store change their number while it runs. Or use another directory with --directory.',
     );
   }
   const security = filesOf(options.security) ?? known?.network?.security;
@@ -44,7 +52,11 @@ export function placeStores(options: PlaceOptions, known: ClusterFile | undefine
   const { addresses, listen } = addressesOf(options, known);
   checkUnchanged(addresses, others, known);
   checkSecurity({ addresses, listen, security });
-  if (security === undefined && others.size === 0 && [...addresses].every(([id, address]) => listen.get(id) === address))
+  if (
+    security === undefined &&
+    others.size === 0 &&
+    [...addresses].every(([id, address]) => listen.get(id) === address)
+  )
     return { addresses };
   return { addresses, network: { listen, others, ...(security && { security }) } };
 }
@@ -52,7 +64,10 @@ export function placeStores(options: PlaceOptions, known: ClusterFile | undefine
 function addressesOf({ stores, basePort, listen, advertise }: PlaceOptions, known: ClusterFile | undefined) {
   if (known !== undefined && basePort === undefined && listen === undefined && advertise === undefined)
     return { addresses: known.addresses, listen: known.network?.listen ?? known.addresses };
-  const ids = known === undefined ? Array.from({ length: stores ?? DEFAULTS.stores }, (_, i) => i + 1) : [...known.addresses.keys()];
+  const ids =
+    known === undefined
+      ? Array.from({ length: stores ?? DEFAULTS.stores }, (_, i) => i + 1)
+      : [...known.addresses.keys()];
   const first = addressIn('--listen', listen ?? '127.0.0.1', basePort ?? DEFAULTS.basePort);
   const firstAdvertised = advertise === undefined ? first : addressIn('--advertise', advertise, first.port);
   // The stores of a machine that has joined have large ids.
@@ -75,7 +90,8 @@ export function filesOf({ ca, cert, key, tokenFile }: Partial<SecurityFiles> = {
   const all = { '--ca': ca, '--cert': cert, '--key': key, '--token-file': tokenFile };
   const missing = Object.entries(all).flatMap(([name, file]) => (file === undefined ? [name] : []));
   if (missing.length === 4) return undefined;
-  if (missing.length > 0) throw new ClusterError(`TLS needs all of --ca, --cert, --key and --token-file. Missing: ${missing.join(', ')}`);
+  if (missing.length > 0)
+    throw new ClusterError(`TLS needs all of --ca, --cert, --key and --token-file. Missing: ${missing.join(', ')}`);
   return { ca: resolve(ca!), cert: resolve(cert!), key: resolve(key!), tokenFile: resolve(tokenFile!) };
 }
 
@@ -84,7 +100,8 @@ function checkUnchanged(addresses: StoreAddresses, others: StoreAddresses, known
   for (const [id, address] of known!.addresses)
     if (addresses.get(id) !== address)
       throw new ClusterError(
-        `store ${id} has the address ${address}, where the other machines look for it, so it cannot change to ${addresses.get(id)}. To move it, add a new store and remove this one`,
+        `store ${id} has the address ${address}, where the other machines look for it, so it cannot change to ` +
+          `${addresses.get(id)}. To move it, add a new store and remove this one`,
       );
 }
 
@@ -101,11 +118,14 @@ function checkSecurity({
   for (const address of listen.values())
     if (content === undefined && !isLoopback(parseListenAddress(address).host))
       throw new ClusterError(
-        `a store that listens on ${address} can be reached from other machines, so it needs TLS and a token: --ca, --cert, --key and --token-file`,
+        `a store that listens on ${address} can be reached from other machines, so it needs TLS and a token: ` +
+          '--ca, --cert, --key and --token-file',
       );
   for (const address of addresses.values()) {
     if (['0.0.0.0', '::'].includes(parseListenAddress(address).host))
-      throw new ClusterError(`${address} means all addresses of this machine. Name the one at which the others reach it with --advertise`);
+      throw new ClusterError(
+        `${address} means all addresses of this machine. Name the one at which the others reach it with --advertise`,
+      );
     if (content !== undefined) checkCertificateFor(address, content, security!.cert!);
   }
 }

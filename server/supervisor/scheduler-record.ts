@@ -17,18 +17,31 @@ export interface SchedulerOptions {
  * @param known the record of the last start
  * @throws ClusterError if the code cannot do what the cluster needs
  */
-export function schedulerRecord(known: ClusterFile | undefined, options: SchedulerOptions): SchedulerRecord | undefined {
+export function schedulerRecord(
+  known: ClusterFile | undefined,
+  options: SchedulerOptions,
+): SchedulerRecord | undefined {
   const { directory, founders, changesRegions, replicas, regionMaxBytes } = options;
-  const wishes = { ...(replicas !== undefined && { replicas }), ...(regionMaxBytes !== undefined && { regionMaxBytes }) };
+  const wishes = {
+    ...(replicas !== undefined && { replicas }),
+    ...(regionMaxBytes !== undefined && { regionMaxBytes }),
+  };
   if (changesRegions) {
     // In an older cluster, each region has a replica on every store, and keeps them.
-    const first = { founders, initialized: new Set<number>(), replicas: known === undefined ? DEFAULTS.replicas : founders.length };
+    const first = {
+      founders,
+      initialized: new Set<number>(),
+      replicas: known === undefined ? DEFAULTS.replicas : founders.length,
+    };
     return { ...(known?.scheduler ?? first), ...wishes };
   }
   // The data of a cluster with a scheduler may be in many regions, and only lab3 has the code for that.
   const isMissing = 'this solution has one region: lab3 is missing or has stubs';
   if (known?.scheduler !== undefined)
-    throw new ClusterError(`the data in ${directory} can be in several regions, and ${isMissing}. Use another directory with --directory.`);
-  if (Object.keys(wishes).length > 0) throw new ClusterError(`--replicas and --region-size have no effect: ${isMissing}.`);
+    throw new ClusterError(
+      `the data in ${directory} can be in several regions, and ${isMissing}. Use another directory with --directory.`,
+    );
+  if (Object.keys(wishes).length > 0)
+    throw new ClusterError(`--replicas and --region-size have no effect: ${isMissing}.`);
   return undefined;
 }

@@ -3,7 +3,10 @@ import { ClusterError } from '#server/directory/cluster-error';
 import type { StoreFailure } from '#server/store-process/store-messages';
 import type { StoreEnd } from './supervised-store';
 
-/** A store does not start, because its data are gone, damaged or cannot be reached. The other stores can start without it. */
+/**
+ * A store does not start, because its data are gone, damaged or cannot be reached. The other stores can start without
+ * it.
+ */
 export class StoreUnusable extends ClusterError {
   constructor(
     readonly storeId: number,
@@ -28,28 +31,41 @@ export class StartFailed extends Error {
 }
 
 /** The error for a store process that ended before it accepted requests. */
-export function explainStart(storeId: number, directory: string, { failure, code, signal }: StoreEnd): ClusterError | StartFailed {
+export function explainStart(
+  storeId: number,
+  directory: string,
+  { failure, code, signal }: StoreEnd,
+): ClusterError | StartFailed {
   if (failure?.message.includes('has it open') === true) {
     return new ClusterError(
-      `${directory} is in use: another process has the data of store ${storeId} open. Stop that process, or use another directory with --directory.`,
+      `${directory} is in use: another process has the data of store ${storeId} open. ` +
+        'Stop that process, or use another directory with --directory.',
     );
   }
   if (failure?.name === 'ClusterError') return new ClusterError(failure.message);
   if (failure?.name === 'ListenError') return new ClusterError(`store ${storeId}: ${failure.message}`);
   const folder = join(directory, `store-${storeId}`);
-  const replace = `If there is none, replace the store while the others run: npx typekv cluster replace-store ${storeId}`;
+  const replace =
+    'If there is none, replace the store while the others run: ' + `npx typekv cluster replace-store ${storeId}`;
   if (failure?.name === 'DiskLost')
     return new StoreUnusable(
       storeId,
-      `${folder} has no data, but the store existed before. Without its log and its vote it could break promises that it made, and acknowledged writes could be lost. Move the folder back. ${replace}`,
+      `${folder} has no data, but the store existed before. Without its log and its vote it could break promises ` +
+        `that it made, and acknowledged writes could be lost. Move the folder back. ${replace}`,
     );
   if (failure?.code === 'DiskError')
-    return new StoreUnusable(storeId, `${failure.message}. Correct the cause, or move an intact folder back. ${replace}`);
+    return new StoreUnusable(
+      storeId,
+      `${failure.message}. Correct the cause, or move an intact folder back. ${replace}`,
+    );
   const what = failure?.message ?? `its process ended with ${signal ?? `status ${code}`}`;
   return new StartFailed(`store ${storeId} cannot start: ${what}`, storeId, failure);
 }
 
-/** Whether this is a problem of one store, so that the others can start without it. A missing function of a solution is missing in all. */
+/**
+ * Whether this is a problem of one store, so that the others can start without it. A missing function of a solution is
+ * missing in all.
+ */
 export function concernsOneStore(error: unknown): error is StoreUnusable | StartFailed {
   return error instanceof StoreUnusable || (error instanceof StartFailed && error.failure?.name !== 'NotImplemented');
 }

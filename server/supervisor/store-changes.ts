@@ -40,8 +40,8 @@ export class StoreChanges {
   }
 
   /**
-   * Begins to remove a store. If it runs, its regions first move to other stores; `left` follows. If it does not run, its regions get new replicas from
-   * the others, and its folder stays.
+   * Begins to remove a store. If it runs, its regions first move to other stores; `left` follows. If it does not run,
+   * its regions get new replicas from the others, and its folder stays.
    * @throws ClusterError if the other stores are not enough
    */
   remove(storeId: number): Promise<void> {
@@ -51,7 +51,8 @@ export class StoreChanges {
       const others = status.stores.filter(({ id, state }) => id !== storeId && state === 'up').length;
       if (others < status.replicas)
         throw new ClusterError(
-          `store ${storeId} cannot be removed: each region has ${quantity(status.replicas, 'replica')}, and only ${quantity(others, 'other store')} would remain. Add a store first: npx typekv cluster add-store`,
+          `store ${storeId} cannot be removed: each region has ${quantity(status.replicas, 'replica')}, and only ` +
+            `${quantity(others, 'other store')} would remain. Add a store first: npx typekv cluster add-store`,
         );
       await this.retire(storeId);
     });
@@ -81,7 +82,9 @@ export class StoreChanges {
   private inTurn<Result>(change: () => Promise<Result>): Promise<Result> {
     const result = this.last.then(() => {
       if (this.cluster.record.scheduler !== undefined) return change();
-      throw new ClusterError('the cluster has one region on all stores, which cannot move: this needs the code of lab3');
+      throw new ClusterError(
+        'the cluster has one region on all stores, which cannot move: this needs the code of lab3',
+      );
     });
     this.last = result.catch(() => undefined);
     return result;
@@ -89,7 +92,10 @@ export class StoreChanges {
 
   private async addNow(): Promise<number> {
     // On a machine that has joined, only the scheduler knows which ids are free.
-    const id = Math.max(...this.cluster.addresses.keys()) < FIRST_ALLOCATED_ID ? undefined : await this.access().client.allocateId();
+    const id =
+      Math.max(...this.cluster.addresses.keys()) < FIRST_ALLOCATED_ID
+        ? undefined
+        : await this.access().client.allocateId();
     const storeId = await this.cluster.addStore(id).catch((error: Error) => {
       throw error instanceof StartFailed ? new ClusterError(error.message) : error;
     });
@@ -118,7 +124,9 @@ export class StoreChanges {
 
   private access(): SchedulerAccess {
     const security = securityOf(this.cluster.record);
-    return (this.scheduler ??= new SchedulerAccess(allAddresses(this.cluster.record), { ...(security && { security }) }));
+    return (this.scheduler ??= new SchedulerAccess(allAddresses(this.cluster.record), {
+      ...(security && { security }),
+    }));
   }
 
   private async record(id: number, address: string, state: StoreState): Promise<void> {
@@ -158,7 +166,8 @@ export class StoreChanges {
 
 function presentStore({ stores }: ClusterStatus, storeId: number): StoreStatus {
   const store = stores.find(({ id }) => id === storeId);
-  if (store === undefined) throw new ClusterError(`there is no store ${storeId}: npx typekv cluster status lists the stores`);
+  if (store === undefined)
+    throw new ClusterError(`there is no store ${storeId}: npx typekv cluster status lists the stores`);
   if (store.state === 'tombstone') throw new ClusterError(`store ${storeId} was removed already`);
   if (store.state === 'leaving') throw new ClusterError(`store ${storeId} is leaving already`);
   return store;
@@ -175,6 +184,8 @@ function checkMajorities({ regions, stores }: ClusterStatus, lost: number): void
   const broken = regions.filter((region) => !hasMajority(region, running));
   if (broken.length === 0 && isComplete(regions)) return;
   throw new ClusterError(
-    `store ${lost} cannot be replaced: ${broken.length === 0 ? 'some regions have no leader now' : `${quantity(broken.length, 'region has', 'regions have')} no majority without it`}. Start the other stores first.`,
+    `store ${lost} cannot be replaced: ` +
+      `${broken.length === 0 ? 'some regions have no leader now' : `${quantity(broken.length, 'region has', 'regions have')} ` + 'no ' + 'majority without it'}. ` +
+      'Start the other stores first.',
   );
 }

@@ -1,4 +1,7 @@
-/** Goal: a store's process can be stopped on Windows, and its end is understood. Method: a small program in place of a store, and a fake Windows. */
+/**
+ * Goal: a store's process can be stopped on Windows, and its end is understood. Method: a small program in place of a
+ * store, and a fake Windows.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,9 +24,19 @@ afterAll(async () => {
 function storeOnWindows(source: string): StoreProcess {
   const script = join(folder, `${stores.length}.js`);
   writeFileSync(script, source);
-  const program = { script, words: [], changesRegions: false, readsWithoutLog: false, jointConsensus: false, execArgv: [], env: {} };
+  const program = {
+    script,
+    words: [],
+    changesRegions: false,
+    readsWithoutLog: false,
+    jointConsensus: false,
+    execArgv: [],
+    env: {},
+  };
   const events = { initialized: () => undefined, leads: () => undefined, output: () => undefined };
-  stores.push(new StoreProcess({ storeId: 1, addresses: [], directory: folder, wasInitialized: true }, program, events, WINDOWS));
+  stores.push(
+    new StoreProcess({ storeId: 1, addresses: [], directory: folder, wasInitialized: true }, program, events, WINDOWS),
+  );
   return stores.at(-1)!;
 }
 
@@ -43,10 +56,15 @@ test('a pause is refused on Windows, with the reason', () => {
 });
 
 test.each([
-  ['was killed if it ends with code 1 and no message', `process.send({ kind: 'started' }, () => process.exit(1));`, 'SIGKILL'],
+  [
+    'was killed if it ends with code 1 and no message',
+    `process.send({ kind: 'started' }, () => process.exit(1));`,
+    'SIGKILL',
+  ],
   [
     'was not killed if it has reported a failure',
-    `process.send({ kind: 'started' }); process.send({ kind: 'failed', failure: { message: 'x' } }, () => process.exit(1));`,
+    `process.send({ kind: 'started' }); process.send({ kind: 'failed', failure: { message: ` +
+      `'x' } }, () => process.exit(1));`,
     null,
   ],
   ['was not killed if its program cannot be loaded', `throw new Error('x');`, null],

@@ -2,7 +2,13 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ClusterError } from '#server/directory/cluster-error';
 import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
-import { failureOf, type FromStore, type StoreFailure, type StoreProcessOptions, type ToStore } from '#server/store-process/store-messages';
+import {
+  failureOf,
+  type FromStore,
+  type StoreFailure,
+  type StoreProcessOptions,
+  type ToStore,
+} from '#server/store-process/store-messages';
 import { type Exit, NO_WINDOW, type System, THIS_SYSTEM } from '#server/system/system';
 
 /** The program of a store's process. */
@@ -64,10 +70,15 @@ export class StoreProcess {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       ...NO_WINDOW,
     });
-    this.started = new Promise((resolve) => this.child.on('message', (message: FromStore) => this.hear(message, resolve, events)));
-    for (const stream of [this.child.stdout!, this.child.stderr!]) createInterface({ input: stream }).on('line', events.output);
+    this.started = new Promise((resolve) =>
+      this.child.on('message', (message: FromStore) => this.hear(message, resolve, events)),
+    );
+    for (const stream of [this.child.stdout!, this.child.stderr!])
+      createInterface({ input: stream }).on('line', events.output);
     // `close` comes after all messages and output of the process.
-    this.ended = new Promise((resolve) => this.child.on('close', (code, signal) => resolve(this.endOf({ code, signal }))));
+    this.ended = new Promise((resolve) =>
+      this.child.on('close', (code, signal) => resolve(this.endOf({ code, signal }))),
+    );
     this.child.on('error', () => undefined);
   }
 
@@ -86,7 +97,9 @@ export class StoreProcess {
     const answered = new Promise<StoreInspection>((resolve) => this.inspecting.push(resolve));
     this.child.send({ kind: 'inspect' } satisfies ToStore, () => undefined);
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<undefined>((resolve) => (timer = setTimeout(() => resolve(undefined), INSPECT_TIMEOUT_MS)));
+    const late = new Promise<undefined>(
+      (resolve) => (timer = setTimeout(() => resolve(undefined), INSPECT_TIMEOUT_MS)),
+    );
     return Promise.race([answered, this.ended.then(() => undefined), late]).finally(() => clearTimeout(timer));
   }
 
@@ -111,7 +124,8 @@ export class StoreProcess {
   /** Does nothing if the process has ended. @throws ClusterError if this system cannot pause a process */
   pause(): void {
     const reason = this.system.whyNot('pause');
-    if (reason !== undefined) throw new ClusterError(`A store cannot be paused here: ${reason}. Kill and restart it instead.`);
+    if (reason !== undefined)
+      throw new ClusterError(`A store cannot be paused here: ${reason}. Kill and restart it instead.`);
     this.system.pause(this.child);
   }
 

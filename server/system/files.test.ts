@@ -44,5 +44,8 @@ test('a temporary folder has its real path, also below a link such as /tmp of ma
 });
 
 test('a backslash becomes a slash only if it separates names', () => {
-  expect([withSlashes('reports\\a.html', '\\'), withSlashes('reports/a\\b', '/')]).toEqual(['reports/a.html', 'reports/a\\b']);
+  expect([withSlashes('reports\\a.html', '\\'), withSlashes('reports/a\\b', '/')]).toEqual([
+    'reports/a.html',
+    'reports/a\\b',
+  ]);
 });

@@ -3,7 +3,10 @@ import { closeSync, fsyncSync, mkdtempSync, openSync, realpathSync, renameSync, 
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 
-/** Windows refuses to replace or remove a file while a reader or a virus scanner has it open. We try again for about two seconds. */
+/**
+ * Windows refuses to replace or remove a file while a reader or a virus scanner has it open. We try again for about two
+ * seconds.
+ */
 const RETRY_MS = 50;
 const RETRIES_MAX = 40;
 const IN_USE = ['EPERM', 'EACCES', 'EBUSY', 'ENOTEMPTY'];
@@ -26,14 +29,17 @@ const FILE_CALLS: FileCalls = {
   sleep: (durationMs) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs),
 };
 
-/** Renames a file over another one. A concurrent reader finds the old file or the new one. @throws Error of the file system */
+/**
+ * Renames a file over another one. A concurrent reader finds the old file or the new one.
+ * @throws Error of the file system
+ */
 export function replaceFile(from: string, to: string, calls: FileCalls = FILE_CALLS): void {
   retryWhileInUse(() => calls.rename(from, to), calls);
 }
 
 /**
- * Removes a folder with its content, if it exists. On Windows, a process that was just killed still holds its working directory. The option
- * `maxRetries` of Node 20 does not cover this case.
+ * Removes a folder with its content, if it exists. On Windows, a process that was just killed still holds its working
+ * directory. The option `maxRetries` of Node 20 does not cover this case.
  *
  * @throws Error of the file system
  */
@@ -65,8 +71,8 @@ export function syncFolder(folder: string): void {
 }
 
 /**
- * Creates a temporary folder, and returns the path that a process in it sees as its working directory. On macOS, `/tmp` and `/var` are
- * symbolic links into `/private`.
+ * Creates a temporary folder, and returns the path that a process in it sees as its working directory. On macOS, `/tmp`
+ * and `/var` are symbolic links into `/private`.
  */
 export function makeTemporaryFolder(prefix: string, parent: string = tmpdir()): string {
   return realpathSync(mkdtempSync(join(parent, prefix)));

@@ -2,8 +2,8 @@
 // Plain JavaScript, because threads without a compiler load it.
 
 /**
- * Whether the process that started this one has ended. Linux and macOS give an orphan another parent. On Windows, `process.ppid` never
- * changes, so we also ask whether that process exists.
+ * Whether the process that started this one has ended. Linux and macOS give an orphan another parent. On Windows,
+ * `process.ppid` never changes, so we also ask whether that process exists.
  *
  * @param {number} parent its id
  * @param {{ ppid: number, kill(id: number, signal: 0): unknown }} [own] this process

@@ -17,7 +17,9 @@ export function processesInProc(calls: SystemCalls): readonly ProcessEntry[] | u
     const status = calls.read(`/proc/${id}/status`) ?? '';
     const parent = field(status, 'PPid');
     // A process that has ended has no file. A zombie and a thread of the kernel have no memory.
-    return parent === undefined ? [] : [{ id: Number(id), parent, residentBytes: (field(status, 'VmRSS') ?? 0) * KIBIBYTE }];
+    return parent === undefined
+      ? []
+      : [{ id: Number(id), parent, residentBytes: (field(status, 'VmRSS') ?? 0) * KIBIBYTE }];
   });
 }
 

@@ -3,7 +3,10 @@ import { readFileSync, readdirSync } from 'node:fs';
 
 import { decodeText } from '#kit/decode-text';
 
-/** What `System` asks of the operating system. No call throws: a process can end at any moment, and a program may not be installed. */
+/**
+ * What `System` asks of the operating system. No call throws: a process can end at any moment, and a program may not be
+ * installed.
+ */
 export interface SystemCalls {
   /** The output of a program; `undefined` if it is not installed, or has failed. */
   run(program: string, words: readonly string[]): string | undefined;

@@ -54,7 +54,11 @@ test('exit code 1 means a kill only on Windows', () => {
 });
 
 test('Windows opens a file without a shell', () => {
-  expect(WINDOWS.openCommand('C:\\R&D\\a.html')).toEqual(['rundll32', 'url.dll,FileProtocolHandler', 'C:\\R&D\\a.html']);
+  expect(WINDOWS.openCommand('C:\\R&D\\a.html')).toEqual([
+    'rundll32',
+    'url.dll,FileProtocolHandler',
+    'C:\\R&D\\a.html',
+  ]);
 });
 
 test.each([

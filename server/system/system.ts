@@ -1,7 +1,8 @@
 /**
  * What differs between Linux, macOS and Windows about processes. `docs/systems.md` says what users see of it.
  *
- * Windows has no signals and no process groups. Node ends a process there for every signal that it knows, and throws for the others.
+ * Windows has no signals and no process groups. Node ends a process there for every signal that it knows, and throws
+ * for the others.
  */
 import type { ChildProcess } from 'node:child_process';
 
@@ -18,8 +19,8 @@ export interface Exit {
 }
 
 /**
- * Options for every child that has no terminal. If its parent has no console either, Windows would open a console window for the child.
- * Other systems ignore the option.
+ * Options for every child that has no terminal. If its parent has no console either, Windows would open a console
+ * window for the child. Other systems ignore the option.
  */
 export const NO_WINDOW = { windowsHide: true } as const;
 
@@ -57,7 +58,9 @@ export class System {
         if (this.platform !== 'linux') return `${this.name} has no prlimit`;
         return this.calls.run('prlimit', ['--version']) === undefined ? 'prlimit is not installed' : undefined;
       case 'process table':
-        return this.processes() === undefined ? `TypeKV cannot list the processes of this ${this.name} machine` : undefined;
+        return this.processes() === undefined
+          ? `TypeKV cannot list the processes of this ${this.name} machine`
+          : undefined;
       case 'sandbox':
         return this.platform === 'linux' ? undefined : `${this.name} has no bubblewrap`;
     }
@@ -78,22 +81,25 @@ export class System {
   }
 
   /**
-   * Options for a child that `killTree` can end. A detached child leads a new process group. On Windows, Node puts the children that are
-   * not detached into a job object, which ends them with their parent.
+   * Options for a child that `killTree` can end. A detached child leads a new process group. On Windows, Node puts the
+   * children that are not detached into a job object, which ends them with their parent.
    */
   get treeOptions(): { readonly detached: boolean; readonly windowsHide: boolean } {
     return { detached: !this.isWindows, ...NO_WINDOW };
   }
 
-  /** Kills a child that was started with `treeOptions`, and the processes that it has started. Does nothing if all have ended. */
+  /**
+   * Kills a child that was started with `treeOptions`, and the processes that it has started. Does nothing if all have
+   * ended.
+   */
   killTree(child: ChildProcess): void {
     if (this.isWindows) child.kill('SIGKILL');
     else if (child.pid !== undefined) this.calls.kill(-child.pid);
   }
 
   /**
-   * The signal that has ended a process; `null` if it ended by itself. If another program kills a process on Windows, Node reports only an
-   * exit code, and the most common one is also that of an uncaught error.
+   * The signal that has ended a process; `null` if it ended by itself. If another program kills a process on Windows,
+   * Node reports only an exit code, and the most common one is also that of an uncaught error.
    *
    * @param hasReportedError whether the process has given a reason for its end
    */
@@ -109,8 +115,8 @@ export class System {
   }
 
   /**
-   * The most memory that a process has held so far. Only Linux records it; macOS gives the current value, so ask repeatedly.
-   * `undefined` if the process has ended, or without the feature `process table`.
+   * The most memory that a process has held so far. Only Linux records it; macOS gives the current value, so ask
+   * repeatedly. `undefined` if the process has ended, or without the feature `process table`.
    */
   peakBytes(pid: number): number | undefined {
     if (this.platform === 'linux') return peakBytesInProc(this.calls, pid);
@@ -118,8 +124,8 @@ export class System {
   }
 
   /**
-   * Lets every later write of a process to a file fail, as on a full disk. It sets the maximum size of its files to 0, which needs no special
-   * rights. Needs the feature `full disk`.
+   * Lets every later write of a process to a file fail, as on a full disk. It sets the maximum size of its files to 0,
+   * which needs no special rights. Needs the feature `full disk`.
    *
    * @returns false if the limit was not set, for example because the process has ended
    */
@@ -127,7 +133,10 @@ export class System {
     return this.calls.run('prlimit', ['--pid', String(pid), '--fsize=0:']) !== undefined;
   }
 
-  /** The command that opens a file or an address with the user's program for it. It needs no shell, which would interpret `&` in a name. */
+  /**
+   * The command that opens a file or an address with the user's program for it. It needs no shell, which would
+   * interpret `&` in a name.
+   */
   openCommand(target: string): readonly [program: string, ...words: string[]] {
     if (this.isWindows) return ['rundll32', 'url.dll,FileProtocolHandler', target];
     return [this.platform === 'darwin' ? 'open' : 'xdg-open', target];

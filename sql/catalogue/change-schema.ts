@@ -11,7 +11,8 @@ import { SCHEMA_KEY, type SchemaNode, nowOf, readLeases, readLiveLeases, readSch
 
 /**
  * Makes the next version of the schema.
- * @param edit returns the new schema, without its version; the same object if nothing changes. It may be called several times
+ * @param edit returns the new schema, without its version; the same object if nothing changes. It may be called several
+ *   times
  * @throws what `edit` throws; SqlError 1205 if a node keeps an old definition for too long
  */
 export async function changeSchema(node: SchemaNode, edit: (schema: Schema) => Schema): Promise<void> {
@@ -47,14 +48,17 @@ async function attempt(node: SchemaNode, edit: (schema: Schema) => Schema): Prom
   }
   transaction.put(SCHEMA_KEY, encodeSchema(withFormat({ ...edited, version: old.version + 1 })));
   const outcome = await transaction.commit();
-  if (outcome.kind === 'unknown') throw new OutcomeUnknown('the change of the schema has no answer: it may have taken effect');
+  if (outcome.kind === 'unknown')
+    throw new OutcomeUnknown('the change of the schema has no answer: it may have taken effect');
   if (outcome.kind === 'aborted') return false;
   await node.refresh();
   await untilLoaded(node, old.version + 1);
   return true;
 }
 
-/** `edit` may return copies of the tables that it does not change. The order of the fields in a copy does not matter. */
+/**
+ * `edit` may return copies of the tables that it does not change. The order of the fields in a copy does not matter.
+ */
 function isSameDefinition(left: Table, right: Table): boolean {
   return left === right || (left.id === right.id && sortedJson(left) === sortedJson(right));
 }

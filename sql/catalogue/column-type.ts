@@ -47,6 +47,13 @@ export function valueTypeOf(type: ColumnType): SqlType {
 
 /** As `DESCRIBE` shows it: `int(11)`, `decimal(10,2) unsigned`. */
 export function printColumnType({ name, length, precision, scale = 0, isUnsigned = false }: ColumnType): string {
-  const size = precision !== undefined ? `(${precision},${scale})` : length !== undefined ? `(${length})` : scale > 0 ? `(${scale})` : '';
+  const size =
+    precision !== undefined
+      ? `(${precision},${scale})`
+      : length !== undefined
+        ? `(${length})`
+        : scale > 0
+          ? `(${scale})`
+          : '';
   return `${name}${size}${isUnsigned ? ' unsigned' : ''}`;
 }

@@ -13,8 +13,8 @@ interface Range {
 }
 
 /**
- * Numbers for `AUTO_INCREMENT`, and for rows without a primary key. Each node takes many at once, so that the inserts of several nodes do not conflict. The
- * numbers of one node ascend.
+ * Numbers for `AUTO_INCREMENT`, and for rows without a primary key. Each node takes many at once, so that the inserts
+ * of several nodes do not conflict. The numbers of one node ascend.
  */
 export class IdAllocator {
   private readonly ranges = new Map<number, Range>();

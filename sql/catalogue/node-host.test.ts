@@ -40,26 +40,34 @@ test('calls of addEntries that run at the same time find two rows with the same 
     const table = (await host.readSchema()).tables[0]!;
     const batch = await host.beginBatch(table);
     const rows = await batch.scan({ start: rowPrefix(table), limit: 2 });
-    await expect(Promise.all(rows.map((row) => batch.addEntries(UNIQUE_V, [row])))).rejects.toMatchObject({ code: 1062 });
+    await expect(Promise.all(rows.map((row) => batch.addEntries(UNIQUE_V, [row])))).rejects.toMatchObject({
+      code: 1062,
+    });
   }));
 
-test('a batch ends when addEntries fails: later changes of the table do not wait for it, and its commit rejects with the same error', () =>
-  withTables(async (host, node) => {
-    const table = (await host.readSchema()).tables[0]!;
-    const batch = await host.beginBatch(table);
-    const rows = await batch.scan({ start: rowPrefix(table), limit: 2 });
-    await expect(batch.addEntries(UNIQUE_V, rows)).rejects.toMatchObject({ code: 1062 });
-    await host.changeSchema((schema) => touch(schema, 0));
-    expect((await readLiveLeases(node)).flatMap(({ older }) => Object.keys(older))).toEqual([]);
-    await expect(batch.commit()).rejects.toMatchObject({ code: 1062 });
-  }));
+test(
+  'a batch ends when addEntries fails: later changes of the table do not wait for it, and its commit rejects with ' +
+    'the same error',
+  () =>
+    withTables(async (host, node) => {
+      const table = (await host.readSchema()).tables[0]!;
+      const batch = await host.beginBatch(table);
+      const rows = await batch.scan({ start: rowPrefix(table), limit: 2 });
+      await expect(batch.addEntries(UNIQUE_V, rows)).rejects.toMatchObject({ code: 1062 });
+      await host.changeSchema((schema) => touch(schema, 0));
+      expect((await readLiveLeases(node)).flatMap(({ older }) => Object.keys(older))).toEqual([]);
+      await expect(batch.commit()).rejects.toMatchObject({ code: 1062 });
+    }),
+);
 
 test('a change of the schema does not wait for a table of which edit returns an equal copy', () =>
   withTables(async (host) => {
     // The batch uses an old definition of the first table.
     await host.beginBatch((await host.readSchema()).tables[0]!);
     await host.changeSchema((schema) => touch(schema, 0));
-    const edit = jest.fn((schema: Schema) => touch({ ...schema, tables: schema.tables.map((table) => ({ ...table })) }, 1));
+    const edit = jest.fn((schema: Schema) =>
+      touch({ ...schema, tables: schema.tables.map((table) => ({ ...table })) }, 1),
+    );
     await host.changeSchema(edit);
     expect(edit).toHaveBeenCalledTimes(1);
   }));

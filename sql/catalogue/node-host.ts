@@ -53,7 +53,8 @@ export class NodeHost implements SchemaHost {
   }
 
   private batch(use: TransactionUse, table: Table): BackfillBatch {
-    // lab6b may make several calls at once. They run in turn, so that each `addEntries` sees the unique entries of those before it.
+    // lab6b may make several calls at once. They run in turn, so that each `addEntries` sees the unique entries of
+    // those before it.
     let previous: Promise<unknown> = Promise.resolve();
     const inTurn = <Result>(call: () => Promise<Result>): Promise<Result> => {
       const result = previous.then(call);

@@ -25,7 +25,10 @@ test('if a node dies while it adds an index, another node finishes the index', a
     await dying.refresh();
     await changeSchema(dying, (schema) => {
       const table = withIndex(schema.tables[0]!, { kind: 'plain', name: 'by_v', columns: ['v'] }, 'delete-only');
-      return { ...withTable(schema, table), jobs: [{ kind: 'addIndex', owner: dying.id, tableId: table.id, indexId: 1 }] };
+      return {
+        ...withTable(schema, table),
+        jobs: [{ kind: 'addIndex', owner: dying.id, tableId: table.id, indexId: 1 }],
+      };
     });
     await session.run('UPDATE t SET v = 6 WHERE id = 1');
     // The node waits until the lease of the other one is over, and its last commits, too.

@@ -2,7 +2,10 @@ import { SqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import { formatOfRows } from '#sql/coprocessor/format-of-rows';
 
-/** That of the reference of lab6a. A schema that names no format has this one. It never changes: clusters have such rows. */
+/**
+ * That of the reference of lab6a. A schema that names no format has this one. It never changes: clusters have such
+ * rows.
+ */
 const FIRST_FORMAT =
   '000000000101fffffffffffffffb0002028000000000000000000303bff8000000000000000404000000052d312e353000050500000002c3a90006060000000200ff000705000000092d30313a30323a3033,00,017ffffffffffffffb,018000000000000000,014007ffffffffffff,01009895ea,01c3a9000000000000f9,0100ff000000000000f9,017fffffff22178740';
 

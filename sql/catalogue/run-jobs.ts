@@ -1,6 +1,14 @@
 import { Backoff } from '#cluster/client/backoff';
 import { catalogueKey, tablePrefix } from '#kit/sql/keys';
-import { type ColumnJob, type Schema, type SchemaJob, type TableJob, findJob, replaceJob, withTable } from '#kit/sql/schema';
+import {
+  type ColumnJob,
+  type Schema,
+  type SchemaJob,
+  type TableJob,
+  findJob,
+  replaceJob,
+  withTable,
+} from '#kit/sql/schema';
 import type { Column } from '#kit/sql/table';
 import { Unavailable } from '#kit/unavailable';
 import { runIndexJob } from '#labs/lab6b/index-jobs';
@@ -11,8 +19,10 @@ import { NodeHost } from './node-host';
 import { type SchemaNode, readLiveLeases } from './schema-node';
 
 /**
- * Works on a job until it is done. Every step can be repeated, so another node can continue at any point, and two nodes can work on the same job.
- * @throws Unavailable if the cluster does not answer for a long time. Then the job remains in the schema, and a node continues it later
+ * Works on a job until it is done. Every step can be repeated, so another node can continue at any point, and two nodes
+ * can work on the same job.
+ * @throws Unavailable if the cluster does not answer for a long time. Then the job remains in the schema, and a node
+ *   continues it later
  */
 export async function runJob(node: SchemaNode, job: SchemaJob): Promise<void> {
   const deadline = node.runtime.now() + node.times.changeMs;
@@ -42,14 +52,21 @@ async function attempt(node: SchemaNode, job: SchemaJob): Promise<void> {
 }
 
 /** The last step of a job, unless another node has done it. */
-function finish(node: SchemaNode, job: SchemaJob, edit: (schema: Schema) => Schema = (schema) => schema): Promise<void> {
+function finish(
+  node: SchemaNode,
+  job: SchemaJob,
+  edit: (schema: Schema) => Schema = (schema) => schema,
+): Promise<void> {
   return changeSchema(node, (schema) => (findJob(schema, job) === undefined ? schema : replaceJob(edit(schema), job)));
 }
 
 function withColumn(schema: Schema, { tableId, column }: ColumnJob, state: Column['state']): Schema {
   const table = schema.tables.find(({ id }) => id === tableId);
   if (table === undefined) return schema;
-  return withTable(schema, { ...table, columns: table.columns.map((old, id) => (id === column ? { ...old, state } : old)) });
+  return withTable(schema, {
+    ...table,
+    columns: table.columns.map((old, id) => (id === column ? { ...old, state } : old)),
+  });
 }
 
 function withShownColumn(schema: Schema, job: ColumnJob): Schema {

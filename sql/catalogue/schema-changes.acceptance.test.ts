@@ -1,6 +1,7 @@
 /**
- * Goal: an index stays complete while it is added and dropped, whatever others write. Method: three nodes on one cluster in virtual time. They learn of each
- * version at different times. Writers insert, update and delete random rows, with short and long transactions.
+ * Goal: an index stays complete while it is added and dropped, whatever others write. Method: three nodes on one
+ * cluster in virtual time. They learn of each version at different times. Writers insert, update and delete random
+ * rows, with short and long transactions.
  */
 import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
@@ -30,7 +31,11 @@ async function prepared(seed: number): Promise<Run> {
   };
   // In two phases, others meet the locks of a transaction.
   const client = (): TransactionClient => new TransactionClient({ ...options, timestamp, usesOnePhaseCommit: false });
-  return { clock, random, nodes: [0, 1, 2].map(() => new SqlNode({ client: client(), runtime: clock, now, log: fail })) };
+  return {
+    clock,
+    random,
+    nodes: [0, 1, 2].map(() => new SqlNode({ client: client(), runtime: clock, now, log: fail })),
+  };
 }
 
 function fail(message: string): never {
@@ -73,7 +78,10 @@ async function check(session: TestSession, isIndexed: boolean): Promise<void> {
   const rows = (await session.run('SELECT v, id FROM t WHERE id >= 0 ORDER BY v, id')).split(', ');
   if (!isIndexed) return;
   expect(await session.run('EXPLAIN SELECT v, id FROM t WHERE v >= 0')).toContain('index by_v only');
-  const [byIndex, again] = [await session.run('SELECT v, id FROM t WHERE v >= 0'), await session.run('SELECT v, id FROM t ORDER BY v, id')];
+  const [byIndex, again] = [
+    await session.run('SELECT v, id FROM t WHERE v >= 0'),
+    await session.run('SELECT v, id FROM t ORDER BY v, id'),
+  ];
   // In one snapshot, so that writers do not matter.
   expect(byIndex.split(', ')).toEqual(rows);
   expect(again.split(', ')).toEqual(rows);
@@ -116,7 +124,10 @@ async function changeWhileOthersWrite(run: Run): Promise<number> {
   return commits;
 }
 
-test.each([1, 2])('an index that is added while three nodes write has an entry for each row, and no other: seed %i', async (seed) => {
-  const run = await prepared(seed);
-  expect(await run.clock.run(changeWhileOthersWrite(run))).toBeGreaterThan(50);
-});
+test.each([1, 2])(
+  'an index that is added while three nodes write has an entry for each row, and no other: seed %i',
+  async (seed) => {
+    const run = await prepared(seed);
+    expect(await run.clock.run(changeWhileOthersWrite(run))).toBeGreaterThan(50);
+  },
+);

@@ -24,8 +24,8 @@ export type SqlRuntime = Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
 const decoder = new TextDecoder();
 
 /**
- * What one server knows of the schema. It has a lease on the version that it uses, and tells the others which one that is. So a change waits until no node is
- * more than one version behind (`nodesBehind`).
+ * What one server knows of the schema. It has a lease on the version that it uses, and tells the others which one that
+ * is. So a change waits until no node is more than one version behind (`nodesBehind`).
  */
 export class SchemaNode {
   readonly id: string;
@@ -57,8 +57,8 @@ export class SchemaNode {
   }
 
   /**
-   * Begins a transaction at once, for a statement that can be repeated: see `EarlyTransaction`. It has the same result as one that begins later, so it may use
-   * the schema of now.
+   * Begins a transaction at once, for a statement that can be repeated: see `EarlyTransaction`. It has the same result
+   * as one that begins later, so it may use the schema of now.
    * @returns `undefined` if that is not possible at the moment
    */
   beginEarly(): TransactionUse | undefined {
@@ -70,8 +70,8 @@ export class SchemaNode {
   }
 
   /**
-   * Calls `read` with the schema. It reads the data, or gets the timestamp as of which they are read. If the schema has changed meanwhile, the data may be
-   * more than one version ahead of the definition: then `read` is called again.
+   * Calls `read` with the schema. It reads the data, or gets the timestamp as of which they are read. If the schema has
+   * changed meanwhile, the data may be more than one version ahead of the definition: then `read` is called again.
    */
   async withSchema<Result>(read: (schema: Schema) => Promise<Result>): Promise<Result> {
     for (;;) {
@@ -114,7 +114,8 @@ export class SchemaNode {
   private async load(): Promise<void> {
     if (this.hasExpired()) {
       for (const use of this.uses) use.isRevoked = true;
-      // From now on, every change waits for this node. Only then does it know that the schema that it loads next is the newest one.
+      // From now on, every change waits for this node. Only then does it know that the schema that it loads next is the
+      // newest one.
       await this.publish(await this.client.begin(), { version: 0, older: {} });
     }
     const startedAtMs = this.runtime.now();
@@ -130,7 +131,10 @@ export class SchemaNode {
 
   private async publish(transaction: ClientTransaction, state: Pick<SchemaLease, 'version' | 'older'>): Promise<void> {
     const expiresAtMs = nowOf(transaction) + this.times.leaseMs;
-    transaction.put(catalogueKey(`lease/${this.id}`), bytesOf(JSON.stringify({ node: this.id, ...state, expiresAtMs })));
+    transaction.put(
+      catalogueKey(`lease/${this.id}`),
+      bytesOf(JSON.stringify({ node: this.id, ...state, expiresAtMs })),
+    );
     const outcome = await transaction.commit();
     if (outcome.kind !== 'committed') throw new Unavailable('the lease on the schema could not be renewed: try again');
     this.published = JSON.stringify(state);
@@ -141,7 +145,8 @@ export class SchemaNode {
     for (const use of this.uses) {
       const found = use.olderThan(this.schema);
       if (found.length > 0) use.outdatedAtMs ??= this.runtime.now();
-      if (!use.isCommitting && this.runtime.now() - (use.outdatedAtMs ?? Infinity) > this.times.oldUseMs) use.isRevoked = true;
+      if (!use.isCommitting && this.runtime.now() - (use.outdatedAtMs ?? Infinity) > this.times.oldUseMs)
+        use.isRevoked = true;
       else for (const [id, version] of found) older[id] = Math.min(version, older[id] ?? version);
     }
     return older;

@@ -68,7 +68,10 @@ export class SchemaUpkeep {
     }
   }
 
-  /** Continues the jobs of nodes that have died, and those that this node could not finish because the cluster did not answer. */
+  /**
+   * Continues the jobs of nodes that have died, and those that this node could not finish because the cluster did not
+   * answer.
+   */
   private async continueJobs(): Promise<void> {
     for (const job of this.node.current.jobs) {
       const own = job.owner === this.node.id ? job : await adoptJob(new NodeHost(this.node), job);

@@ -22,7 +22,8 @@ export function storedValueOf(text: string, { name, type }: Pick<Column, 'name' 
 }
 
 /**
- * Converts a value to the type of a column, as MySQL does in its strict mode: a value that does not fit is an error, and is never cut off.
+ * Converts a value to the type of a column, as MySQL does in its strict mode: a value that does not fit is an error,
+ * and is never cut off.
  * @throws SqlError 1264, 1265, 1292, 1366, 1406
  */
 export function toStored(value: Value, from: SqlType, type: ColumnType, place: Place): Value {
@@ -74,7 +75,8 @@ function toStoredDecimal(value: Exclude<Value, null>, from: SqlType, type: Colum
   checkNumber(value, from, type, place);
   const found = toDecimal(value, from).round(type.scale ?? 0);
   const limit = power(type.precision!);
-  if (found.unscaled >= limit || found.unscaled <= -limit || (type.isUnsigned && found.unscaled < 0n)) throw tooLarge(place);
+  if (found.unscaled >= limit || found.unscaled <= -limit || (type.isUnsigned && found.unscaled < 0n))
+    throw tooLarge(place);
   return found;
 }
 
@@ -110,7 +112,8 @@ function tooLong(place: Place): SqlError {
 
 function toStoredDate(value: Exclude<Value, null>, type: ColumnType, place: Place): string {
   const { kind, scale = 0 } = valueTypeOf(type);
-  const found = kind === 'date' ? toDate(value) : kind === 'time' ? toTime(value, scale) : toRoundedDateTime(value, scale);
+  const found =
+    kind === 'date' ? toDate(value) : kind === 'time' ? toTime(value, scale) : toRoundedDateTime(value, scale);
   if (found !== null) return found;
   throw new SqlError(
     1292,

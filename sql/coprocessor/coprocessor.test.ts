@@ -1,5 +1,6 @@
 /**
- * Goal: a query has the same result, whether stores compute parts of it or not. Method: a table over several regions in memory, in virtual time.
+ * Goal: a query has the same result, whether stores compute parts of it or not. Method: a table over several regions in
+ * memory, in virtual time.
  */
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
@@ -19,7 +20,8 @@ const QUERIES = [
   'SELECT * FROM t',
   'SELECT id, note FROM t WHERE a = 3 OR price > 5.5',
   "SELECT id FROM t WHERE note LIKE '%1%' AND CASE WHEN a IS NULL THEN 1 ELSE a IN (1, 2, NULL) END LIMIT 5",
-  'SELECT COUNT(*), SUM(a), MIN(note), MAX(price), AVG(a), AVG(price), BIT_XOR(id), SUM(id / 3) FROM t WHERE id % 7 <> 2',
+  'SELECT COUNT(*), SUM(a), MIN(note), MAX(price), AVG(a), AVG(price), BIT_XOR(id), SUM(id / 3) FROM t ' +
+    'WHERE id % 7 <> 2',
   'SELECT a, COUNT(a), SUM(price), note FROM t GROUP BY a HAVING COUNT(*) > 1',
   'SELECT COUNT(DISTINCT a), GROUP_CONCAT(id) FROM t WHERE id > 40',
   'SELECT COUNT(*) FROM t WHERE id > 1000',
@@ -49,7 +51,10 @@ function sessionOn(cluster: MemoryCluster): TestSession {
 
 async function fill(session: TestSession): Promise<void> {
   await session.run('CREATE TABLE t (id INT PRIMARY KEY, a INT, price DECIMAL(8, 2), note VARCHAR(20), KEY by_a (a))');
-  const rows = Array.from({ length: ROWS }, (_, id) => `(${id}, ${id % 9 === 0 ? 'NULL' : id % 5}, ${(id * 37) % 11}.25, 'n${id}')`);
+  const rows = Array.from(
+    { length: ROWS },
+    (_, id) => `(${id}, ${id % 9 === 0 ? 'NULL' : id % 5}, ${(id * 37) % 11}.25, 'n${id}')`,
+  );
   await session.run(`INSERT INTO t VALUES ${rows.join()}`);
 }
 
@@ -57,7 +62,8 @@ async function fill(session: TestSession): Promise<void> {
 function split(cluster: MemoryCluster, ...ids: readonly number[]): void {
   const type = { name: 'int' } as const;
   const keys = ids.map((id) => concatBytes(rowPrefix(TABLE), encodeKeyValue(BigInt(id), type)));
-  for (const key of [...keys, concatBytes(indexPrefix(TABLE, { id: 1 }), encodeKeyValue(3n, type))]) cluster.store.split(lockKey(key));
+  for (const key of [...keys, concatBytes(indexPrefix(TABLE, { id: 1 }), encodeKeyValue(3n, type))])
+    cluster.store.split(lockKey(key));
 }
 
 async function answers(session: TestSession): Promise<string[]> {
@@ -127,7 +133,9 @@ test('a result that is too large for one response comes in parts', async () => {
     await session.run('CREATE TABLE t (id INT PRIMARY KEY, data LONGTEXT)');
     for (let id = 0; id < 30; id++) await session.run(`INSERT INTO t VALUES (${id}, REPEAT('x', 100000))`);
     cluster.calls.length = 0;
-    return session.run('SELECT id FROM t WHERE LENGTH(data) = 100000 UNION ALL SELECT SUM(LENGTH(d.data)) FROM (SELECT data FROM t) d');
+    return session.run(
+      'SELECT id FROM t WHERE LENGTH(data) = 100000 UNION ALL SELECT SUM(LENGTH(d.data)) FROM (SELECT data FROM t) d',
+    );
   };
   expect(await cluster.clock.run(run())).toBe([...Array.from({ length: 30 }, (_, id) => id), 3_000_000].join(', '));
   expect(cluster.calls.filter(({ method }) => method === 'coprocessor').length).toBe(1 + 3);
@@ -154,7 +162,8 @@ test('stores resolve the locks of a client that died, as for every read', async 
     const dying: ClientTransaction = await cluster.client().begin();
     const { entries } = await dying.scanPage({ start: rowPrefix(TABLE), limit: 3 });
     for (const { key } of entries) dying.delete(key);
-    cluster.fault = ({ method }) => (method === 'kvCommit' || method === 'kvBatchRollback' ? 'request lost' : undefined);
+    cluster.fault = ({ method }) =>
+      method === 'kvCommit' || method === 'kvBatchRollback' ? 'request lost' : undefined;
     expect((await dying.commit()).kind).toBe('unknown');
     cluster.fault = () => undefined;
     return session.run('SELECT COUNT(*) FROM t');

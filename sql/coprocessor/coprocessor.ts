@@ -51,7 +51,8 @@ class ScanRun {
     for (const entry of entries) {
       const row = readEntry(source, entry);
       if (filter.every(({ evaluate }) => truthOf(evaluate(row)) === true)) this.add(row);
-      if (--this.entriesLeft === 0 || this.bytes >= RESULT_BYTES_MAX || this.rows.length >= this.maxRows) return entry.key;
+      if (--this.entriesLeft === 0 || this.bytes >= RESULT_BYTES_MAX || this.rows.length >= this.maxRows)
+        return entry.key;
     }
     return undefined;
   }

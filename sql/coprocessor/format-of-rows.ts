@@ -20,10 +20,12 @@ const SAMPLES: readonly (readonly [Value, ColumnType])[] = [
 let known: string | undefined;
 
 /**
- * How the code of lab6a writes rows and keys. Each solution has its own format, and a store and a SQL server can run with different solutions. Then the store
- * cannot read what the server has written.
+ * How the code of lab6a writes rows and keys. Each solution has its own format, and a store and a SQL server can run
+ * with different solutions. Then the store cannot read what the server has written.
  */
 export function formatOfRows(): string {
-  known ??= [encodeRow(SAMPLES.map(([value]) => value)), ...SAMPLES.map(([value, type]) => encodeKeyValue(value, type))].map(toHex).join();
+  known ??= [encodeRow(SAMPLES.map(([value]) => value)), ...SAMPLES.map(([value, type]) => encodeKeyValue(value, type))]
+    .map(toHex)
+    .join();
   return known;
 }

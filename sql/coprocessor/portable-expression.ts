@@ -1,6 +1,6 @@
 /**
- * Expressions as plain data, which can be sent to a store. The store makes the same expressions with the same code (`apply`), so there is one
- * evaluator.
+ * Expressions as plain data, which can be sent to a store. The store makes the same expressions with the same code
+ * (`apply`), so there is one evaluator.
  */
 import { apply } from '#sql/expressions/apply';
 import type { SessionFacts } from '#sql/expressions/compile-context';
@@ -27,7 +27,12 @@ type PortableValue =
 /** Whether a store can compute the expression: not if it has a query, for example. */
 export function isPortable(expression: Expression): boolean {
   const { slot, origin, isOfOuterRow } = expression;
-  return isOfOuterRow === true || slot !== undefined || valueOf(expression) !== undefined || origin?.operands.every(isPortable) === true;
+  return (
+    isOfOuterRow === true ||
+    slot !== undefined ||
+    valueOf(expression) !== undefined ||
+    origin?.operands.every(isPortable) === true
+  );
 }
 
 /** The columns that a portable expression reads, by their positions in the rows of the query. */
@@ -58,7 +63,8 @@ function valueOf({ isConstant, isOfOuterRow, evaluate }: Expression): Value | un
 
 /** An operation can be a node of the parser, which has its operands in it. */
 function withoutOperands(operation: Operation): Operation {
-  const { kind, operator, what, escape, type, length, name } = operation as Operation & Readonly<Record<string, unknown>>;
+  const { kind, operator, what, escape, type, length, name } = operation as Operation &
+    Readonly<Record<string, unknown>>;
   return { kind, operator, what, escape, type, length, name } as Operation;
 }
 

@@ -29,7 +29,10 @@ export function encodeError({ code, sqlState, message }: SqlError): Uint8Array {
   return concatBytes(ERROR, bytesOf(JSON.stringify({ code, sqlState, message })));
 }
 
-/** @param width the number of values in a row. Those that are missing are NULL. @throws SqlError that the store has met */
+/**
+ * @param width the number of values in a row. Those that are missing are NULL.
+ * @throws SqlError that the store has met
+ */
 export function decodeResults(bytes: Uint8Array, width: number): Value[][] {
   if (bytes[0] === ERROR[0]) {
     const { code, sqlState, message } = JSON.parse(decoder.decode(bytes.subarray(1))) as SqlError;

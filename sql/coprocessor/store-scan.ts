@@ -8,7 +8,10 @@ import type { Expression } from '#sql/expressions/expression';
 import { formatOfRows } from './format-of-rows';
 import { type PortableExpression, fromPortable, toPortable } from './portable-expression';
 
-/** What a store computes from the entries of a table or an index. The expressions are about rows of the table: its columns, and then the handle. */
+/**
+ * What a store computes from the entries of a table or an index. The expressions are about rows of the table: its
+ * columns, and then the handle.
+ */
 export interface StoreScan {
   readonly source: EntrySource;
   /** Conditions that must all be true. */
@@ -34,7 +37,10 @@ interface PortableScan {
 }
 
 /** @param offset the position of the table's first column in the rows for which the expressions were made */
-export function encodeScan({ source: { table, index }, filter, columns, grouping }: StoreScan, offset: number): Uint8Array {
+export function encodeScan(
+  { source: { table, index }, filter, columns, grouping }: StoreScan,
+  offset: number,
+): Uint8Array {
   const portable = (expression: Expression): PortableExpression => toPortable(expression, offset);
   const { id, columns: definitions, primaryKey } = table;
   const scan: PortableScan = {
@@ -56,14 +62,20 @@ const decoder = new TextDecoder();
 /** @throws NotImplemented if this code does not know everything in it */
 export function decodeScan(bytes: Uint8Array): StoreScan {
   try {
-    const { version, format, source, filter, columns, keys, aggregates } = JSON.parse(decoder.decode(bytes)) as PortableScan;
+    const { version, format, source, filter, columns, keys, aggregates } = JSON.parse(
+      decoder.decode(bytes),
+    ) as PortableScan;
     if (version !== VERSION) throw new Error(`it has version ${version}`);
     if (format !== formatOfRows()) throw new Error('the SQL server uses other code for its rows (lab6a)');
     const grouping = keys &&
       aggregates && {
         keys: keys.map(fromPortable),
         aggregates: aggregates.map(({ name, operands }) =>
-          makeAggregate({ name, isDistinct: false, arguments: [], order: [], separator: '' }, operands.map(fromPortable), []),
+          makeAggregate(
+            { name, isDistinct: false, arguments: [], order: [], separator: '' },
+            operands.map(fromPortable),
+            [],
+          ),
         ),
       };
     return { source, filter: filter.map(fromPortable), columns, ...(grouping && { grouping }) };

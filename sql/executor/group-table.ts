@@ -49,14 +49,17 @@ export class GroupTable {
   }
 
   /**
-   * The result of the query: for each group its first row, and behind it the results of its aggregates. Without `GROUP BY`, there is one group, even of no
-   * rows.
+   * The result of the query: for each group its first row, and behind it the results of its aggregates. Without
+   * `GROUP BY`, there is one group, even of no rows.
    * @param width the number of values in a row
    */
   results(width: number): Row[] {
     const isEmpty = this.groups.size === 0 && this.grouping.keys.length === 0;
     const groups = isEmpty ? [this.start(new Array<null>(width).fill(null))] : this.all();
-    return groups.map(({ first, accumulators }) => [...first.slice(0, width), ...accumulators.map((each) => each.result())]);
+    return groups.map(({ first, accumulators }) => [
+      ...first.slice(0, width),
+      ...accumulators.map((each) => each.result()),
+    ]);
   }
 
   private groupOf(row: Row): Group {

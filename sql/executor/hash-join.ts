@@ -34,7 +34,9 @@ export class HashJoin implements PlanNode {
 
   constructor(private readonly options: HashJoinOptions) {
     this.inputs = [options.before, options.inner];
-    this.line = { step: `${options.pairs.length > 0 ? 'hash join' : 'nested loop'}${options.isOuter ? ' (left)' : ''}` };
+    this.line = {
+      step: `${options.pairs.length > 0 ? 'hash join' : 'nested loop'}${options.isOuter ? ' (left)' : ''}`,
+    };
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {

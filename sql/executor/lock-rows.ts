@@ -10,7 +10,9 @@ export interface LockedHandle {
   readonly slot: number;
 }
 
-/** `FOR UPDATE`: if another transaction changes one of the rows before this one commits, only one of the two commits. */
+/**
+ * `FOR UPDATE`: if another transaction changes one of the rows before this one commits, only one of the two commits.
+ */
 export class LockRows implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine = { step: 'lock rows' };

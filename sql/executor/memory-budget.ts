@@ -7,7 +7,10 @@ const STATEMENT_BYTES_MAX = 256 * 1024 * 1024;
 const ROW_BYTES = 40;
 const VALUE_BYTES = 16;
 
-/** Counts the rows that a statement keeps in memory. A statement that needs too much ends with an error, and not the server. */
+/**
+ * Counts the rows that a statement keeps in memory. A statement that needs too much ends with an error, and not the
+ * server.
+ */
 export class MemoryBudget {
   private left: number;
 

@@ -4,7 +4,10 @@ import type { Row } from '#kit/sql/value';
 import type { MemoryBudget } from './memory-budget';
 
 /** How a query reads and locks rows. */
-export type RowReader = Pick<ClientTransaction, 'batchGet' | 'scanPage' | 'scanPageBack' | 'lock' | 'compute' | 'byRegion' | 'hasWritten'>;
+export type RowReader = Pick<
+  ClientTransaction,
+  'batchGet' | 'scanPage' | 'scanPageBack' | 'lock' | 'compute' | 'byRegion' | 'hasWritten'
+>;
 
 /** What the steps of a plan need while they run. */
 export interface Execution {

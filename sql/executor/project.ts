@@ -20,7 +20,8 @@ export class Project implements PlanNode {
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     for await (const batch of this.input.rows(execution)) {
       const found: Row[] = [];
-      for (const row of batch) found.push(this.isSimple ? this.expressions.map(({ evaluate }) => evaluate(row)) : await this.slowly(row));
+      for (const row of batch)
+        found.push(this.isSimple ? this.expressions.map(({ evaluate }) => evaluate(row)) : await this.slowly(row));
       yield found;
     }
   }

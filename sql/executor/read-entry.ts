@@ -15,9 +15,14 @@ export interface EntrySource {
   readonly index?: Index;
 }
 
-/** The row of an entry. Its last value is its handle. An entry of an index has only some columns: its own, and those of the primary key. */
+/**
+ * The row of an entry. Its last value is its handle. An entry of an index has only some columns: its own, and those of
+ * the primary key.
+ */
 export function readEntry({ table, index }: EntrySource, entry: KeyValue): Value[] {
-  return index === undefined ? withHandle(table, readRow(table, entry.value), handleOf(entry.key)) : rowOfEntry(table, index, entry);
+  return index === undefined
+    ? withHandle(table, readRow(table, entry.value), handleOf(entry.key))
+    : rowOfEntry(table, index, entry);
 }
 
 export function withHandle({ columns }: StoredTable, row: Value[], handle: Uint8Array): Value[] {
@@ -29,7 +34,8 @@ function rowOfEntry(table: StoredTable, index: Index, { key, value }: KeyValue):
   const row: Value[] = new Array<Value>(table.columns.length).fill(null);
   const read = (ids: readonly number[], bytes: Uint8Array): void => {
     let rest = bytes;
-    for (const id of ids) ({ value: row[id], rest } = decodeKeyValue(rest, table.columns[id]!.type) as { value: Value; rest: Uint8Array });
+    for (const id of ids)
+      ({ value: row[id], rest } = decodeKeyValue(rest, table.columns[id]!.type) as { value: Value; rest: Uint8Array });
   };
   read(index.columns, key.subarray(indexPrefix(table, index).length));
   read(table.primaryKey, value);

@@ -49,7 +49,11 @@ export async function* readRange(
   }
 }
 
-async function* readBack(transaction: RowReader, access: TableAccess, { start, end }: Required<KeyRange>): AsyncGenerator<Value[][]> {
+async function* readBack(
+  transaction: RowReader,
+  access: TableAccess,
+  { start, end }: Required<KeyRange>,
+): AsyncGenerator<Value[][]> {
   let next: Uint8Array | undefined = end;
   for (let limit = FIRST_PAGE; next !== undefined; limit = Math.min(PAGE_MAX, limit * 4)) {
     const page: TransactionPage = await transaction.scanPageBack({ start, end: next, limit });
@@ -58,7 +62,11 @@ async function* readBack(transaction: RowReader, access: TableAccess, { start, e
   }
 }
 
-async function* readKeys(transaction: RowReader, access: TableAccess, keys: readonly Uint8Array[]): AsyncGenerator<Value[][]> {
+async function* readKeys(
+  transaction: RowReader,
+  access: TableAccess,
+  keys: readonly Uint8Array[],
+): AsyncGenerator<Value[][]> {
   for (let i = 0; i < keys.length; i += PAGE_MAX) {
     const some = keys.slice(i, i + PAGE_MAX);
     const values = await transaction.batchGet(some);
@@ -77,7 +85,11 @@ async function rowsOf(transaction: RowReader, access: TableAccess, entries: read
 }
 
 /** The rows with these handles, in their order. */
-export async function readRows(transaction: RowReader, table: Table, handles: readonly Uint8Array[]): Promise<Value[][]> {
+export async function readRows(
+  transaction: RowReader,
+  table: Table,
+  handles: readonly Uint8Array[],
+): Promise<Value[][]> {
   const keys = handles.map((handle) => rowKey(table, handle));
   const values = await transaction.batchGet(keys);
   return keys.flatMap((key, i) => (values[i] === undefined ? [] : [readEntry({ table }, { key, value: values[i] })]));

@@ -21,13 +21,21 @@ const REGIONS_AT_ONCE = 4;
 const PART_GROWTH = 4;
 
 /** Lets the stores of all regions compute something. The parts come in the order of the keys. */
-export async function* scanAtStores(transaction: RowReader, computation: ComputationAtStores): AsyncGenerator<PartOfScan> {
+export async function* scanAtStores(
+  transaction: RowReader,
+  computation: ComputationAtStores,
+): AsyncGenerator<PartOfScan> {
   const { ranges, firstRows, isDescending } = computation;
   if (ranges.length === 0) return;
   if (firstRows !== undefined) return yield* scanRegions(transaction, computation);
   const parts = await transaction.byRegion(ranges);
-  const regions = (isDescending ? parts.toReversed() : parts).map((some) => scanRegions(transaction, { ...computation, ranges: some }));
-  const started: { readonly region: AsyncGenerator<PartOfScan>; readonly first: Promise<IteratorResult<PartOfScan>> }[] = [];
+  const regions = (isDescending ? parts.toReversed() : parts).map((some) =>
+    scanRegions(transaction, { ...computation, ranges: some }),
+  );
+  const started: {
+    readonly region: AsyncGenerator<PartOfScan>;
+    readonly first: Promise<IteratorResult<PartOfScan>>;
+  }[] = [];
   try {
     while (regions.length > 0 || started.length > 0) {
       for (const region of regions.splice(0, REGIONS_AT_ONCE - started.length))
@@ -42,7 +50,8 @@ export async function* scanAtStores(transaction: RowReader, computation: Computa
 }
 
 /**
- * One region after the other. If all rows are needed, the next part is computed while the caller uses one. Otherwise it may be needless, and the parts grow.
+ * One region after the other. If all rows are needed, the next part is computed while the caller uses one. Otherwise it
+ * may be needless, and the parts grow.
  */
 async function* scanRegions(
   transaction: RowReader,

@@ -115,6 +115,8 @@ export class Union implements PlanNode {
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     for (const [i, input] of this.inputs.entries())
       for await (const batch of input.rows(execution))
-        yield batch.map((row) => this.common.map((type, column) => convert(row[column]!, this.types[i]![column]!, type)));
+        yield batch.map((row) =>
+          this.common.map((type, column) => convert(row[column]!, this.types[i]![column]!, type)),
+        );
   }
 }

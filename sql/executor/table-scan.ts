@@ -38,7 +38,8 @@ export interface TableScanOptions {
 export type ScannedPart = { readonly rows: readonly Row[] } | { readonly groups: readonly Row[] };
 
 /**
- * The first table of a query. Where it reads a range, the stores compute as much as they can: they test conditions, and return only the values that are needed.
+ * The first table of a query. Where it reads a range, the stores compute as much as they can: they test conditions, and
+ * return only the values that are needed.
  */
 export class TableScan implements PlanNode {
   readonly inputs = [];
@@ -117,8 +118,14 @@ export class TableScan implements PlanNode {
     if (readsSingleRows) return yield* this.readHere(execution, toRead);
     const ranges = toRead.flatMap((some) => ('range' in some ? some.range : []));
     const needed = this.neededSlots();
-    const data = encodeScan({ source: access, filter: this.atStores, columns: needed, ...(grouping && { grouping }) }, offset);
-    const width = access.table.columns.length + 1 + (grouping?.aggregates.reduce((sum, { stateLength }) => sum + stateLength!, 0) ?? 0);
+    const data = encodeScan(
+      { source: access, filter: this.atStores, columns: needed, ...(grouping && { grouping }) },
+      offset,
+    );
+    const width =
+      access.table.columns.length +
+      1 +
+      (grouping?.aggregates.reduce((sum, { stateLength }) => sum + stateLength!, 0) ?? 0);
     const computation = { data, ranges, isDescending, ...(limit !== undefined && { firstRows: limit }) };
     for await (const part of scanAtStores(execution.transaction, computation)) {
       if ('unread' in part) yield* this.readHere(execution, part.unread.map(rangeToRead));
@@ -132,7 +139,9 @@ export class TableScan implements PlanNode {
     const handle = offset + access.table.columns.length;
     if (!this.isWhole) return [handle];
     const needed = new Set([...resultSlots, ...this.later.flatMap(slotsOf)]);
-    return Array.from({ length: access.table.columns.length + 1 }, (_, i) => offset + i).filter((slot) => needed.has(slot));
+    return Array.from({ length: access.table.columns.length + 1 }, (_, i) => offset + i).filter((slot) =>
+      needed.has(slot),
+    );
   }
 
   /** Reads the rows of index entries, if the index does not have all columns, and tests the other conditions. */

@@ -114,11 +114,14 @@ interface Collected {
 const AGGREGATES: Readonly<Record<string, (type: SqlType) => Collected>> = {
   SUM: (type) => total(type, 0, (sum) => sum),
   AVG: (type) =>
-    total(type, 4, (sum, count) => (sum instanceof Decimal ? sum.divide(Decimal.of(BigInt(count)), 4) : (sum as number) / count)),
+    total(type, 4, (sum, count) =>
+      sum instanceof Decimal ? sum.divide(Decimal.of(BigInt(count)), 4) : (sum as number) / count,
+    ),
   MIN: (type) => extreme(type, -1),
   MAX: (type) => extreme(type, 1),
   ANY_VALUE: (type) => folded(type, null, (found, value) => found ?? value),
-  BIT_AND: () => folded(UNSIGNED, 2n ** 64n - 1n, (bits, value) => (bits as bigint) & BigInt.asUintN(64, toInteger(value))),
+  BIT_AND: () =>
+    folded(UNSIGNED, 2n ** 64n - 1n, (bits, value) => (bits as bigint) & BigInt.asUintN(64, toInteger(value))),
   BIT_OR: () => folded(UNSIGNED, 0n, (bits, value) => (bits as bigint) | BigInt.asUintN(64, toInteger(value))),
   BIT_XOR: () => folded(UNSIGNED, 0n, (bits, value) => (bits as bigint) ^ BigInt.asUintN(64, toInteger(value))),
   VAR_POP: (type) => variance(type, (squares, count) => squares / count),
@@ -153,7 +156,9 @@ function total(type: SqlType, moreDigits: number, resultOf: (sum: Value, count: 
   const number = numericType(type);
   const isExact = number.kind !== 'double';
   return {
-    type: isExact ? decimalType((number.scale ?? 0) + moreDigits) : doubleOf([number], ([scale]) => scale! + moreDigits),
+    type: isExact
+      ? decimalType((number.scale ?? 0) + moreDigits)
+      : doubleOf([number], ([scale]) => scale! + moreDigits),
     stateLength: 2,
     start() {
       let [sum, count]: [Decimal | number, number] = [isExact ? new Decimal(0n, 0) : 0, 0];
@@ -187,8 +192,15 @@ function variance(type: SqlType, resultOf: (squares: number, count: number) => n
   };
 }
 
-function concatenation(operands: readonly Expression[], order: readonly OrderedBy[], isDistinct: boolean, separator: string): Aggregate {
-  const compare = orderOfRows(order.map(({ expression, isDescending }, slot) => ({ slot, type: expression.type, isDescending })));
+function concatenation(
+  operands: readonly Expression[],
+  order: readonly OrderedBy[],
+  isDistinct: boolean,
+  separator: string,
+): Aggregate {
+  const compare = orderOfRows(
+    order.map(({ expression, isDescending }, slot) => ({ slot, type: expression.type, isDescending })),
+  );
   return {
     name: 'GROUP_CONCAT',
     type: TEXT,
@@ -201,7 +213,8 @@ function concatenation(operands: readonly Expression[], order: readonly OrderedB
           const values = operands.map(({ evaluate }) => evaluate(row));
           if (values.includes(null)) return;
           const text = values.map((value, i) => toText(value as NotNull, operands[i]!.type)).join('');
-          if (!isDistinct || isNew(seen, text)) found.push({ text, keys: order.map(({ expression }) => expression.evaluate(row)) });
+          if (!isDistinct || isNew(seen, text))
+            found.push({ text, keys: order.map(({ expression }) => expression.evaluate(row)) });
         },
         result() {
           if (found.length === 0) return null;

@@ -10,7 +10,8 @@ import { callFunction } from './functions/call-function';
 import type { Operation } from './operation';
 
 /**
- * The only way to make an expression of others. The expression remembers how it was made, so that a store can make the same one.
+ * The only way to make an expression of others. The expression remembers how it was made, so that a store can make the
+ * same one.
  * @throws SqlError if the operands do not fit
  */
 export function apply(operation: Operation, operands: readonly Expression[], session: SessionFacts): Expression {
@@ -27,7 +28,11 @@ function made(operation: Operation, operands: readonly Expression[], session: Se
     case 'logical':
       return logical(operation.operator, first, second);
     case 'unary':
-      return operation.operator === 'NOT' ? negated(first) : operation.operator === '-' ? negation(first) : invertedBits(first);
+      return operation.operator === 'NOT'
+        ? negated(first)
+        : operation.operator === '-'
+          ? negation(first)
+          : invertedBits(first);
     case 'is':
       return tested(first, operation.what);
     case 'in':

@@ -25,7 +25,11 @@ export function calculation(operator: BinaryOperator, left: Expression, right: E
   if (['&', '|', '^', '<<', '>>'].includes(operator)) return bits(operator, left, right);
   const [from, by] = [numericType(left.type), numericType(right.type)];
   const common =
-    from.kind === 'double' || by.kind === 'double' ? DOUBLE : from.kind === 'integer' && by.kind === 'integer' ? INTEGER : decimalType(0);
+    from.kind === 'double' || by.kind === 'double'
+      ? DOUBLE
+      : from.kind === 'integer' && by.kind === 'integer'
+        ? INTEGER
+        : decimalType(0);
   if (operator === 'DIV') return strict(integerQuotientType(from, by), [left, right], integerQuotient);
   if (common.kind === 'double')
     return strict(
@@ -33,9 +37,11 @@ export function calculation(operator: BinaryOperator, left: Expression, right: E
       [convertedTo(DOUBLE, left), convertedTo(DOUBLE, right)],
       DOUBLES[operator]!,
     );
-  if (common.kind === 'integer' && operator !== '/') return integers(operator, [left, right], from.isUnsigned || by.isUnsigned);
+  if (common.kind === 'integer' && operator !== '/')
+    return integers(operator, [left, right], from.isUnsigned || by.isUnsigned);
   const scales = [from.scale ?? 0, by.scale ?? 0] as const;
-  const scale = operator === '/' ? scales[0] + DIVISION_DIGITS : operator === '*' ? scales[0] + scales[1] : Math.max(...scales);
+  const scale =
+    operator === '/' ? scales[0] + DIVISION_DIGITS : operator === '*' ? scales[0] + scales[1] : Math.max(...scales);
   const operands = [convertedTo(decimalType(scales[0]), left), convertedTo(decimalType(scales[1]), right)];
   return strict(decimalType(scale), operands, DECIMALS[operator]!);
 }
@@ -79,7 +85,8 @@ const DECIMALS: Readonly<Record<string, Compute>> = {
   '+': (left, right) => (left as Decimal).add(right as Decimal),
   '-': (left, right) => (left as Decimal).add((right as Decimal).negate()),
   '*': (left, right) => (left as Decimal).multiply(right as Decimal),
-  '/': (left, right) => ((right as Decimal).unscaled === 0n ? null : (left as Decimal).divide(right as Decimal, DIVISION_DIGITS)),
+  '/': (left, right) =>
+    (right as Decimal).unscaled === 0n ? null : (left as Decimal).divide(right as Decimal, DIVISION_DIGITS),
   '%': (left, right) => ((right as Decimal).unscaled === 0n ? null : (left as Decimal).remainder(right as Decimal)),
 };
 
@@ -133,7 +140,10 @@ const BITS: Readonly<Record<string, (left: bigint, right: bigint) => bigint>> = 
 function bits(operator: BinaryOperator, left: Expression, right: Expression): Expression {
   const compute = BITS[operator]!;
   return strict(UNSIGNED, [left, right], (first, second) =>
-    BigInt.asUintN(64, compute(BigInt.asUintN(64, toInteger(first, left.type)), BigInt.asUintN(64, toInteger(second, right.type)))),
+    BigInt.asUintN(
+      64,
+      compute(BigInt.asUintN(64, toInteger(first, left.type)), BigInt.asUintN(64, toInteger(second, right.type))),
+    ),
   );
 }
 

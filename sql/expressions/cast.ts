@@ -13,7 +13,9 @@ export function cast(operand: Expression, type: SqlType, length?: number): Expre
       if (value === null) return null;
       // A text is cut off at the point, a number is rounded.
       const number = typeof value === 'string' ? toDecimal(value, from).truncate(0).unscaled : toInteger(value, from);
-      return type.isUnsigned ? BigInt.asUintN(64, limited(number, 2n ** 64n - 1n)) : BigInt.asIntN(64, limited(number, 2n ** 64n - 1n));
+      return type.isUnsigned
+        ? BigInt.asUintN(64, limited(number, 2n ** 64n - 1n))
+        : BigInt.asIntN(64, limited(number, 2n ** 64n - 1n));
     });
   if (type.kind === 'decimal')
     return derived(type, [operand], (row) => {

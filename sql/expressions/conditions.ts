@@ -64,7 +64,8 @@ export function tested(operand: Expression, what: 'NULL' | 'TRUE' | 'FALSE'): Ex
 /** `operand IN (…)`. If there is no equal value, but a NULL, the answer is unknown. */
 export function isIn(operand: Expression, list: readonly Expression[]): Expression {
   const found =
-    inConstants(operand, list) ?? list.map((item) => compared('=', operand, item)).reduce((left, right) => logical('OR', left, right));
+    inConstants(operand, list) ??
+    list.map((item) => compared('=', operand, item)).reduce((left, right) => logical('OR', left, right));
   return { ...found, test: { kind: 'in', operand, list } };
 }
 
@@ -72,7 +73,11 @@ export function isIn(operand: Expression, list: readonly Expression[]): Expressi
 function inConstants(operand: Expression, list: readonly Expression[]): Expression | undefined {
   const types = list.map((item) => comparisonType(operand.type, item.type));
   const [type] = types;
-  if (type === undefined || type.kind === 'time' || !list.every((item, i) => item.isConstant && types[i]!.kind === type.kind))
+  if (
+    type === undefined ||
+    type.kind === 'time' ||
+    !list.every((item, i) => item.isConstant && types[i]!.kind === type.kind)
+  )
     return undefined;
   const values = list.map((item) => convertedTo(type, item).evaluate([]));
   const known = new Set(values.map(hashKey));
@@ -85,7 +90,10 @@ function inConstants(operand: Expression, list: readonly Expression[]): Expressi
 }
 
 export function like(operand: Expression, pattern: Expression, escape: string): Expression {
-  return { ...matched(operand, pattern, (text) => likePattern(text, escape)), test: { kind: 'like', operand, pattern, escape } };
+  return {
+    ...matched(operand, pattern, (text) => likePattern(text, escape)),
+    test: { kind: 'like', operand, pattern, escape },
+  };
 }
 
 export function regexp(operand: Expression, pattern: Expression): Expression {

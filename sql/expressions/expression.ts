@@ -14,7 +14,12 @@ export interface RunsBefore {
 
 /** What a condition tests, for the choice of an index. */
 export type Test =
-  | { readonly kind: 'compare'; readonly operator: BinaryOperator; readonly left: Expression; readonly right: Expression }
+  | {
+      readonly kind: 'compare';
+      readonly operator: BinaryOperator;
+      readonly left: Expression;
+      readonly right: Expression;
+    }
   | { readonly kind: 'in'; readonly operand: Expression; readonly list: readonly Expression[] }
   | { readonly kind: 'like'; readonly operand: Expression; readonly pattern: Expression; readonly escape: string }
   | { readonly kind: 'null'; readonly operand: Expression };
@@ -50,7 +55,13 @@ export function constant(value: Value, type: SqlType): Expression {
 /** An expression that is computed from others. If these are constant, it is computed now. */
 export function derived(type: SqlType, operands: readonly Expression[], evaluate: (row: Row) => Value): Expression {
   const isConstant = operands.every((operand) => operand.isConstant);
-  const found = { type, evaluate, uses: usesOf(operands), isConstant, subqueries: operands.flatMap(({ subqueries }) => subqueries) };
+  const found = {
+    type,
+    evaluate,
+    uses: usesOf(operands),
+    isConstant,
+    subqueries: operands.flatMap(({ subqueries }) => subqueries),
+  };
   if (!isConstant) return found;
   try {
     return constant(evaluate([]), type);
@@ -72,7 +83,9 @@ export function convertedTo(type: SqlType, expression: Expression): Expression {
   return derived(type, [expression], (row) => convert(expression.evaluate(row), from, type));
 }
 
-/** A quotient has more digits than it shows. Where equal values become one, those that look the same must be the same. */
+/**
+ * A quotient has more digits than it shows. Where equal values become one, those that look the same must be the same.
+ */
 export function asShown(expression: Expression): Expression {
   const { type, slot, evaluate } = expression;
   if (type.kind !== 'decimal' || slot !== undefined) return expression;

@@ -36,5 +36,7 @@ export function firstNotNull(values: readonly Expression[]): Expression {
 /** `NULLIF(a, b)`: NULL if the two are equal, else `a`. */
 export function nullIfEqual(value: Expression, other: Expression): Expression {
   const isEqual = compared('=', value, other);
-  return derived(value.type, [value, isEqual], (row) => (truthOf(isEqual.evaluate(row)) === true ? null : value.evaluate(row)));
+  return derived(value.type, [value, isEqual], (row) =>
+    truthOf(isEqual.evaluate(row)) === true ? null : value.evaluate(row),
+  );
 }

@@ -47,7 +47,10 @@ export class Scope {
   column(reference: ColumnReference, place?: string): Expression {
     const found = this.find(reference);
     if (found === undefined)
-      throw unknownColumn(reference.table === undefined ? reference.name : `${reference.table}.${reference.name}`, place);
+      throw unknownColumn(
+        reference.table === undefined ? reference.name : `${reference.table}.${reference.name}`,
+        place,
+      );
     return found;
   }
 
@@ -74,9 +77,15 @@ export class Scope {
     return used;
   }
 
-  private findOwn({ name, table }: ColumnReference): { readonly source: ScopeSource; readonly column: ScopeColumn } | undefined {
+  private findOwn({
+    name,
+    table,
+  }: ColumnReference): { readonly source: ScopeSource; readonly column: ScopeColumn } | undefined {
     const lower = name.toLowerCase();
-    const sources = table === undefined ? this.sources : this.sources.filter(({ alias }) => alias.toLowerCase() === table.toLowerCase());
+    const sources =
+      table === undefined
+        ? this.sources
+        : this.sources.filter(({ alias }) => alias.toLowerCase() === table.toLowerCase());
     const found = sources.flatMap((source) =>
       source.columns
         .filter((column) => column.name.toLowerCase() === lower && !(table === undefined && column.isMerged === true))

@@ -32,7 +32,13 @@ class QueryResult<Result> implements RunsBefore {
 
   expression(type: Expression['type'], operands: readonly Expression[], evaluate: (row: Row) => Value): Expression {
     const uses = operands.reduce((all, operand) => all | operand.uses, this.query.scope.usesOfParent);
-    return { type, evaluate, uses, isConstant: false, subqueries: [...operands.flatMap(({ subqueries }) => subqueries), this] };
+    return {
+      type,
+      evaluate,
+      uses,
+      isConstant: false,
+      subqueries: [...operands.flatMap(({ subqueries }) => subqueries), this],
+    };
   }
 }
 

@@ -29,7 +29,10 @@ export async function memoryOptions(
   const store = await MemoryRegion.started();
   const oracle = new TimestampOracle(new DurableBound<number>(0, async () => undefined), TIMESTAMPS_AHEAD_MS, now);
   const timestamp = async (): Promise<bigint> => composeTimestamp(await oracle.allocate());
-  const service = calls(store.asStore(), { timestamp }, { coprocessor }) as unknown as Record<string, (request: unknown) => Promise<never>>;
+  const service = calls(store.asStore(), { timestamp }, { coprocessor }) as unknown as Record<
+    string,
+    (request: unknown) => Promise<never>
+  >;
   const connection: StoreConnection = {
     call: async (_, method, request) => ({ kind: 'answered', response: await service[method]!(request) }),
   };

@@ -8,7 +8,9 @@ import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 const TERM = 1;
 
-/** One region with all keys, in memory: as much of a store as the service of transactions needs. Nothing is replicated. */
+/**
+ * One region with all keys, in memory: as much of a store as the service of transactions needs. Nothing is replicated.
+ */
 export class MemoryRegion {
   private readonly engine = new MemEngine();
   readonly region: Region = {
@@ -32,7 +34,10 @@ export class MemoryRegion {
 
   async execute({ requests }: RaftCmdRequest): Promise<CommandAnswer> {
     if (requests[0]?.cmdType === CmdType.Snap)
-      return { response: success(TERM, [{ cmdType: CmdType.Snap, snap: { region: this.region } }]), reader: this.engine.snapshot() };
+      return {
+        response: success(TERM, [{ cmdType: CmdType.Snap, snap: { region: this.region } }]),
+        reader: this.engine.snapshot(),
+      };
     const batch = requests.flatMap(({ put, delete: remove }) => [
       ...(put === undefined ? [] : [{ type: 'put' as const, ...put }]),
       ...(remove === undefined ? [] : [{ type: 'delete' as const, ...remove }]),

@@ -32,13 +32,28 @@ export type ExpressionNode =
   | { readonly kind: 'parameter'; readonly index: number }
   | { readonly kind: 'column'; readonly name: string; readonly table?: string; readonly database?: string }
   | { readonly kind: 'variable'; readonly name: string; readonly isSystem: boolean }
-  | { readonly kind: 'binary'; readonly operator: BinaryOperator; readonly left: ExpressionNode; readonly right: ExpressionNode }
-  | { readonly kind: 'logical'; readonly operator: 'AND' | 'OR' | 'XOR'; readonly left: ExpressionNode; readonly right: ExpressionNode }
+  | {
+      readonly kind: 'binary';
+      readonly operator: BinaryOperator;
+      readonly left: ExpressionNode;
+      readonly right: ExpressionNode;
+    }
+  | {
+      readonly kind: 'logical';
+      readonly operator: 'AND' | 'OR' | 'XOR';
+      readonly left: ExpressionNode;
+      readonly right: ExpressionNode;
+    }
   | { readonly kind: 'unary'; readonly operator: '-' | '~' | 'NOT'; readonly operand: ExpressionNode }
   | { readonly kind: 'is'; readonly operand: ExpressionNode; readonly what: 'NULL' | 'TRUE' | 'FALSE' }
   | { readonly kind: 'in'; readonly operand: ExpressionNode; readonly list: readonly ExpressionNode[] }
   | { readonly kind: 'inQuery'; readonly operand: ExpressionNode; readonly query: QueryNode }
-  | { readonly kind: 'like'; readonly operand: ExpressionNode; readonly pattern: ExpressionNode; readonly escape: string }
+  | {
+      readonly kind: 'like';
+      readonly operand: ExpressionNode;
+      readonly pattern: ExpressionNode;
+      readonly escape: string;
+    }
   | { readonly kind: 'regexp'; readonly operand: ExpressionNode; readonly pattern: ExpressionNode }
   | { readonly kind: 'case'; readonly branches: readonly CaseBranch[]; readonly otherwise?: ExpressionNode }
   | { readonly kind: 'cast'; readonly operand: ExpressionNode; readonly type: SqlType; readonly length?: number }
@@ -73,11 +88,21 @@ export interface OrderNode {
 export type OutputNode =
   | { readonly kind: 'all'; readonly table?: string }
   /** `text`: as written, which is the name of the column without an alias. */
-  | { readonly kind: 'expression'; readonly expression: ExpressionNode; readonly alias?: string; readonly text: string };
+  | {
+      readonly kind: 'expression';
+      readonly expression: ExpressionNode;
+      readonly alias?: string;
+      readonly text: string;
+    };
 
 export type SourceNode =
   | { readonly kind: 'table'; readonly table: TableName; readonly alias: string }
-  | { readonly kind: 'derived'; readonly query: QueryNode; readonly alias: string; readonly columns?: readonly string[] }
+  | {
+      readonly kind: 'derived';
+      readonly query: QueryNode;
+      readonly alias: string;
+      readonly columns?: readonly string[];
+    }
   | {
       readonly kind: 'join';
       readonly isOuter: boolean;

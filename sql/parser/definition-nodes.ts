@@ -35,7 +35,12 @@ export interface CreateTableNode {
 export type ColumnPlace = { readonly after?: string } | undefined;
 
 export type TableChange =
-  | { readonly kind: 'addColumn'; readonly column: ColumnNode; readonly indexes: readonly IndexNode[]; readonly place: ColumnPlace }
+  | {
+      readonly kind: 'addColumn';
+      readonly column: ColumnNode;
+      readonly indexes: readonly IndexNode[];
+      readonly place: ColumnPlace;
+    }
   | { readonly kind: 'dropColumn'; readonly name: string; readonly ifExists: boolean }
   | { readonly kind: 'renameColumn'; readonly from: string; readonly to: string }
   | { readonly kind: 'modifyColumn'; readonly from: string; readonly column: ColumnNode }
@@ -82,7 +87,11 @@ export interface ShowNode {
 
 export interface SetNode {
   readonly kind: 'set';
-  readonly assignments: readonly { readonly name: string; readonly isSystem: boolean; readonly value: ExpressionNode }[];
+  readonly assignments: readonly {
+    readonly name: string;
+    readonly isSystem: boolean;
+    readonly value: ExpressionNode;
+  }[];
 }
 
 export type SessionNode =

@@ -14,7 +14,10 @@ export interface Token {
 }
 
 const SPACE = /(?:\s|--(?=\s|$)[^\n]*|#[^\n]*|\/\*(?!!)[\s\S]*?\*\/)+/y;
-/** A comment that MySQL executes, with the version from which on it does. MariaDB has others, which are only comments here. */
+/**
+ * A comment that MySQL executes, with the version from which on it does. MariaDB has others, which are only comments
+ * here.
+ */
 const EXECUTED = /\/\*!\d*/y;
 /** As in `SERVER_VERSION`: 8.0.11. */
 const OWN_VERSION = 80_011;
@@ -54,14 +57,17 @@ export class Lexer {
     const hex = this.match(HEX);
     if (hex !== undefined) return this.token('hex', hex.replace(/^0x|^[xX]'|'$/g, ''), start);
     const bits = this.match(BITS);
-    if (bits !== undefined) return this.token('hex', BigInt(`0b0${bits.replace(/^0b|^[bB]'|'$/g, '')}`).toString(16), start);
+    if (bits !== undefined)
+      return this.token('hex', BigInt(`0b0${bits.replace(/^0b|^[bB]'|'$/g, '')}`).toString(16), start);
     const number = this.match(NUMBER);
     if (number !== undefined) return this.token('number', number, start);
     const word = this.match(WORD);
     if (word !== undefined) return this.token('word', word, start);
     const symbol = this.match(SYMBOL);
     if (symbol !== undefined) return this.token('symbol', symbol, start);
-    throw syntaxError(`unexpected character '${String.fromCodePoint(this.sql.codePointAt(start)!)}' at position ${start + 1}`);
+    throw syntaxError(
+      `unexpected character '${String.fromCodePoint(this.sql.codePointAt(start)!)}' at position ${start + 1}`,
+    );
   }
 
   private token(kind: TokenKind, text: string, at: number): Token {

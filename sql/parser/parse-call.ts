@@ -14,10 +14,10 @@ const WITHOUT_PARENTHESES = [
   'UTC_DATE',
 ];
 
-const AGGREGATES =
-  `COUNT SUM AVG MIN MAX GROUP_CONCAT BIT_AND BIT_OR BIT_XOR STD STDDEV STDDEV_POP STDDEV_SAMP VARIANCE VAR_POP VAR_SAMP ANY_VALUE`.split(
-    ' ',
-  );
+const AGGREGATES = (
+  'COUNT SUM AVG MIN MAX GROUP_CONCAT BIT_AND BIT_OR BIT_XOR STD STDDEV STDDEV_POP STDDEV_SAMP VARIANCE VAR_POP ' +
+  'VAR_SAMP ANY_VALUE'
+).split(' ');
 
 /** @returns `undefined` if no call of a function comes next */
 export function parseCall(parser: ExpressionParser): ExpressionNode | undefined {
@@ -79,7 +79,8 @@ const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionN
   CONVERT(parser) {
     const operand = parser.expression();
     if (parser.tokens.accept('USING')) {
-      if (!/^UTF8(MB[34])?$/.test(parser.tokens.take().word)) throw parser.tokens.unsupported('character sets besides utf8mb4');
+      if (!/^UTF8(MB[34])?$/.test(parser.tokens.take().word))
+        throw parser.tokens.unsupported('character sets besides utf8mb4');
       return { kind: 'cast', operand, type: { kind: 'text' } };
     }
     parser.tokens.expect(',');
@@ -133,8 +134,15 @@ function parseDateAdd(name: string): (parser: ExpressionParser) => ExpressionNod
   return (parser) => {
     const date = parser.expression();
     parser.tokens.expect(',');
-    const days = (): ExpressionNode[] => [parser.expression(), { kind: 'literal', value: 'DAY', type: { kind: 'text' } }];
-    return { kind: 'call', name, arguments: [date, ...(parser.tokens.isNext('INTERVAL') ? parseInterval(parser) : days())] };
+    const days = (): ExpressionNode[] => [
+      parser.expression(),
+      { kind: 'literal', value: 'DAY', type: { kind: 'text' } },
+    ];
+    return {
+      kind: 'call',
+      name,
+      arguments: [date, ...(parser.tokens.isNext('INTERVAL') ? parseInterval(parser) : days())],
+    };
   };
 }
 

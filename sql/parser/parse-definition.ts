@@ -1,6 +1,13 @@
 import { unsupported } from '#kit/sql/errors';
 
-import type { ColumnNode, ColumnPlace, CreateTableNode, DefinitionNode, IndexNode, TableChange } from './definition-nodes';
+import type {
+  ColumnNode,
+  ColumnPlace,
+  CreateTableNode,
+  DefinitionNode,
+  IndexNode,
+  TableChange,
+} from './definition-nodes';
 import type { ExpressionParser } from './expression-parser';
 import { checkCharacterSet, parseColumnType } from './parse-type';
 
@@ -35,7 +42,8 @@ function parseElement(parser: ExpressionParser, columns: ColumnNode[], indexes: 
 export function parseIndex(parser: ExpressionParser): IndexNode | undefined {
   const { tokens } = parser;
   const constraint = tokens.accept('CONSTRAINT');
-  const constraintName = constraint && !['PRIMARY', 'UNIQUE', 'FOREIGN', 'CHECK'].includes(tokens.next.word) ? tokens.name() : undefined;
+  const constraintName =
+    constraint && !['PRIMARY', 'UNIQUE', 'FOREIGN', 'CHECK'].includes(tokens.next.word) ? tokens.name() : undefined;
   if (tokens.isNext('FOREIGN') || tokens.isNext('CHECK', '(') || tokens.isNext('FULLTEXT') || tokens.isNext('SPATIAL'))
     throw unsupported(tokens.isNext('FOREIGN') ? 'foreign keys' : tokens.next.text);
   const kind = tokens.accept('PRIMARY', 'KEY') ? 'primary' : tokens.accept('UNIQUE') ? 'unique' : 'plain';

@@ -18,7 +18,14 @@ const COMPARISONS: Readonly<Record<string, BinaryOperator>> = {
 };
 
 /** The operators of calculations: those that bind weakest come first. */
-const CALCULATIONS: readonly (readonly string[])[] = [['|'], ['&'], ['<<', '>>'], ['+', '-'], ['*', '/', 'DIV', '%', 'MOD'], ['^']];
+const CALCULATIONS: readonly (readonly string[])[] = [
+  ['|'],
+  ['&'],
+  ['<<', '>>'],
+  ['+', '-'],
+  ['*', '/', 'DIV', '%', 'MOD'],
+  ['^'],
+];
 
 /** `OR` binds weakest, then `XOR`, `AND`, `NOT`, the comparisons, and the calculations. */
 export function parseExpression(parser: ExpressionParser): ExpressionNode {
@@ -36,7 +43,8 @@ function parseXor(parser: ExpressionParser): ExpressionNode {
 
 function parseAnd(parser: ExpressionParser): ExpressionNode {
   let left = parseNot(parser);
-  while (parser.tokens.acceptOneOf('AND', '&&')) left = { kind: 'logical', operator: 'AND', left, right: parseNot(parser) };
+  while (parser.tokens.acceptOneOf('AND', '&&'))
+    left = { kind: 'logical', operator: 'AND', left, right: parseNot(parser) };
   return left;
 }
 
@@ -71,7 +79,11 @@ function parseIs(tokens: TokenStream, operand: ExpressionNode): ExpressionNode {
 }
 
 /** `= ANY (…)` is `IN`, and `<> ALL (…)` is `NOT IN`. */
-function parseQuantified(parser: ExpressionParser, operator: BinaryOperator, operand: ExpressionNode): ExpressionNode | undefined {
+function parseQuantified(
+  parser: ExpressionParser,
+  operator: BinaryOperator,
+  operand: ExpressionNode,
+): ExpressionNode | undefined {
   const { tokens } = parser;
   if (!['ANY', 'SOME', 'ALL'].some((word) => tokens.isNext(word, '('))) return undefined;
   const isAll = tokens.take().word === 'ALL';
@@ -83,7 +95,8 @@ function parseQuantified(parser: ExpressionParser, operator: BinaryOperator, ope
 function parsePredicate(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
   const operand = parser.calculation();
-  const isNegated = ['IN', 'BETWEEN', 'LIKE', 'REGEXP', 'RLIKE'].some((word) => tokens.isNext('NOT', word)) && tokens.accept('NOT');
+  const isNegated =
+    ['IN', 'BETWEEN', 'LIKE', 'REGEXP', 'RLIKE'].some((word) => tokens.isNext('NOT', word)) && tokens.accept('NOT');
   const found = parseTest(parser, operand);
   if (found === undefined) return operand;
   return isNegated ? negated(found) : found;
@@ -96,7 +109,12 @@ function parseTest(parser: ExpressionParser, operand: ExpressionNode): Expressio
     const low = parser.calculation();
     tokens.expect('AND');
     const high = parsePredicate(parser);
-    return { kind: 'logical', operator: 'AND', left: compareWith('>=', operand, low), right: compareWith('<=', operand, high) };
+    return {
+      kind: 'logical',
+      operator: 'AND',
+      left: compareWith('>=', operand, low),
+      right: compareWith('<=', operand, high),
+    };
   }
   if (tokens.accept('LIKE')) {
     const pattern = parser.calculation();
@@ -122,7 +140,8 @@ export function parseCalculation(parser: ExpressionParser, level = 0): Expressio
   let left = parseCalculation(parser, level + 1);
   for (let found = tokens.acceptOneOf(...operators); found !== undefined; found = tokens.acceptOneOf(...operators)) {
     const operator = (found === 'MOD' ? '%' : found) as BinaryOperator;
-    if (tokens.isNext('INTERVAL') && (operator === '+' || operator === '-')) left = parseDateStep(parser, operator, left);
+    if (tokens.isNext('INTERVAL') && (operator === '+' || operator === '-'))
+      left = parseDateStep(parser, operator, left);
     else left = { kind: 'binary', operator, left, right: parseCalculation(parser, level + 1) };
   }
   return left;

@@ -52,7 +52,9 @@ function parseSelect(parser: ExpressionParser): SelectNode {
     kind: 'select',
     isDistinct,
     output,
-    ...(from && from.kind === 'table' && from.table.name.toUpperCase() === 'DUAL' && !from.table.database ? {} : { ...(from && { from }) }),
+    ...(from && from.kind === 'table' && from.table.name.toUpperCase() === 'DUAL' && !from.table.database
+      ? {}
+      : { ...(from && { from }) }),
     ...(where && { where }),
     groupBy,
     ...(having && { having }),
@@ -92,8 +94,13 @@ function parseOutput(parser: ExpressionParser): OutputNode {
   }
   const start = tokens.next.at;
   const expression = parser.expression();
-  const isText = expression.kind === 'literal' && typeof expression.value === 'string' && expression.type.kind === 'text';
-  const text = isText ? String(expression.value) : expression.kind === 'column' ? expression.name : tokens.sql.slice(start, tokens.lastEnd);
+  const isText =
+    expression.kind === 'literal' && typeof expression.value === 'string' && expression.type.kind === 'text';
+  const text = isText
+    ? String(expression.value)
+    : expression.kind === 'column'
+      ? expression.name
+      : tokens.sql.slice(start, tokens.lastEnd);
   const alias = tokens.alias();
   return { kind: 'expression', expression, text, ...(alias !== undefined && { alias }) };
 }
@@ -111,7 +118,8 @@ export function parseLimit(parser: ExpressionParser): LimitNode | undefined {
 }
 
 function parseLocks({ tokens }: ExpressionParser): boolean {
-  const locks = tokens.accept('FOR', 'UPDATE') || tokens.accept('FOR', 'SHARE') || tokens.accept('LOCK', 'IN', 'SHARE', 'MODE');
+  const locks =
+    tokens.accept('FOR', 'UPDATE') || tokens.accept('FOR', 'SHARE') || tokens.accept('LOCK', 'IN', 'SHARE', 'MODE');
   if (locks && ['NOWAIT', 'SKIP', 'WAIT', 'OF'].some((word) => tokens.isNext(word)))
     throw tokens.unsupported(`FOR UPDATE ${tokens.next.text}`);
   return locks;
@@ -149,7 +157,12 @@ function parseJoinWords({ tokens }: ExpressionParser): 'INNER' | 'LEFT' | 'RIGHT
     tokens.expect('JOIN');
     return side;
   }
-  if (tokens.accept('JOIN') || tokens.accept('INNER', 'JOIN') || tokens.accept('CROSS', 'JOIN') || tokens.accept('STRAIGHT_JOIN'))
+  if (
+    tokens.accept('JOIN') ||
+    tokens.accept('INNER', 'JOIN') ||
+    tokens.accept('CROSS', 'JOIN') ||
+    tokens.accept('STRAIGHT_JOIN')
+  )
     return 'INNER';
   return undefined;
 }

@@ -43,7 +43,8 @@ function parseIsolation({ tokens }: ExpressionParser): SessionNode {
     tokens.expect('ISOLATION', 'LEVEL');
     if (tokens.isNext('SERIALIZABLE'))
       throw unsupported('SERIALIZABLE: use REPEATABLE READ, and SELECT … FOR UPDATE for rows that must not change');
-    if (!tokens.accept('REPEATABLE', 'READ') && !tokens.accept('READ', 'COMMITTED')) tokens.expect('READ', 'UNCOMMITTED');
+    if (!tokens.accept('REPEATABLE', 'READ') && !tokens.accept('READ', 'COMMITTED'))
+      tokens.expect('READ', 'UNCOMMITTED');
   } while (tokens.accept(','));
   return { kind: 'nothing' };
 }
@@ -77,7 +78,12 @@ export function parseShow(parser: ExpressionParser): ShowNode {
       return { ...base, what: 'createTable', table: tokens.tableName() };
     case 'VARIABLES':
     case 'STATUS':
-      return { ...base, what: word === 'STATUS' ? 'nothing' : 'variables', columns: ['Variable_name', 'Value'], ...parseFilter(parser) };
+      return {
+        ...base,
+        what: word === 'STATUS' ? 'nothing' : 'variables',
+        columns: ['Variable_name', 'Value'],
+        ...parseFilter(parser),
+      };
     case 'WARNINGS':
     case 'ERRORS':
       return { ...base, what: 'nothing', columns: ['Level', 'Code', 'Message'], ...parseFilter(parser) };

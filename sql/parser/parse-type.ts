@@ -75,7 +75,10 @@ function sizesOf(name: ColumnTypeName, word: string, [first, second]: readonly n
   return first === undefined ? {} : { length: first };
 }
 
-/** `CHARACTER SET utf8mb4 COLLATE …`, after a type or a table. Others would sort and compare in another way, so they are refused. */
+/**
+ * `CHARACTER SET utf8mb4 COLLATE …`, after a type or a table. Others would sort and compare in another way, so they are
+ * refused.
+ */
 export function checkCharacterSet(tokens: TokenStream): void {
   for (;;) {
     if (tokens.accept('CHARACTER', 'SET') || tokens.accept('CHARSET')) {

@@ -20,9 +20,12 @@ export function parseInsert(parser: ExpressionParser): InsertNode {
     return { ...base, columns, rows: [assignments.map(({ value }) => value)], onDuplicate: parseOnDuplicate(parser) };
   }
   const isList = tokens.isNext('(') && !tokens.isNext('(', 'SELECT');
-  const columns = isList ? tokens.inParentheses(() => (tokens.isNext(')') ? undefined : tokens.list(() => tokens.name()))) : undefined;
+  const columns = isList
+    ? tokens.inParentheses(() => (tokens.isNext(')') ? undefined : tokens.list(() => tokens.name())))
+    : undefined;
   const named = { ...base, ...(columns && { columns }) };
-  if (!tokens.acceptOneOf('VALUES', 'VALUE')) return { ...named, query: parser.query(), onDuplicate: parseOnDuplicate(parser) };
+  if (!tokens.acceptOneOf('VALUES', 'VALUE'))
+    return { ...named, query: parser.query(), onDuplicate: parseOnDuplicate(parser) };
   const rows = tokens.list(() => parseRow(parser));
   if (tokens.isNext('AS')) throw tokens.unsupported('an alias for new rows: use VALUES(column)');
   return { ...named, rows, onDuplicate: parseOnDuplicate(parser) };

@@ -64,7 +64,9 @@ test.each([
 });
 
 test('BINARY after a type of text changes nothing: all text compares by its code points', () => {
-  expect(parse('CREATE TABLE t (a CHAR(36) BINARY NOT NULL)').node).toEqual(parse('CREATE TABLE t (a CHAR(36) NOT NULL)').node);
+  expect(parse('CREATE TABLE t (a CHAR(36) BINARY NOT NULL)').node).toEqual(
+    parse('CREATE TABLE t (a CHAR(36) NOT NULL)').node,
+  );
 });
 
 test('a mistake is reported with its place', () => {

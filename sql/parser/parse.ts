@@ -60,7 +60,9 @@ function parseStatement(parser: Parser): StatementNode {
   const statement = STATEMENTS[word] ?? (tokens.isNext('(') ? STATEMENTS['SELECT'] : undefined);
   if (statement !== undefined) return statement(parser);
   if (word === 'LOCK') throw unsupported('LOCK TABLES: use a transaction, and SELECT … FOR UPDATE');
-  throw /^[A-Z]+$/.test(word) && KNOWN_ELSEWHERE.has(word) ? unsupported(word) : tokens.error(`unknown statement ${text}`);
+  throw /^[A-Z]+$/.test(word) && KNOWN_ELSEWHERE.has(word)
+    ? unsupported(word)
+    : tokens.error(`unknown statement ${text}`);
 }
 
 /** Statements of MySQL and MariaDB that are refused by name. */
@@ -137,7 +139,11 @@ function parseBegin({ tokens }: Parser): StatementNode {
   if (tokens.take().word === 'BEGIN') tokens.accept('WORK');
   else {
     tokens.expect('TRANSACTION');
-    while (tokens.accept('WITH', 'CONSISTENT', 'SNAPSHOT') || tokens.accept('READ', 'WRITE') || tokens.accept('READ', 'ONLY'))
+    while (
+      tokens.accept('WITH', 'CONSISTENT', 'SNAPSHOT') ||
+      tokens.accept('READ', 'WRITE') ||
+      tokens.accept('READ', 'ONLY')
+    )
       tokens.accept(',');
   }
   return { kind: 'begin' };
@@ -178,14 +184,23 @@ function parseDrop(parser: Parser): DefinitionNode {
   const { tokens } = parser;
   tokens.take();
   if (tokens.accept('TABLE')) {
-    const node: DefinitionNode = { kind: 'dropTable', ifExists: ifExists(parser), tables: tokens.list(() => tokens.tableName()) };
+    const node: DefinitionNode = {
+      kind: 'dropTable',
+      ifExists: ifExists(parser),
+      tables: tokens.list(() => tokens.tableName()),
+    };
     tokens.acceptOneOf('RESTRICT', 'CASCADE');
     return node;
   }
-  if (tokens.acceptOneOf('DATABASE', 'SCHEMA')) return { kind: 'dropDatabase', ifExists: ifExists(parser), name: tokens.name() };
+  if (tokens.acceptOneOf('DATABASE', 'SCHEMA'))
+    return { kind: 'dropDatabase', ifExists: ifExists(parser), name: tokens.name() };
   if (!tokens.accept('INDEX')) throw unsupported(`DROP ${tokens.next.text}`);
   const mayBeMissing = ifExists(parser);
   const name = tokens.name();
   tokens.expect('ON');
-  return { kind: 'alterTable', table: tokens.tableName(), changes: [{ kind: 'dropIndex', name, ifExists: mayBeMissing }] };
+  return {
+    kind: 'alterTable',
+    table: tokens.tableName(),
+    changes: [{ kind: 'dropIndex', name, ifExists: mayBeMissing }],
+  };
 }

@@ -6,7 +6,11 @@ import type { BinaryOperator, ExpressionNode } from './ast';
 export function compareWith(operator: BinaryOperator, left: ExpressionNode, right: ExpressionNode): ExpressionNode {
   if (left.kind !== 'row' && right.kind !== 'row') return { kind: 'binary', operator, left, right };
   if (left.kind !== 'row' || right.kind !== 'row' || left.items.length !== right.items.length)
-    throw new SqlError(1241, '21000', `Operand should contain ${left.kind === 'row' ? left.items.length : 1} column(s)`);
+    throw new SqlError(
+      1241,
+      '21000',
+      `Operand should contain ${left.kind === 'row' ? left.items.length : 1} column(s)`,
+    );
   const pairs = left.items.map((item, i) => [item, right.items[i]!] as const);
   const areEqual = (some: typeof pairs): ExpressionNode[] => some.map(([a, b]) => compareWith('=', a, b));
   if (operator === '=') return all(areEqual(pairs));
@@ -31,5 +35,7 @@ export function isIn(operand: ExpressionNode, list: readonly ExpressionNode[]): 
 }
 
 export function rowIn(operand: ExpressionNode, list: readonly ExpressionNode[]): ExpressionNode {
-  return list.map((item) => compareWith('=', operand, item)).reduce((left, right) => ({ kind: 'logical', operator: 'OR', left, right }));
+  return list
+    .map((item) => compareWith('=', operand, item))
+    .reduce((left, right) => ({ kind: 'logical', operator: 'OR', left, right }));
 }

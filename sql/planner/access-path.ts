@@ -48,12 +48,18 @@ export interface Wishes {
 }
 
 /** The cheapest way to read a table. */
-export function choosePath(source: QuerySource & { readonly table: Table }, conditions: readonly Expression[], wishes: Wishes): AccessPath {
+export function choosePath(
+  source: QuerySource & { readonly table: Table },
+  conditions: readonly Expression[],
+  wishes: Wishes,
+): AccessPath {
   const { table } = source;
   const bounds = conditions.flatMap(boundsOf).filter((bound) => isKnown(bound, source, wishes));
   const indexes = [undefined, ...table.indexes.filter(({ state }) => state === 'public')];
   const paths = indexes.map((index) => pathOf(source, index, bounds, wishes));
-  return paths.reduce((best, path) => (costOf(path, source, conditions, wishes) < costOf(best, source, conditions, wishes) ? path : best));
+  return paths.reduce((best, path) =>
+    costOf(path, source, conditions, wishes) < costOf(best, source, conditions, wishes) ? path : best,
+  );
 }
 
 function isKnown({ slot, values }: ColumnBound, { table, offset, width }: QuerySource, { known }: Wishes): boolean {
@@ -74,22 +80,30 @@ function pathOf(
   const find = (id: number | undefined, kind: ColumnBound['kind']): ColumnBound | undefined =>
     id === undefined ? undefined : bounds.find((bound) => bound.kind === kind && bound.slot === offset + id);
   const equal: ColumnBound[] = [];
-  for (let bound = find(columns[0], 'equal'); bound !== undefined; bound = find(columns[equal.length], 'equal')) equal.push(bound);
+  for (let bound = find(columns[0], 'equal'); bound !== undefined; bound = find(columns[equal.length], 'equal'))
+    equal.push(bound);
   const next = columns[equal.length];
   const [min, max] = [find(next, 'min')?.values[0], find(next, 'max')?.values[0]];
   const available = new Set([...columns, ...table.primaryKey]);
-  const isCovered = index !== undefined && table.columns.every((_, id) => available.has(id) || !usedSlots.has(offset + id));
+  const isCovered =
+    index !== undefined && table.columns.every((_, id) => available.has(id) || !usedSlots.has(offset + id));
   const isUnique = index === undefined || index.isUnique;
   let rows = equal.reduce((count, { values }) => (count * values.length) / ROWS_PER_VALUE, ASSUMED_ROWS);
   if (isUnique && equal.length === columns.length && columns.length > 0)
     rows = equal.reduce((count, { values }) => count * values.length, 1);
-  else if (min !== undefined || max !== undefined) rows /= min !== undefined && max !== undefined ? ROWS_PER_RANGE : ROWS_PER_SIDE;
+  else if (min !== undefined || max !== undefined)
+    rows /= min !== undefined && max !== undefined ? ROWS_PER_RANGE : ROWS_PER_SIDE;
   const cost = Math.max(1, rows) * (index === undefined || isCovered ? 1 : LOOKUP_COST);
   return { index, columns, equal, ...(min && { min }), ...(max && { max }), isCovered, cost };
 }
 
 /** With a limit, the right order saves the rows behind it. */
-function costOf(path: AccessPath, source: QuerySource, conditions: readonly Expression[], { order, limit }: Wishes): number {
+function costOf(
+  path: AccessPath,
+  source: QuerySource,
+  conditions: readonly Expression[],
+  { order, limit }: Wishes,
+): number {
   if (limit === undefined || order === undefined || directionOf(path, source, order) === undefined) return path.cost;
   const isFiltered = conditions.length > path.equal.length;
   const rows = Math.min(path.cost, Math.max(1, limit) * (isFiltered ? ROWS_PER_VALUE : 1));
@@ -97,7 +111,11 @@ function costOf(path: AccessPath, source: QuerySource, conditions: readonly Expr
 }
 
 /** In which direction the path gives the rows in this order; `undefined`: in neither. */
-export function directionOf(path: AccessPath, source: QuerySource, order: readonly OrderColumn[]): 'ascending' | 'descending' | undefined {
+export function directionOf(
+  path: AccessPath,
+  source: QuerySource,
+  order: readonly OrderColumn[],
+): 'ascending' | 'descending' | undefined {
   const { columns, equal } = path;
   // Behind its columns, an index is in the order of the primary key.
   const all = [...columns, ...source.table!.primaryKey.filter((id) => !columns.includes(id))];
@@ -108,6 +126,8 @@ export function directionOf(path: AccessPath, source: QuerySource, order: readon
   const free = order.filter(({ slot }) => !isFixed(slot - source.offset));
   const isDescending = free[0]?.isDescending ?? false;
   const rest = all.filter((id) => !isFixed(id));
-  const isInOrder = free.every((column, i) => rest[i] === column.slot - source.offset && column.isDescending === isDescending);
+  const isInOrder = free.every(
+    (column, i) => rest[i] === column.slot - source.offset && column.isDescending === isDescending,
+  );
   return isInOrder ? (isDescending ? 'descending' : 'ascending') : undefined;
 }

@@ -54,7 +54,13 @@ export class SourceBuilder {
       source.derived instanceof DerivedTable ? { ...source, derived: source.derived.withWidth(this.width) } : source,
     );
     const scope = new Scope(placed, this.parent);
-    return { tree: this.finish(draft, placed, scope), sources: placed, scope, width: this.width, shown: shownColumns(draft, placed) };
+    return {
+      tree: this.finish(draft, placed, scope),
+      sources: placed,
+      scope,
+      width: this.width,
+      shown: shownColumns(draft, placed),
+    };
   }
 
   private add(node: SourceNode): Draft {
@@ -65,14 +71,26 @@ export class SourceBuilder {
     const added = [this.add(first), this.add(second)] as const;
     const [left, right] = node.isSwapped ? [added[1], added[0]] : added;
     const pairs = (node.using ?? []).map((name) => this.merge(name, added[0], added[1], node.isSwapped === true));
-    return { kind: 'join', isOuter: node.isOuter, isSwapped: node.isSwapped === true, left, right, pairs, ...(node.on && { on: node.on }) };
+    return {
+      kind: 'join',
+      isOuter: node.isOuter,
+      isSwapped: node.isSwapped === true,
+      left,
+      right,
+      pairs,
+      ...(node.on && { on: node.on }),
+    };
   }
 
   private addTable(name: TableName, alias: string): number {
     const virtual = this.planner.virtualTable(name);
     if (virtual !== undefined) return this.addQuery(virtual, alias);
     const table = tableNamed(this.schema, this.planner.databaseOf(name), name.name);
-    return this.addSource(alias, { table, columns: columnsOfTable(table, this.width), width: table.columns.length + 1 });
+    return this.addSource(alias, {
+      table,
+      columns: columnsOfTable(table, this.width),
+      width: table.columns.length + 1,
+    });
   }
 
   private addQuery(query: PlannedQuery, alias: string, names?: readonly string[]): number {
@@ -80,9 +98,14 @@ export class SourceBuilder {
       throw new SqlError(
         1353,
         'HY000',
-        'In definition of view, derived table or common table expression, SELECT list and column names list have different column counts',
+        'In definition of view, derived table or common table expression, SELECT list and column names list have ' +
+          'different column counts',
       );
-    const columns = query.columns.map(({ name, type }, i) => ({ name: names?.[i] ?? name, type, slot: this.width + i }));
+    const columns = query.columns.map(({ name, type }, i) => ({
+      name: names?.[i] ?? name,
+      type,
+      slot: this.width + i,
+    }));
     return this.addSource(alias, {
       columns,
       width: columns.length,
@@ -90,7 +113,10 @@ export class SourceBuilder {
     });
   }
 
-  private addSource(alias: string, source: Pick<QuerySource, 'columns' | 'width'> & { table?: Table; derived?: DerivedTable }): number {
+  private addSource(
+    alias: string,
+    source: Pick<QuerySource, 'columns' | 'width'> & { table?: Table; derived?: DerivedTable },
+  ): number {
     if (this.sources.length === SOURCES_MAX) throw unsupported(`more than ${SOURCES_MAX} tables in a join`);
     if (this.sources.some((other) => other.alias.toLowerCase() === alias.toLowerCase()))
       throw new SqlError(1066, '42000', `Not unique table/alias: '${alias}'`);
@@ -154,7 +180,9 @@ function positionsOf(draft: Draft): readonly number[] {
 
 /** The merged columns of `USING` come first, then those of the tables in the order in which they are written. */
 function shownColumns(draft: Draft, sources: readonly QuerySource[]): readonly ShownColumn[] {
-  const all = sources.flatMap((source) => source.columns.filter(({ isMerged }) => isMerged !== true).map((column) => ({ source, column })));
+  const all = sources.flatMap((source) =>
+    source.columns.filter(({ isMerged }) => isMerged !== true).map((column) => ({ source, column })),
+  );
   const names = usingNames(draft);
   const isFirst = ({ column }: ShownColumn): boolean => names.includes(column.name.toLowerCase());
   return [...all.filter(isFirst), ...all.filter((shown) => !isFirst(shown))];
@@ -162,5 +190,9 @@ function shownColumns(draft: Draft, sources: readonly QuerySource[]): readonly S
 
 function usingNames(draft: Draft): readonly string[] {
   if (draft.kind === 'source') return [];
-  return [...usingNames(draft.left), ...usingNames(draft.right), ...draft.pairs.map(([{ name }]) => name.toLowerCase())];
+  return [
+    ...usingNames(draft.left),
+    ...usingNames(draft.right),
+    ...draft.pairs.map(([{ name }]) => name.toLowerCase()),
+  ];
 }

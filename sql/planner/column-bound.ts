@@ -9,7 +9,8 @@ import { NULL_TYPE, type SqlType, TEXT, isTemporal } from '#sql/values/sql-type'
 import type { Value } from '#kit/sql/value';
 
 /**
- * What a condition says about one column, in a form that an index can use. An index may give more rows than the condition allows: each row is tested again.
+ * What a condition says about one column, in a form that an index can use. An index may give more rows than the
+ * condition allows: each row is tested again.
  */
 export interface ColumnBound {
   /** The position of the column in the rows of the query. */
@@ -21,13 +22,23 @@ export interface ColumnBound {
   readonly findsNull?: boolean;
 }
 
-const MIRRORED: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '=': '=', '<=>': '<=>' };
+const MIRRORED: Readonly<Record<string, string>> = {
+  '<': '>',
+  '<=': '>=',
+  '>': '<',
+  '>=': '<=',
+  '=': '=',
+  '<=>': '<=>',
+};
 
 /** @returns no bounds if the condition says nothing that an index can use */
 export function boundsOf({ test }: Expression): readonly ColumnBound[] {
   if (test === undefined) return [];
   if (test.kind === 'compare')
-    return [...boundOf(test.left, test.operator, test.right), ...boundOf(test.right, MIRRORED[test.operator] ?? '', test.left)];
+    return [
+      ...boundOf(test.left, test.operator, test.right),
+      ...boundOf(test.right, MIRRORED[test.operator] ?? '', test.left),
+    ];
   const { slot } = test.operand;
   if (slot === undefined) return [];
   if (test.kind === 'null') return [{ slot, kind: 'equal', values: [constant(null, NULL_TYPE)], findsNull: true }];
@@ -45,7 +56,8 @@ export function boundsOf({ test }: Expression): readonly ColumnBound[] {
 
 function boundOf({ slot }: Expression, operator: string, value: Expression): readonly ColumnBound[] {
   if (slot === undefined || value.subqueries.length > 0) return [];
-  if (operator === '=' || operator === '<=>') return [{ slot, kind: 'equal', values: [value], findsNull: operator === '<=>' }];
+  if (operator === '=' || operator === '<=>')
+    return [{ slot, kind: 'equal', values: [value], findsNull: operator === '<=>' }];
   if (operator === '<' || operator === '<=') return [{ slot, kind: 'max', values: [value] }];
   return operator === '>' || operator === '>=' ? [{ slot, kind: 'min', values: [value] }] : [];
 }

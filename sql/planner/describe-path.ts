@@ -6,7 +6,10 @@ import type { AccessPath } from './access-path';
 import type { QuerySource } from './query-source';
 
 /** The line of `EXPLAIN` for a table: by which index it is read, and which part of the index. */
-export function describePath(source: QuerySource, { index, columns, equal, min, max, isCovered }: AccessPath): PlanLine {
+export function describePath(
+  source: QuerySource,
+  { index, columns, equal, min, max, isCovered }: AccessPath,
+): PlanLine {
   const table = source.table!;
   const named = columns.map((id) => table.columns[id]!.name);
   const fixed = equal.map(({ values }, i) =>

@@ -32,10 +32,13 @@ export function keysOf(table: Table, path: AccessPath, row: Row, isLimited = fal
     const high = max && next !== undefined ? encodedBound(table, next, max, row) : undefined;
     if (low === null || high === null) return [];
     // NULL is before all values, and no comparison finds it.
-    const afterNull = (): Uint8Array => rangeOfPrefix(concatBytes(prefix, encodeKeyValue(null, table.columns[next!]!.type))).end!;
+    const afterNull = (): Uint8Array =>
+      rangeOfPrefix(concatBytes(prefix, encodeKeyValue(null, table.columns[next!]!.type))).end!;
     const start = low !== undefined ? concatBytes(prefix, low) : high !== undefined ? afterNull() : prefix;
     const end = high !== undefined ? rangeOfPrefix(concatBytes(prefix, high)).end : range.end;
-    return compareBytes(start, end!) < 0 ? [{ range: { start, end: end! }, ...(maxRows !== undefined && { maxRows }) }] : [];
+    return compareBytes(start, end!) < 0
+      ? [{ range: { start, end: end! }, ...(maxRows !== undefined && { maxRows }) }]
+      : [];
   });
 }
 
@@ -47,7 +50,11 @@ export function findsSingleRows({ index, columns, equal }: AccessPath): boolean 
 
 /** Whether the path reads at most one key. An index that does not have all columns leads to a second one. */
 export function readsOneKey(path: AccessPath): boolean {
-  return findsSingleRows(path) && path.equal.every(({ values }) => values.length === 1) && (path.index === undefined || path.isCovered);
+  return (
+    findsSingleRows(path) &&
+    path.equal.every(({ values }) => values.length === 1) &&
+    (path.index === undefined || path.isCovered)
+  );
 }
 
 /** Each value once, in the order of the index. */
@@ -55,7 +62,10 @@ function encodedValues(table: Table, id: number, { values, findsNull = false }: 
   const found = new Map<string, Uint8Array>();
   for (const value of values) {
     const evaluated = value.evaluate(row);
-    const encoded = evaluated === null && findsNull ? encodeKeyValue(null, table.columns[id]!.type) : encodedBound(table, id, value, row);
+    const encoded =
+      evaluated === null && findsNull
+        ? encodeKeyValue(null, table.columns[id]!.type)
+        : encodedBound(table, id, value, row);
     if (encoded !== null) found.set(toHex(encoded), encoded);
   }
   return [...found.values()].sort(compareBytes);
@@ -68,10 +78,15 @@ function encodedBound(table: Table, id: number, bound: Expression, row: Row): Ui
   return value === undefined ? null : encodeKeyValue(value, type);
 }
 
-/** The number of integers between the bounds of the last column of a unique key. There are not more rows; `undefined`: that is not known. */
+/**
+ * The number of integers between the bounds of the last column of a unique key. There are not more rows; `undefined`:
+ * that is not known.
+ */
 function rowsBetween(table: Table, { index, columns, equal, min, max }: AccessPath, row: Row): number | undefined {
   const isLast =
-    equal.length === columns.length - 1 && (index === undefined || index.isUnique) && equal.every(({ findsNull }) => findsNull !== true);
+    equal.length === columns.length - 1 &&
+    (index === undefined || index.isUnique) &&
+    equal.every(({ findsNull }) => findsNull !== true);
   if (!isLast || min === undefined || max === undefined) return undefined;
   const { type } = table.columns[columns.at(-1)!]!;
   const [low, high] = [min, max].map((bound) => valueForColumn(bound.evaluate(row), bound.type, type));

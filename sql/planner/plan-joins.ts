@@ -36,7 +36,11 @@ export interface PlannedSources {
 const LOOKUP_COST_MAX = ASSUMED_ROWS / 10;
 
 /** Plans the tables of a query, with all conditions on them. */
-export function planSources(tree: JoinTree | undefined, conditions: readonly Expression[], request: JoinRequest): PlannedSources {
+export function planSources(
+  tree: JoinTree | undefined,
+  conditions: readonly Expression[],
+  request: JoinRequest,
+): PlannedSources {
   if (tree === undefined) {
     const node = new OneRow(request.width);
     return { node: conditions.length > 0 ? new Filter(node, conditions) : node, isSorted: true };
@@ -51,7 +55,10 @@ class JoinPlanner {
 
   constructor(private readonly request: JoinRequest) {}
 
-  /** Inner joins can be done in any order: the cheapest table comes first, and each next one is the cheapest with what is known then. */
+  /**
+   * Inner joins can be done in any order: the cheapest table comes first, and each next one is the cheapest with what
+   * is known then.
+   */
   plan(tree: JoinTree, above: readonly Expression[]): PlanNode {
     const { members, conditions } = innerJoins(tree);
     let open = [...conditions, ...above];
@@ -77,7 +84,8 @@ class JoinPlanner {
     if (member.kind === 'join' || member.source.table === undefined) return ASSUMED_ROWS;
     const { cost } = this.pathOf(member.source, conditions, known);
     // A table that no condition connects with those before it comes late.
-    const isConnected = known === 0 || conditions.some(({ uses }) => (uses & known) !== 0 && (uses & member.source.bit) !== 0);
+    const isConnected =
+      known === 0 || conditions.some(({ uses }) => (uses & known) !== 0 && (uses & member.source.bit) !== 0);
     return isConnected ? cost : cost + ASSUMED_ROWS;
   }
 
@@ -142,7 +150,11 @@ class JoinPlanner {
   private joined(
     before: PlanNode,
     next: JoinTree,
-    { conditions, known, isOuter }: { readonly conditions: readonly Expression[]; readonly known: number; readonly isOuter: boolean },
+    {
+      conditions,
+      known,
+      isOuter,
+    }: { readonly conditions: readonly Expression[]; readonly known: number; readonly isOuter: boolean },
   ): PlanNode {
     if (next.kind === 'source' && next.source.table !== undefined) {
       const path = this.pathOf(next.source, conditions, known);
@@ -178,17 +190,24 @@ function withFilter(node: PlanNode, conditions: readonly Expression[]): PlanNode
 }
 
 /** The tables and outer joins that inner joins connect, and the conditions of these. */
-function innerJoins(tree: JoinTree): { readonly members: readonly JoinTree[]; readonly conditions: readonly Expression[] } {
+function innerJoins(tree: JoinTree): {
+  readonly members: readonly JoinTree[];
+  readonly conditions: readonly Expression[];
+} {
   if (tree.kind === 'source' || tree.isOuter) return { members: [tree], conditions: [] };
   const [left, right] = [innerJoins(tree.left), innerJoins(tree.right)];
-  return { members: [...left.members, ...right.members], conditions: [...left.conditions, ...right.conditions, ...tree.conditions] };
+  return {
+    members: [...left.members, ...right.members],
+    conditions: [...left.conditions, ...right.conditions, ...tree.conditions],
+  };
 }
 
 /** `a.x = b.y`, with the sides in the order of the join. */
 function equalPair({ test }: Expression, known: number, inner: number): readonly EqualPair[] {
   if (test?.kind !== 'compare' || test.operator !== '=') return [];
   const sides = [test.left, test.right];
-  const isOf = (mask: number, { uses, subqueries }: Expression): boolean => uses !== 0 && (uses & ~mask) === 0 && subqueries.length === 0;
+  const isOf = (mask: number, { uses, subqueries }: Expression): boolean =>
+    uses !== 0 && (uses & ~mask) === 0 && subqueries.length === 0;
   const before = sides.find((side) => isOf(known, side));
   const found = sides.find((side) => isOf(inner, side));
   if (before === undefined || found === undefined) return [];

@@ -60,15 +60,21 @@ class SelectPlanner {
     const inConditions = scope.takeUsedSlots();
     const outputs = node.output.flatMap((output) => this.output(output));
     const groupBy = node.groupBy.map((expression) => this.shown(this.groupKey(expression, outputs)));
-    const having = node.having && compile(node.having, { ...this.context, alias: aliasIn(outputs), place: 'having clause' });
+    const having =
+      node.having && compile(node.having, { ...this.context, alias: aliasIn(outputs), place: 'having clause' });
     const order = node.order.map((each) => this.orderKey(each, outputs));
     const limit = planner.limitOf(node.limit);
     const isGrouped = groupBy.length > 0 || this.aggregates.length > 0;
 
-    const columns = order.flatMap(({ expression: { slot }, isDescending }) => (slot === undefined ? [] : { slot, isDescending }));
+    const columns = order.flatMap(({ expression: { slot }, isDescending }) =>
+      slot === undefined ? [] : { slot, isDescending },
+    );
     const wanted = !isGrouped && order.length > 0 && columns.length === order.length ? columns : undefined;
     const maxRows = limit === undefined ? Infinity : limit.count + limit.offset;
-    const inResult = new Set([...scope.takeUsedSlots(), ...(node.locks ? lockedHandles(built, 0).map(({ from }) => from) : [])]);
+    const inResult = new Set([
+      ...scope.takeUsedSlots(),
+      ...(node.locks ? lockedHandles(built, 0).map(({ from }) => from) : []),
+    ]);
     const extreme = groupBy.length === 0 && !node.locks ? extremeOf(this.aggregates, inResult) : undefined;
     const sources = planSources(node.from && built.tree, [...where, ...(extreme?.conditions(session) ?? [])], {
       width,
@@ -90,12 +96,19 @@ class SelectPlanner {
     found = new Project(found, [...expressions, ...handles.map(({ from }) => handleAt(from))]);
     if (node.isDistinct) found = new Distinct(found, outputs.length);
     if (order.length > 0 && !sources.isSorted) {
-      const keys = order.map(({ expression, isDescending }, i) => ({ slot: outputs.length + i, type: expression.type, isDescending }));
+      const keys = order.map(({ expression, isDescending }, i) => ({
+        slot: outputs.length + i,
+        type: expression.type,
+        isDescending,
+      }));
       found = new Sort(found, keys, maxRows);
     }
     if (limit !== undefined) found = new Limit(found, limit.offset, limit.count);
     if (handles.length > 0) found = new LockRows(found, handles);
-    return { columns: outputs.map(({ name, type, table }) => ({ name, type, ...(table !== undefined && { table }) })), node: found };
+    return {
+      columns: outputs.map(({ name, type, table }) => ({ name, type, ...(table !== undefined && { table }) })),
+      node: found,
+    };
   }
 
   private shown(expression: Expression): Expression {
@@ -106,7 +119,10 @@ class SelectPlanner {
   private aggregate(node: AggregateNode): Expression {
     const inside = this.planner.context(this.built.scope);
     const operands = node.arguments.map((argument) => compile(argument, inside));
-    const order = node.order.map(({ expression, isDescending }) => ({ expression: compile(expression, inside), isDescending }));
+    const order = node.order.map(({ expression, isDescending }) => ({
+      expression: compile(expression, inside),
+      isDescending,
+    }));
     const aggregate = makeAggregate(node, operands, order);
     const slot = this.built.width + this.aggregates.length;
     this.aggregates.push(aggregate);
@@ -118,7 +134,9 @@ class SelectPlanner {
       const { expression: node, alias, text } = output;
       const expression = compile(node, this.context);
       const table =
-        node.kind === 'column' ? this.built.shown.find(({ column }) => column.slot === expression.slot)?.source.alias : undefined;
+        node.kind === 'column'
+          ? this.built.shown.find(({ column }) => column.slot === expression.slot)?.source.alias
+          : undefined;
       return [
         {
           name: alias ?? text,
@@ -137,7 +155,8 @@ class SelectPlanner {
         : this.built.sources
             .filter(({ alias }) => alias.toLowerCase() === output.table!.toLowerCase())
             .flatMap((source) => source.columns.map((column) => ({ source, column })));
-    if (output.table !== undefined && columns.length === 0) throw new SqlError(1051, '42S02', `Unknown table '${output.table}'`);
+    if (output.table !== undefined && columns.length === 0)
+      throw new SqlError(1051, '42S02', `Unknown table '${output.table}'`);
     if (columns.length === 0) throw new SqlError(1096, 'HY000', 'No tables used');
     return columns.map(({ source, column: { name, type } }) => {
       const expression = this.built.scope.column({ name, table: source.alias });
@@ -160,7 +179,8 @@ class SelectPlanner {
     outputs: readonly Output[],
   ): { expression: Expression; isDescending: boolean } {
     const position = positionIn(node, outputs, 'order clause');
-    const expression = position?.expression ?? compile(node, { ...this.context, alias: aliasIn(outputs), place: 'order clause' });
+    const expression =
+      position?.expression ?? compile(node, { ...this.context, alias: aliasIn(outputs), place: 'order clause' });
     return { expression, isDescending };
   }
 }
@@ -181,7 +201,9 @@ function lockedHandles(
   { sources }: BuiltSources,
   behind: number,
 ): readonly { table: NonNullable<BuiltSources['sources'][0]['table']>; from: number; slot: number }[] {
-  const tables = sources.flatMap(({ table, offset }) => (table === undefined ? [] : [{ table, from: offset + table.columns.length }]));
+  const tables = sources.flatMap(({ table, offset }) =>
+    table === undefined ? [] : [{ table, from: offset + table.columns.length }],
+  );
   return tables.map(({ table, from }, i) => ({ table, from, slot: behind === 0 ? from : behind + i }));
 }
 

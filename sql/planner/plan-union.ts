@@ -12,7 +12,10 @@ export function planUnion(planner: Planner, { left, right, isAll, order, limit }
   const [first, second] = queries;
   if (first.columns.length !== second.columns.length)
     throw new SqlError(1222, '21000', 'The used SELECT statements have a different number of columns');
-  const columns = first.columns.map(({ name, type }, i) => ({ name, type: commonType([type, second.columns[i]!.type]) }));
+  const columns = first.columns.map(({ name, type }, i) => ({
+    name,
+    type: commonType([type, second.columns[i]!.type]),
+  }));
   const types = queries.map((query) => query.columns.map(({ type }) => type));
   let node: PlanNode = new Union(
     queries.map((query) => query.node),
@@ -43,6 +46,7 @@ function columnOf(
         ? columns.findIndex(({ name }) => name.toLowerCase() === expression.name.toLowerCase())
         : -1;
   const column = columns[slot];
-  if (column === undefined) throw new SqlError(1054, '42S22', 'Unknown column in the ORDER BY of a UNION: name one of its columns');
+  if (column === undefined)
+    throw new SqlError(1054, '42S22', 'Unknown column in the ORDER BY of a UNION: name one of its columns');
   return { slot, type: column.type };
 }

@@ -6,7 +6,8 @@ let session: TestSession;
 beforeAll(async () => {
   session = await testSession(
     'CREATE TABLE t (id INT PRIMARY KEY, a INT, b VARCHAR(10), c INT, KEY by_ab (a, b), UNIQUE KEY by_c (c))',
-    `INSERT INTO t VALUES ${Array.from({ length: 40 }, (_, id) => `(${id}, ${id % 5}, 'b${id % 7}', ${id < 35 ? id * 2 : 'NULL'})`).join()}`,
+    'INSERT INTO t VALUES ' +
+      `${Array.from({ length: 40 }, (_, id) => `(${id}, ${id % 5}, 'b${id % 7}', ` + `${id < 35 ? id * 2 : 'NULL'})`).join()}`,
   );
 });
 
@@ -19,7 +20,10 @@ test.each([
   ['SELECT a, id FROM t WHERE a < 2', 'range t index by_ab only: a <= 2'],
   ['SELECT * FROM t ORDER BY c LIMIT 3', 'index scan t index by_c'],
   ['SELECT * FROM t ORDER BY id DESC LIMIT 3', 'full scan t primary key, descending'],
-  ['SELECT a, id FROM t WHERE a = 3 ORDER BY a, b DESC, id DESC LIMIT 2', 'range t index by_ab only: a = 3, descending'],
+  [
+    'SELECT a, id FROM t WHERE a = 3 ORDER BY a, b DESC, id DESC LIMIT 2',
+    'range t index by_ab only: a = 3, descending',
+  ],
   ['SELECT * FROM t WHERE id IN (3, 9) ORDER BY id DESC', 'get t primary key: id in 2 values, descending'],
   ['SELECT MAX(c) FROM t', 'index scan t index by_c only, descending'],
   ['SELECT MIN(c) FROM t WHERE c > 7', 'range t index by_c only: c >= 7'],

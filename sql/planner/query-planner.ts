@@ -50,7 +50,8 @@ export class QueryPlanner implements Planner {
   private subquery(query: QueryNode, around: Scope): PlannedSubquery {
     this.hasSubqueries = true;
     const { query: planned, scope } = this.planIn(query, around);
-    const rows = (maxRows: number): ReturnType<PlannedSubquery['rows']> => collectRows(planned.node, this.environment.execution(), maxRows);
+    const rows = (maxRows: number): ReturnType<PlannedSubquery['rows']> =>
+      collectRows(planned.node, this.environment.execution(), maxRows);
     return { columns: planned.columns, scope, rows };
   }
 

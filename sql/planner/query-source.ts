@@ -37,5 +37,9 @@ export function maskOf(tree: JoinTree): number {
 }
 
 export function columnsOfTable(table: Table, offset: number): readonly ScopeColumn[] {
-  return table.order.map((id) => ({ name: table.columns[id]!.name, type: valueTypeOf(table.columns[id]!.type), slot: offset + id }));
+  return table.order.map((id) => ({
+    name: table.columns[id]!.name,
+    type: valueTypeOf(table.columns[id]!.type),
+    slot: offset + id,
+  }));
 }

@@ -7,7 +7,16 @@ import type { Session, StatementResult } from '#sql/session/session';
 import { PACKET_BYTES_MAX } from '#sql/session/variables';
 
 import { CAPABILITY, STATUS } from './capabilities';
-import { PASSWORD_PLUGIN, type Login, greeting, isRightProof, isTlsRequest, newSalt, readLogin, switchRequest } from './handshake';
+import {
+  PASSWORD_PLUGIN,
+  type Login,
+  greeting,
+  isRightProof,
+  isTlsRequest,
+  newSalt,
+  readLogin,
+  switchRequest,
+} from './handshake';
 import { PacketTooLarge, Packets } from './packets';
 import { type ParameterType, readParameters } from './parameters';
 import { Payload } from './payload';
@@ -110,7 +119,11 @@ export class Connection {
     }
     if (password !== undefined && !isRightProof(proof, salt, password))
       return this.refuse(
-        new SqlError(1045, '28000', `Access denied for user '${login.user}' (using password: ${proof.length > 0 ? 'YES' : 'NO'})`),
+        new SqlError(
+          1045,
+          '28000',
+          `Access denied for user '${login.user}' (using password: ${proof.length > 0 ? 'YES' : 'NO'})`,
+        ),
       );
     this.capabilities = login.capabilities;
     try {
@@ -135,7 +148,9 @@ export class Connection {
       await this.command(session, payload);
     } catch (error) {
       await this.sendError(
-        error instanceof RangeError ? new SqlError(1835, 'HY000', 'Malformed communication packet') : errorForClient(error),
+        error instanceof RangeError
+          ? new SqlError(1835, 'HY000', 'Malformed communication packet')
+          : errorForClient(error),
       );
     }
   }
@@ -144,7 +159,11 @@ export class Connection {
     const done: StatementResult = { kind: 'done', affectedRows: 0 };
     switch (payload[0]) {
       case COMMAND.query:
-        return this.sendResult(session, await session.execute(this.options.parse(payload.toString('utf8', 1))), textRow);
+        return this.sendResult(
+          session,
+          await session.execute(this.options.parse(payload.toString('utf8', 1))),
+          textRow,
+        );
       case COMMAND.prepare:
         return this.prepare(session, payload.toString('utf8', 1));
       case COMMAND.execute: {
@@ -191,7 +210,8 @@ export class Connection {
   private statement(payload: Buffer): PreparedStatement {
     const id = payload.readUInt32LE(1);
     const found = this.prepared.get(id);
-    if (found === undefined) throw new SqlError(1243, 'HY000', `Unknown prepared statement handler (${id}) given to EXECUTE`);
+    if (found === undefined)
+      throw new SqlError(1243, 'HY000', `Unknown prepared statement handler (${id}) given to EXECUTE`);
     return found;
   }
 
@@ -220,7 +240,8 @@ export class Connection {
     await this.packets.send(new Payload().length(columns.length).toBuffer());
     for (const column of columns) await this.packets.send(columnDefinition(column, session.database));
     await this.sendMarker(session);
-    for (; !batch.done; batch = await rows.next()) for (const row of batch.value) await this.packets.send(encode(columns, row));
+    for (; !batch.done; batch = await rows.next())
+      for (const row of batch.value) await this.packets.send(encode(columns, row));
     await this.sendEnd(session);
   }
 

@@ -38,7 +38,10 @@ export function readParameters(
   const nulls = reader.take((count + 7) >> 3);
   const hasTypes = reader.integer(1) === 1;
   const types = hasTypes
-    ? Array.from({ length: count }, () => ({ type: reader.integer(1), isUnsigned: reader.integer(1) === UNSIGNED_FLAG }))
+    ? Array.from({ length: count }, () => ({
+        type: reader.integer(1),
+        isUnsigned: reader.integer(1) === UNSIGNED_FLAG,
+      }))
     : known;
   const values = Array.from({ length: count }, (_, i) => {
     const piece = long.get(i);
@@ -50,7 +53,8 @@ export function readParameters(
 }
 
 function parameter(reader: PayloadReader, sent: ParameterType | undefined): Expression {
-  if (sent === undefined) throw new SqlError(1210, 'HY000', 'Incorrect arguments to EXECUTE: the types of the parameters are missing');
+  if (sent === undefined)
+    throw new SqlError(1210, 'HY000', 'Incorrect arguments to EXECUTE: the types of the parameters are missing');
   const integer = (bytes: 1 | 2 | 4 | 8): Expression => {
     const found = BigInt(`0x${Buffer.from(reader.take(bytes)).reverse().toString('hex')}`);
     return sent.isUnsigned ? constant(found, UNSIGNED) : constant(BigInt.asIntN(bytes * 8, found), INTEGER);
@@ -102,7 +106,15 @@ function textParameter(bytes: Buffer): Expression {
 function dateParameter(reader: PayloadReader): Expression {
   const bytes = Buffer.concat([reader.take(reader.length()), Buffer.alloc(11)]);
   const [month, day, hour, minute, second] = bytes.subarray(2) as unknown as [number, number, number, number, number];
-  const date: DateTime = { year: bytes.readUInt16LE(0), month, day, hour, minute, second, microsecond: bytes.readUInt32LE(7) };
+  const date: DateTime = {
+    year: bytes.readUInt16LE(0),
+    month,
+    day,
+    hour,
+    minute,
+    second,
+    microsecond: bytes.readUInt32LE(7),
+  };
   const scale = date.microsecond > 0 ? 6 : 0;
   return constant(formatDateTime(date, scale), { kind: 'datetime', scale });
 }

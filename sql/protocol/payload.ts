@@ -28,7 +28,8 @@ export class Payload {
 
   /** Text or bytes, after their length. */
   text(value: string | Uint8Array): this {
-    const piece = typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+    const piece =
+      typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
     return this.length(piece.length).add(piece);
   }
 

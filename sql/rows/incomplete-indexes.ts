@@ -1,6 +1,6 @@
 /**
- * The entries of indexes that are being added or dropped. Their state decides what a node writes (lab6b). No statement reads them, and older rows may have no
- * entry yet.
+ * The entries of indexes that are being added or dropped. Their state decides what a node writes (lab6b). No statement
+ * reads them, and older rows may have no entry yet.
  */
 import { equalBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -25,14 +25,23 @@ export async function conflictIn(
 }
 
 /** Changes the entries after `conflictIn` has found nothing. */
-export async function writeEntries(transaction: SqlTransaction, table: Table, index: Index, change: RowChange): Promise<void> {
+export async function writeEntries(
+  transaction: SqlTransaction,
+  table: Table,
+  index: Index,
+  change: RowChange,
+): Promise<void> {
   const { deleted, added } = entryChange(table, index, change);
   if (deleted !== undefined && (await owns(transaction, index, deleted))) transaction.delete(deleted.key);
   if (added !== undefined) transaction.put(added.key, added.value);
 }
 
 /** While a unique index is incomplete, its entry can belong to another row with the same values. */
-async function owns(transaction: SqlTransaction, { isUnique }: Index, { key, value: handle }: KeyValue): Promise<boolean> {
+async function owns(
+  transaction: SqlTransaction,
+  { isUnique }: Index,
+  { key, value: handle }: KeyValue,
+): Promise<boolean> {
   const owner = isUnique ? await transaction.get(key) : undefined;
   return owner === undefined || equalBytes(owner, handle);
 }

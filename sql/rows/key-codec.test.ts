@@ -10,7 +10,10 @@ import { decodeKeyValue, encodeKeyValue } from '#labs/lab6a/key-codec';
 
 const bigIntegers = (min: bigint, max: bigint): fc.Arbitrary<bigint> =>
   fc.oneof(fc.bigInt({ min, max }), fc.constantFrom(min, max, 0n, 1n));
-const text = fc.string({ unit: fc.constantFrom('', '\ufeff', 'a', 'b', ' ', '\0', 'é', '\uffff', '😀'), maxLength: 12 });
+const text = fc.string({
+  unit: fc.constantFrom('', '\ufeff', 'a', 'b', ' ', '\0', 'é', '\uffff', '😀'),
+  maxLength: 12,
+});
 
 /** A type, and values that a column of the type can have. */
 const TYPES: readonly (readonly [type: ColumnType, values: fc.Arbitrary<Value>])[] = [
@@ -31,22 +34,28 @@ const TYPES: readonly (readonly [type: ColumnType, values: fc.Arbitrary<Value>])
   [{ name: 'date' }, fc.constantFrom('0001-01-01', '1999-12-31', '2024-02-29', '9999-12-31')],
 ];
 
-test.each(TYPES)('keys of %j sort as SQL sorts the values, whatever follows them, and the value comes back', (type, values) => {
-  const order = orderOf(valueTypeOf(type));
-  const nullable = fc.option(values, { freq: 5, nil: null });
-  fc.assert(
-    fc.property(
-      nullable,
-      nullable,
-      fc.uint8Array({ maxLength: 3 }),
-      fc.uint8Array({ maxLength: 3 }),
-      (left, right, afterLeft, afterRight) => {
-        const [first, second] = [concatBytes(encodeKeyValue(left, type), afterLeft), concatBytes(encodeKeyValue(right, type), afterRight)];
-        const expected = Math.sign(order(left, right));
-        if (expected !== 0) expect(Math.sign(compareBytes(first, second))).toBe(expected);
-        expect(decodeKeyValue(first, type)).toEqual({ value: left, rest: afterLeft });
-      },
-    ),
-    { seed: 3, numRuns: 500 },
-  );
-});
+test.each(TYPES)(
+  'keys of %j sort as SQL sorts the values, whatever follows them, and the value comes back',
+  (type, values) => {
+    const order = orderOf(valueTypeOf(type));
+    const nullable = fc.option(values, { freq: 5, nil: null });
+    fc.assert(
+      fc.property(
+        nullable,
+        nullable,
+        fc.uint8Array({ maxLength: 3 }),
+        fc.uint8Array({ maxLength: 3 }),
+        (left, right, afterLeft, afterRight) => {
+          const [first, second] = [
+            concatBytes(encodeKeyValue(left, type), afterLeft),
+            concatBytes(encodeKeyValue(right, type), afterRight),
+          ];
+          const expected = Math.sign(order(left, right));
+          if (expected !== 0) expect(Math.sign(compareBytes(first, second))).toBe(expected);
+          expect(decodeKeyValue(first, type)).toEqual({ value: left, rest: afterLeft });
+        },
+      ),
+      { seed: 3, numRuns: 500 },
+    );
+  },
+);

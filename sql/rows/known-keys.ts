@@ -6,7 +6,10 @@ type Reads = SqlTransaction & {
   batchGet(keys: readonly Uint8Array[]): Promise<readonly (Uint8Array | undefined)[]>;
 };
 
-/** A transaction that remembers what it has at some keys. So many keys are read at once, before the functions that need them ask for one after the other. */
+/**
+ * A transaction that remembers what it has at some keys. So many keys are read at once, before the functions that need
+ * them ask for one after the other.
+ */
 export class KnownKeys implements SqlTransaction {
   /** By the key in hexadecimal digits; `undefined`: the key does not exist. */
   private readonly values = new Map<string, Uint8Array | undefined>();
@@ -29,7 +32,8 @@ export class KnownKeys implements SqlTransaction {
     const id = toHex(key);
     if (this.values.has(id)) return this.values.get(id);
     const value = await this.transaction.get(key);
-    // lab6a may start several reads, and return at the first conflict. So the statement can write the key before this read is answered.
+    // lab6a may start several reads, and return at the first conflict. So the statement can write the key before this
+    // read is answered.
     if (!this.values.has(id)) this.values.set(id, value);
     return value;
   }

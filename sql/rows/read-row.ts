@@ -6,7 +6,10 @@ import type { StoredRow } from '#kit/sql/row-change';
 import { handleOf } from '#kit/sql/keys';
 import { decodeRow } from '#labs/lab6a/row-codec';
 
-/** The row of an entry of the store. Columns that did not exist when it was written have the value that `ALTER TABLE` gave them. */
+/**
+ * The row of an entry of the store. Columns that did not exist when it was written have the value that `ALTER TABLE`
+ * gave them.
+ */
 export function readStoredRow(table: Table, { key, value }: KeyValue): StoredRow {
   return { handle: handleOf(key).slice(), row: readRow(table, value) };
 }

@@ -36,8 +36,8 @@ export class RowWriter {
   }
 
   /**
-   * The same for new rows whose handles follow each other. Mostly there are no rows between the first and the last one, and one request tells that for all
-   * of them.
+   * The same for new rows whose handles follow each other. Mostly there are no rows between the first and the last one,
+   * and one request tells that for all of them.
    */
   async prepareSequence(rows: readonly StoredRow[]): Promise<void> {
     const keys = rows.map(({ handle }) => rowKey(this.table, handle)).sort(compareBytes);
@@ -49,7 +49,8 @@ export class RowWriter {
 
   private keysToRead(change: RowChange): Uint8Array[] {
     const { old, next } = change;
-    const keys = next !== undefined && !(old && equalBytes(old.handle, next.handle)) ? [rowKey(this.table, next.handle)] : [];
+    const keys =
+      next !== undefined && !(old && equalBytes(old.handle, next.handle)) ? [rowKey(this.table, next.handle)] : [];
     for (const index of this.complete.indexes) {
       if (next === undefined || !isUniqueEntry(index, next.row)) continue;
       const { key } = entryOf(this.table, index, next);
@@ -65,10 +66,14 @@ export class RowWriter {
     });
   }
 
-  /** @returns the first row that is in the way of the change. Then nothing is written. `undefined`: the change is written */
+  /**
+   * @returns the first row that is in the way of the change. Then nothing is written. `undefined`: the change is
+   *   written
+   */
   async tryToWrite(change: RowChange): Promise<RowConflict | undefined> {
     const conflict = (await this.conflictInIncomplete(change)) ?? (await this.writeComplete(change));
-    if (conflict === undefined) for (const index of this.incomplete) await writeEntries(this.known, this.table, index, change);
+    if (conflict === undefined)
+      for (const index of this.incomplete) await writeEntries(this.known, this.table, index, change);
     return conflict;
   }
 
@@ -94,8 +99,8 @@ export class RowWriter {
   }
 
   /**
-   * Writes the entries that rows lack in incomplete indexes. If another transaction moves or deletes such an entry meanwhile, it deletes the same key, also
-   * if it finds no entry. So only one of the two commits.
+   * Writes the entries that rows lack in incomplete indexes. If another transaction moves or deletes such an entry
+   * meanwhile, it deletes the same key, also if it finds no entry. So only one of the two commits.
    * @throws SqlError 1062
    */
   async addEntries(rows: readonly StoredRow[]): Promise<void> {

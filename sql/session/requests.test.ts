@@ -1,4 +1,7 @@
-/** Goal: a statement sends no request to the cluster that it does not need. Method: data in memory, with a count of all requests. */
+/**
+ * Goal: a statement sends no request to the cluster that it does not need. Method: data in memory, with a count of all
+ * requests.
+ */
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
@@ -27,7 +30,9 @@ beforeAll(async () => {
     sent.push('timestamp');
     return options.timestamp();
   };
-  session = new TestSession(new SqlNode({ client: new TransactionClient({ ...options, timestamp }), runtime, now: Date.now, log: fail }));
+  session = new TestSession(
+    new SqlNode({ client: new TransactionClient({ ...options, timestamp }), runtime, now: Date.now, log: fail }),
+  );
   await session.run('CREATE TABLE t (id INT PRIMARY KEY, u INT, v INT, UNIQUE (u))');
   await session.run('INSERT INTO t VALUES (1, 10, 100), (2, 20, 200)');
 });

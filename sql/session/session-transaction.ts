@@ -70,7 +70,10 @@ export class SessionTransaction {
     if (outcome.kind === 'unknown') throw outcomeUnknown();
   }
 
-  /** Undoes the writes since a savepoint. Without one, ends the transaction without an effect. @throws SqlError if the savepoint does not exist */
+  /**
+   * Undoes the writes since a savepoint. Without one, ends the transaction without an effect.
+   * @throws SqlError if the savepoint does not exist
+   */
   rollback(savepoint?: string): void {
     if (savepoint !== undefined) {
       const position = this.savepointNamed(savepoint);

@@ -62,7 +62,11 @@ export class Session implements SessionFacts {
 
   constructor(
     private readonly shared: SharedState,
-    { user, connectionId, database }: { readonly user: string; readonly connectionId: number; readonly database?: string | undefined },
+    {
+      user,
+      connectionId,
+      database,
+    }: { readonly user: string; readonly connectionId: number; readonly database?: string | undefined },
   ) {
     this.user = user;
     this.connectionId = connectionId;
@@ -164,12 +168,18 @@ export class Session implements SessionFacts {
   }
 
   private useDatabase(name: string): void {
-    const found = [...this.shared.node.current.databases, INFORMATION_SCHEMA].find((database) => isSameName(database, name));
+    const found = [...this.shared.node.current.databases, INFORMATION_SCHEMA].find((database) =>
+      isSameName(database, name),
+    );
     if (found === undefined) throw new SqlError(1049, '42000', `Unknown database '${name}'`);
     this.database = found;
   }
 
-  private planner(schema: TransactionUse['schema'], parameters: readonly Expression[], execution?: () => Execution): QueryPlanner {
+  private planner(
+    schema: TransactionUse['schema'],
+    parameters: readonly Expression[],
+    execution?: () => Execution,
+  ): QueryPlanner {
     const virtualTable = (database: string, name: string): PlannedQuery | undefined => {
       if (!isSameName(database, INFORMATION_SCHEMA)) return undefined;
       const table = informationTable(schema, name);
@@ -185,7 +195,10 @@ export class Session implements SessionFacts {
     return { node, ids, use, execution, planner: this.planner(use.schema, parameters, () => execution) };
   }
 
-  private async query(parameters: readonly Expression[], plan: (planner: Planner) => PlannedQuery): Promise<StatementResult> {
+  private async query(
+    parameters: readonly Expression[],
+    plan: (planner: Planner) => PlannedQuery,
+  ): Promise<StatementResult> {
     const open = await this.transaction.forStatement(this.isAutocommit);
     if (open === undefined) return this.queryAlone(parameters, plan);
     const { planner, execution } = this.contextFor(open, parameters);
@@ -193,8 +206,14 @@ export class Session implements SessionFacts {
     return { kind: 'rows', columns, rows: streamed(node.rows(execution)) };
   }
 
-  /** A query outside of a transaction. If it reads at most one key, it needs no snapshot, and so no timestamp from the scheduler. */
-  private queryAlone(parameters: readonly Expression[], plan: (planner: Planner) => PlannedQuery): Promise<StatementResult> {
+  /**
+   * A query outside of a transaction. If it reads at most one key, it needs no snapshot, and so no timestamp from the
+   * scheduler.
+   */
+  private queryAlone(
+    parameters: readonly Expression[],
+    plan: (planner: Planner) => PlannedQuery,
+  ): Promise<StatementResult> {
     const { node: schemaNode } = this.shared;
     return schemaNode.withSchema(async (schema) => {
       // Subqueries need it only when the plan runs.
@@ -246,7 +265,10 @@ export class Session implements SessionFacts {
 }
 
 /** @param end is called after the last row, or when no more rows are needed */
-async function* streamed(rows: AsyncGenerator<readonly Row[]>, end = (): void => undefined): AsyncGenerator<readonly Row[]> {
+async function* streamed(
+  rows: AsyncGenerator<readonly Row[]>,
+  end = (): void => undefined,
+): AsyncGenerator<readonly Row[]> {
   try {
     yield* rows;
   } catch (error) {
@@ -261,7 +283,11 @@ async function* inOneBatch(rows: readonly Row[]): AsyncGenerator<readonly Row[]>
 }
 
 function runWrite(context: StatementContext, node: WriteNode): Promise<WriteResult> {
-  return node.kind === 'insert' ? insert(context, node) : node.kind === 'update' ? update(context, node) : deleteRows(context, node);
+  return node.kind === 'insert'
+    ? insert(context, node)
+    : node.kind === 'update'
+      ? update(context, node)
+      : deleteRows(context, node);
 }
 
 function explainStatement(context: Pick<StatementContext, 'planner'>, node: QueryNode | WriteNode): PlannedQuery {

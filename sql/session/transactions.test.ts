@@ -1,7 +1,10 @@
 /** Goal: what transactions of SQL promise. Method: sessions on data in memory. */
 import { TestSession, memoryNode, testSession } from '#sql/testing/memory-sql';
 
-const ACCOUNTS = ['CREATE TABLE a (id INT PRIMARY KEY, v INT, u INT, UNIQUE (u))', 'INSERT INTO a VALUES (1, 10, 1), (2, 20, 2)'];
+const ACCOUNTS = [
+  'CREATE TABLE a (id INT PRIMARY KEY, v INT, u INT, UNIQUE (u))',
+  'INSERT INTO a VALUES (1, 10, 1), (2, 20, 2)',
+];
 
 async function twoSessions(): Promise<[TestSession, TestSession]> {
   const node = await memoryNode();
@@ -12,7 +15,10 @@ async function twoSessions(): Promise<[TestSession, TestSession]> {
 
 test('a failed statement undoes only itself', async () => {
   const session = await testSession(...ACCOUNTS, 'BEGIN', 'INSERT INTO a VALUES (3, 30, 3)');
-  await expect(session.run('INSERT INTO a VALUES (4, 40, 4), (1, 0, 5)')).rejects.toMatchObject({ code: 1062, sqlState: '23000' });
+  await expect(session.run('INSERT INTO a VALUES (4, 40, 4), (1, 0, 5)')).rejects.toMatchObject({
+    code: 1062,
+    sqlState: '23000',
+  });
   await session.run('COMMIT');
   expect(await session.run('SELECT id FROM a')).toBe('1, 2, 3');
   // The unique index has no entry of the row that was undone.

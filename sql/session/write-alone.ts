@@ -14,8 +14,14 @@ export interface WriteEnvironment {
   readonly now: () => number;
 }
 
-/** Runs a statement outside of a transaction, which is one itself. After a conflict it is repeated: the client need not know. */
-export async function writeAlone<Result>({ node, now }: WriteEnvironment, work: (use: TransactionUse) => Promise<Result>): Promise<Result> {
+/**
+ * Runs a statement outside of a transaction, which is one itself. After a conflict it is repeated: the client need not
+ * know.
+ */
+export async function writeAlone<Result>(
+  { node, now }: WriteEnvironment,
+  work: (use: TransactionUse) => Promise<Result>,
+): Promise<Result> {
   const deadline = now() + REPEAT_MS;
   const backoff = new Backoff(node.runtime);
   for (;;) {

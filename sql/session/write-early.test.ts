@@ -1,4 +1,7 @@
-/** Goal: a statement that does not wait for its timestamp has the same effect and answer. Method: two servers on data in memory, one of which has an old timestamp. */
+/**
+ * Goal: a statement that does not wait for its timestamp has the same effect and answer. Method: two servers on data in
+ * memory, one of which has an old timestamp.
+ */
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession, memoryParts } from '#sql/testing/memory-sql';
@@ -11,10 +14,15 @@ beforeAll(async () => {
   // An early timestamp expires after 200 ms, which a busy machine can need between two statements.
   jest.spyOn(options.runtime, 'now').mockReturnValue(options.runtime.now());
   const send = options.requests.send.bind(options.requests);
-  jest.spyOn(options.requests, 'send').mockImplementation((method, ...others) => (sent.push(method), send(method, ...others)));
+  jest
+    .spyOn(options.requests, 'send')
+    .mockImplementation((method, ...others) => (sent.push(method), send(method, ...others)));
   const session = (usesEarlyTimestamps: boolean): TestSession =>
     new TestSession(
-      new SqlNode({ ...parts, client: new TransactionClient({ ...options, usesEarlyTimestamps, usesOnePhaseCommit: true }) }),
+      new SqlNode({
+        ...parts,
+        client: new TransactionClient({ ...options, usesEarlyTimestamps, usesOnePhaseCommit: true }),
+      }),
     );
   [own, other] = [session(true), session(false)];
   await own.run('CREATE TABLE t (id INT PRIMARY KEY, u INT, v INT, UNIQUE (u), KEY (v))');
@@ -38,7 +46,12 @@ test.each([
   ['a row that was added', 'INSERT INTO t VALUES (3, 30, 300)', 'UPDATE t SET v = 1 WHERE id = 3', '1'],
   ['a row that was changed', 'UPDATE t SET v = 7 WHERE id = 3', 'UPDATE t SET v = v + 1 WHERE id = 3', '1'],
   ['a row that was changed back', 'UPDATE t SET v = 9 WHERE id = 3', 'UPDATE t SET v = 8 WHERE id = 3', '1'],
-  ['a value of a unique index that is free again', 'UPDATE t SET u = 31 WHERE id = 3', 'INSERT INTO t VALUES (4, 30, 0)', '1'],
+  [
+    'a value of a unique index that is free again',
+    'UPDATE t SET u = 31 WHERE id = 3',
+    'INSERT INTO t VALUES (4, 30, 0)',
+    '1',
+  ],
   ['a row that was deleted', 'DELETE FROM t WHERE id = 4', 'INSERT INTO t VALUES (4, 30, 0)', '1'],
   ['a row that is gone', 'DELETE FROM t WHERE id = 4', 'UPDATE t SET v = 1 WHERE id = 4', '0'],
   ['a range', 'INSERT INTO t VALUES (5, 50, 0)', 'DELETE FROM t WHERE id >= 4', '1'],

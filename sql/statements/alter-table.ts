@@ -6,7 +6,10 @@ import { formatDateTime, fromMilliseconds } from '#sql/values/dates';
 
 import { defaultOfNode, defineColumn, isWider } from './define-table';
 
-/** A change of the definition alone: no row and no index entry has to change. @returns `undefined` if the change needs more than that */
+/**
+ * A change of the definition alone: no row and no index entry has to change.
+ * @returns `undefined` if the change needs more than that
+ */
 export function changeDefinition(table: Table, change: TableChange): Table | undefined {
   switch (change.kind) {
     case 'renameColumn':
@@ -20,10 +23,15 @@ export function changeDefinition(table: Table, change: TableChange): Table | und
         ...defaultOfNode({ ...column, ...(change.value && { default: change.value }) }),
       }));
     case 'renameIndex': {
-      if (findIndex(table, change.to) !== undefined) throw new SqlError(1061, '42000', `Duplicate key name '${change.to}'`);
+      if (findIndex(table, change.to) !== undefined)
+        throw new SqlError(1061, '42000', `Duplicate key name '${change.to}'`);
       const index = findIndex(table, change.from);
-      if (index === undefined) throw new SqlError(1176, '42000', `Key '${change.from}' doesn't exist in table '${table.name}'`);
-      return { ...table, indexes: table.indexes.map((other) => (other === index ? { ...index, name: change.to } : other)) };
+      if (index === undefined)
+        throw new SqlError(1176, '42000', `Key '${change.from}' doesn't exist in table '${table.name}'`);
+      return {
+        ...table,
+        indexes: table.indexes.map((other) => (other === index ? { ...index, name: change.to } : other)),
+      };
     }
     default:
       return undefined;
@@ -43,9 +51,11 @@ function withColumn(table: Table, name: string, edit: (column: Column) => Column
 function modifiedColumn(table: Table, from: string, node: ColumnNode): Table {
   return withColumn(table, from, (old) => {
     const column = defineColumn(node);
-    if (!isWider(old.type, column.type)) throw unsupported(`a change of column ${old.name} to a type that does not have all of its values`);
+    if (!isWider(old.type, column.type))
+      throw unsupported(`a change of column ${old.name} to a type that does not have all of its values`);
     if (old.isNullable && !column.isNullable) throw unsupported(`a change of column ${old.name} to NOT NULL`);
-    if (node.name.toLowerCase() !== from.toLowerCase() && findColumn(table, node.name) !== undefined) throw duplicateColumn(node.name);
+    if (node.name.toLowerCase() !== from.toLowerCase() && findColumn(table, node.name) !== undefined)
+      throw duplicateColumn(node.name);
     return { ...column, ...(old.original !== undefined && { original: old.original }) };
   });
 }
@@ -67,7 +77,8 @@ export function withoutColumn(table: Table, name: string): Table {
   const index = table.indexes.find(({ columns }) => columns.includes(id));
   if (index !== undefined) throw unsupported(`DROP of a column that index ${index.name} uses: drop the index first`);
   if (table.primaryKey.includes(id)) throw unsupported('DROP of a column of the primary key');
-  if (table.order.length === 1) throw new SqlError(1090, '42000', "You can't delete all columns with ALTER TABLE; use DROP TABLE instead");
+  if (table.order.length === 1)
+    throw new SqlError(1090, '42000', "You can't delete all columns with ALTER TABLE; use DROP TABLE instead");
   const columns = table.columns.map((column, i) => (i === id ? { ...column, state: 'hidden' as const } : column));
   return { ...table, columns, order: table.order.filter((other) => other !== id) };
 }

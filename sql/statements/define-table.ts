@@ -32,7 +32,9 @@ export function defineTable(node: CreateTableNode, place: Pick<Table, 'id' | 'da
     nextIndexId: 1,
     ...(node.comment !== undefined && { comment: node.comment }),
   };
-  const table = node.indexes.filter(({ kind }) => kind !== 'primary').reduce((before, index) => withIndex(before, index, 'public'), empty);
+  const table = node.indexes
+    .filter(({ kind }) => kind !== 'primary')
+    .reduce((before, index) => withIndex(before, index, 'public'), empty);
   checkAutoIncrement(table);
   return table;
 }
@@ -49,7 +51,11 @@ function checkAutoIncrement({ columns, primaryKey, indexes }: Table): void {
   const automatic = columns.flatMap(({ isAutoIncrement }, id) => (isAutoIncrement ? [id] : []));
   const isKey = automatic.every((id) => primaryKey[0] === id || indexes.some((index) => index.columns[0] === id));
   if (automatic.length > 1 || !isKey)
-    throw new SqlError(1075, '42000', 'Incorrect table definition; there can be only one auto column and it must be defined as a key');
+    throw new SqlError(
+      1075,
+      '42000',
+      'Incorrect table definition; there can be only one auto column and it must be defined as a key',
+    );
 }
 
 export function defineColumn(node: ColumnNode): Column {
@@ -103,13 +109,18 @@ function columnIds({ columns }: Pick<Table, 'columns'>, names: readonly string[]
   if (missing >= 0) throw new SqlError(1072, '42000', `Key column '${names[missing]}' doesn't exist in table`);
   let bytes = 0;
   for (const id of ids) bytes += keyBytes(columns[id]!);
-  if (bytes > INDEX_BYTES_MAX) throw new SqlError(1071, '42000', `Specified key was too long; max key length is ${INDEX_BYTES_MAX} bytes`);
+  if (bytes > INDEX_BYTES_MAX)
+    throw new SqlError(1071, '42000', `Specified key was too long; max key length is ${INDEX_BYTES_MAX} bytes`);
   return ids;
 }
 
 function keyBytes({ name, type }: Column): number {
   if (BYTES_MAX[type.name] !== undefined)
-    throw new SqlError(1170, '42000', `BLOB/TEXT column '${name}' used in key specification without a key length: use VARCHAR`);
+    throw new SqlError(
+      1170,
+      '42000',
+      `BLOB/TEXT column '${name}' used in key specification without a key length: use VARCHAR`,
+    );
   const { kind } = valueTypeOf(type);
   return kind === 'text' ? 4 * type.length! : kind === 'binary' ? type.length! : 8;
 }
@@ -117,7 +128,13 @@ function keyBytes({ name, type }: Column): number {
 /** The table with another index. @throws SqlError 1061 if the name is taken */
 export function withIndex(table: Table, { name, kind, columns }: IndexNode, state: Index['state']): Table {
   const ids = columnIds(table, columns);
-  const index = { id: table.nextIndexId, name: name ?? freeName(table, columns[0]!), columns: ids, isUnique: kind === 'unique', state };
+  const index = {
+    id: table.nextIndexId,
+    name: name ?? freeName(table, columns[0]!),
+    columns: ids,
+    isUnique: kind === 'unique',
+    state,
+  };
   if (index.name.toUpperCase() === 'PRIMARY') throw new SqlError(1280, '42000', "Incorrect index name 'PRIMARY'");
   if (hasIndex(table, index.name)) throw new SqlError(1061, '42000', `Duplicate key name '${index.name}'`);
   return { ...table, indexes: [...table.indexes, index], nextIndexId: table.nextIndexId + 1 };
@@ -139,5 +156,7 @@ export function isWider(from: ColumnType, to: ColumnType): boolean {
   const lengths = [from, to].map(({ name, length }) => length ?? BYTES_MAX[name] ?? 0) as [number, number];
   const isVariable = ({ name }: ColumnType): boolean => name === 'varchar' || name.endsWith('text');
   if (isVariable(from) && isVariable(to)) return lengths[1] >= lengths[0];
-  return from.name === to.name && from.precision === to.precision && from.scale === to.scale && lengths[1] === lengths[0];
+  return (
+    from.name === to.name && from.precision === to.precision && from.scale === to.scale && lengths[1] === lengths[0]
+  );
 }

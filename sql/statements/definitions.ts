@@ -49,7 +49,8 @@ export async function define(context: DefinitionContext, node: DefinitionNode): 
 }
 
 function checkDatabase({ databases }: Schema, database: string): void {
-  if (!databases.some((name) => isSameName(name, database))) throw new SqlError(1049, '42000', `Unknown database '${database}'`);
+  if (!databases.some((name) => isSameName(name, database)))
+    throw new SqlError(1049, '42000', `Unknown database '${database}'`);
 }
 
 async function createTable({ node, ids, databaseOf }: DefinitionContext, created: CreateTableNode): Promise<void> {
@@ -74,14 +75,22 @@ function copyOf(table: Table, place: Pick<Table, 'id' | 'database' | 'name' | 'v
   return { ...table, ...place, indexes: table.indexes.filter(({ state }) => state === 'public') };
 }
 
-async function dropTables({ node, databaseOf, upkeep }: DefinitionContext, names: readonly TableName[], ifExists: boolean): Promise<void> {
+async function dropTables(
+  { node, databaseOf, upkeep }: DefinitionContext,
+  names: readonly TableName[],
+  ifExists: boolean,
+): Promise<void> {
   const jobs = new Map<number, SchemaJob>();
   await changeSchema(node, (schema) => {
     jobs.clear();
     const found = names.flatMap((name) => findTable(schema, databaseOf(name), name.name) ?? []);
     const missing = names.filter((name) => findTable(schema, databaseOf(name), name.name) === undefined);
     if (missing.length > 0 && !ifExists)
-      throw new SqlError(1051, '42S02', `Unknown table '${missing.map((name) => `${databaseOf(name)}.${name.name}`).join(',')}'`);
+      throw new SqlError(
+        1051,
+        '42S02',
+        `Unknown table '${missing.map((name) => `${databaseOf(name)}.${name.name}`).join(',')}'`,
+      );
     for (const { id } of found) jobs.set(id, { kind: 'deleteTable', owner: node.id, tableId: id });
     return found.length === 0
       ? schema
@@ -103,7 +112,12 @@ async function truncate({ node, databaseOf, upkeep }: DefinitionContext, name: T
   await changeSchema(node, (schema) => {
     const old = tableNamed(schema, databaseOf(name), name.name);
     job = { kind: 'deleteTable', owner: node.id, tableId: old.id };
-    const table = copyOf(old, { id: schema.nextTableId, database: old.database, name: old.name, version: schema.version + 1 });
+    const table = copyOf(old, {
+      id: schema.nextTableId,
+      database: old.database,
+      name: old.name,
+      version: schema.version + 1,
+    });
     return { ...withJobs(withTable(withoutTable(schema, old.id), table), [job]), nextTableId: schema.nextTableId + 1 };
   });
   upkeep.runInBackground(job!);
@@ -146,13 +160,18 @@ async function alterTable(context: DefinitionContext, name: TableName, change: T
   if (job !== undefined) await upkeep.run(job);
   if (job?.kind === 'addIndex') checkAdded(node, job);
   if (change.kind === 'addColumn')
-    for (const index of change.indexes) await alterTable(context, name, { kind: 'addIndex', index, ifNotExists: false });
+    for (const index of change.indexes)
+      await alterTable(context, name, { kind: 'addIndex', index, ifNotExists: false });
 }
 
 /** Another server may have finished the job, and only that one knows why there is no index. */
 function checkAdded({ current }: SchemaNode, job: IndexJob): void {
   if (indexOf(current, job) === undefined)
-    throw new SqlError(1105, 'HY000', 'The index was not added: rows have the same values, or another client has dropped it');
+    throw new SqlError(
+      1105,
+      'HY000',
+      'The index was not added: rows have the same values, or another client has dropped it',
+    );
 }
 
 function renamed(schema: Schema, table: Table, database: string, name: string): Schema {
@@ -172,7 +191,8 @@ function startChange(
   const base = { owner, tableId: table.id };
   switch (change.kind) {
     case 'addIndex': {
-      if (change.ifNotExists && change.index.name !== undefined && findIndex(table, change.index.name) !== undefined) return undefined;
+      if (change.ifNotExists && change.index.name !== undefined && findIndex(table, change.index.name) !== undefined)
+        return undefined;
       return {
         table: withIndex(table, change.index, stateAfter('absent')!),
         job: { ...base, kind: 'addIndex', indexId: table.nextIndexId },
@@ -180,12 +200,18 @@ function startChange(
     }
     case 'dropIndex': {
       const index = findIndex(table, change.name);
-      if (index !== undefined && index.state === 'public') return { table, job: { ...base, kind: 'dropIndex', indexId: index.id } };
+      if (index !== undefined && index.state === 'public')
+        return { table, job: { ...base, kind: 'dropIndex', indexId: index.id } };
       if (change.ifExists) return undefined;
       throw new SqlError(1091, '42000', `Can't DROP '${change.name}'; check that column/key exists`);
     }
     case 'addColumn': {
-      const after = change.place === undefined ? undefined : change.place.after === undefined ? -1 : findColumn(table, change.place.after);
+      const after =
+        change.place === undefined
+          ? undefined
+          : change.place.after === undefined
+            ? -1
+            : findColumn(table, change.place.after);
       if (change.place?.after !== undefined && after === undefined)
         throw new SqlError(1054, '42S22', `Unknown column '${change.place.after}' in '${table.name}'`);
       const column = table.columns.length;

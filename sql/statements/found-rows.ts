@@ -27,7 +27,10 @@ export function planRowsToChange(
   const built = new SourceBuilder(planner, planner.environment.schema, undefined).build(source);
   const { scope, width } = built;
   const conditions = planner.conditions(where, scope, 'where clause');
-  const keys = order.map(({ expression, isDescending }) => ({ expression: compile(expression, planner.context(scope)), isDescending }));
+  const keys = order.map(({ expression, isDescending }) => ({
+    expression: compile(expression, planner.context(scope)),
+    isDescending,
+  }));
   // Every column is needed to write the row, so no index is enough.
   for (let slot = 0; slot < width; slot++) scope.usedSlots.add(slot);
   let { node } = planSources(built.tree, conditions, { width, usedSlots: scope.usedSlots });
@@ -35,7 +38,11 @@ export function planRowsToChange(
   if (keys.length > 0) {
     const all = Array.from({ length: width }, (_, slot) => valueAt(slot));
     node = new Project(node, [...all, ...keys.map(({ expression }) => expression)]);
-    const sorted = keys.map(({ expression, isDescending }, i) => ({ slot: width + i, type: expression.type, isDescending }));
+    const sorted = keys.map(({ expression, isDescending }, i) => ({
+      slot: width + i,
+      type: expression.type,
+      isDescending,
+    }));
     node = new Sort(node, sorted, limits === undefined ? Infinity : limits.count + limits.offset);
   }
   if (limits !== undefined) node = new Limit(node, limits.offset, limits.count);

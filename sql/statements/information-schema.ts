@@ -25,8 +25,20 @@ const TABLES: Readonly<Record<string, (schema: Schema) => KnownTable>> = {
     rows: [...databases, INFORMATION_SCHEMA].map((name) => ['def', name, 'utf8mb4', COLLATION, null]),
   }),
   tables: ({ tables }) => ({
-    columns: list('TABLE_CATALOG TABLE_SCHEMA TABLE_NAME TABLE_TYPE ENGINE TABLE_ROWS AUTO_INCREMENT TABLE_COLLATION TABLE_COMMENT'),
-    rows: tables.map(({ database, name, comment = '' }) => ['def', database, name, 'BASE TABLE', 'TypeKV', null, null, COLLATION, comment]),
+    columns: list(
+      'TABLE_CATALOG TABLE_SCHEMA TABLE_NAME TABLE_TYPE ENGINE TABLE_ROWS AUTO_INCREMENT TABLE_COLLATION TABLE_COMMENT',
+    ),
+    rows: tables.map(({ database, name, comment = '' }) => [
+      'def',
+      database,
+      name,
+      'BASE TABLE',
+      'TypeKV',
+      null,
+      null,
+      COLLATION,
+      comment,
+    ]),
   }),
   columns: ({ tables }) => ({
     columns:
@@ -36,16 +48,30 @@ const TABLES: Readonly<Record<string, (schema: Schema) => KnownTable>> = {
   }),
   statistics: ({ tables }) => ({
     columns: list(
-      'TABLE_CATALOG TABLE_SCHEMA TABLE_NAME NON_UNIQUE INDEX_SCHEMA INDEX_NAME SEQ_IN_INDEX COLUMN_NAME COLLATION SUB_PART INDEX_TYPE',
+      'TABLE_CATALOG TABLE_SCHEMA TABLE_NAME NON_UNIQUE INDEX_SCHEMA INDEX_NAME SEQ_IN_INDEX COLUMN_NAME ' +
+        'COLLATION SUB_PART INDEX_TYPE',
     ),
     rows: tables.flatMap((table) =>
       indexRows(table).map(({ name, isUnique, position, column }) =>
-        row('def', table.database, table.name, isUnique ? 0 : 1, table.database, name, position, column.name, 'A', null, 'BTREE'),
+        row(
+          'def',
+          table.database,
+          table.name,
+          isUnique ? 0 : 1,
+          table.database,
+          name,
+          position,
+          column.name,
+          'A',
+          null,
+          'BTREE',
+        ),
       ),
     ),
   }),
   key_column_usage: ({ tables }) => ({
-    columns: list(`CONSTRAINT_CATALOG CONSTRAINT_SCHEMA CONSTRAINT_NAME TABLE_SCHEMA TABLE_NAME COLUMN_NAME ORDINAL_POSITION
+    columns:
+      list(`CONSTRAINT_CATALOG CONSTRAINT_SCHEMA CONSTRAINT_NAME TABLE_SCHEMA TABLE_NAME COLUMN_NAME ORDINAL_POSITION
       POSITION_IN_UNIQUE_CONSTRAINT REFERENCED_TABLE_SCHEMA REFERENCED_TABLE_NAME REFERENCED_COLUMN_NAME`),
     rows: tables.flatMap((table) =>
       indexRows(table)
@@ -60,19 +86,29 @@ const TABLES: Readonly<Record<string, (schema: Schema) => KnownTable>> = {
     rows: tables.flatMap((table) =>
       indexRows(table)
         .filter(({ isUnique, position }) => isUnique && position === 1)
-        .map(({ name }) => ['def', table.database, name, table.database, table.name, name === 'PRIMARY' ? 'PRIMARY KEY' : 'UNIQUE']),
+        .map(({ name }) => [
+          'def',
+          table.database,
+          name,
+          table.database,
+          table.name,
+          name === 'PRIMARY' ? 'PRIMARY KEY' : 'UNIQUE',
+        ]),
     ),
   }),
   referential_constraints: () => ({
     columns: list(
-      'CONSTRAINT_CATALOG CONSTRAINT_SCHEMA CONSTRAINT_NAME UNIQUE_CONSTRAINT_NAME UPDATE_RULE DELETE_RULE TABLE_NAME REFERENCED_TABLE_NAME',
+      'CONSTRAINT_CATALOG CONSTRAINT_SCHEMA CONSTRAINT_NAME UNIQUE_CONSTRAINT_NAME UPDATE_RULE DELETE_RULE ' +
+        'TABLE_NAME REFERENCED_TABLE_NAME',
     ),
     rows: [],
   }),
   views: () => ({ columns: list('TABLE_CATALOG TABLE_SCHEMA TABLE_NAME VIEW_DEFINITION'), rows: [] }),
   routines: () => ({ columns: list('SPECIFIC_NAME ROUTINE_SCHEMA ROUTINE_NAME ROUTINE_TYPE'), rows: [] }),
   triggers: () => ({
-    columns: list('TRIGGER_SCHEMA TRIGGER_NAME EVENT_MANIPULATION EVENT_OBJECT_SCHEMA EVENT_OBJECT_TABLE ACTION_STATEMENT'),
+    columns: list(
+      'TRIGGER_SCHEMA TRIGGER_NAME EVENT_MANIPULATION EVENT_OBJECT_SCHEMA EVENT_OBJECT_TABLE ACTION_STATEMENT',
+    ),
     rows: [],
   }),
 };
@@ -138,10 +174,17 @@ export function indexRows({ primaryKey, indexes, columns }: Table): readonly Ind
   const primary = { name: 'PRIMARY', isUnique: true, columns: primaryKey };
   const all = [primary, ...indexes.filter(({ state }) => state === 'public')];
   return all.flatMap((index) =>
-    index.columns.map((id, i) => ({ name: index.name, isUnique: index.isUnique, position: i + 1, column: columns[id]! })),
+    index.columns.map((id, i) => ({
+      name: index.name,
+      isUnique: index.isUnique,
+      position: i + 1,
+      column: columns[id]!,
+    })),
   );
 }
 
 export function tablesIn({ tables }: Schema, database: string): readonly Table[] {
-  return tables.filter((table) => isSameName(table.database, database)).sort((left, right) => (left.name < right.name ? -1 : 1));
+  return tables
+    .filter((table) => isSameName(table.database, database))
+    .sort((left, right) => (left.name < right.name ? -1 : 1));
 }

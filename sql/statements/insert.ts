@@ -55,7 +55,8 @@ class Inserter {
   ) {
     this.writer = new RowWriter(context.use.transaction, table);
     this.columns = node.columns?.map((name) => this.columnNamed(name)) ?? table.order;
-    if (new Set(this.columns).size < this.columns.length) throw new SqlError(1110, '42000', 'A column is specified twice');
+    if (new Set(this.columns).size < this.columns.length)
+      throw new SqlError(1110, '42000', 'A column is specified twice');
   }
 
   private columnNamed(name: string): number {
@@ -79,7 +80,11 @@ class Inserter {
     return found;
   }
 
-  private async given(node: ExpressionNode, compiled: (node: ExpressionNode) => Expression, row: Row = []): Promise<Given> {
+  private async given(
+    node: ExpressionNode,
+    compiled: (node: ExpressionNode) => Expression,
+    row: Row = [],
+  ): Promise<Given> {
     if (node.kind === 'default' && node.column === undefined) return undefined;
     const expression = compiled(node);
     return { value: await evaluateWithQueries(expression, row), type: expression.type };
@@ -89,7 +94,8 @@ class Inserter {
   async queriedRows(): Promise<Given[][]> {
     const { planner, execution } = this.context;
     const query = planner.plan(this.node.query!);
-    if (query.columns.length !== this.columns.length) throw new SqlError(1136, '21S01', "Column count doesn't match value count at row 1");
+    if (query.columns.length !== this.columns.length)
+      throw new SqlError(1136, '21S01', "Column count doesn't match value count at row 1");
     const rows = await collectRows(query.node, execution);
     return rows.map((row) => query.columns.map(({ type }, i) => ({ value: row[i]!, type })));
   }
@@ -111,10 +117,15 @@ class Inserter {
     for (const [i, id] of this.columns.entries()) {
       const given = values[i];
       if (given !== undefined)
-        row[id] = toStored(given.value, given.type, table.columns[id]!.type, { column: table.columns[id]!.name, row: rowNumber });
+        row[id] = toStored(given.value, given.type, table.columns[id]!.type, {
+          column: table.columns[id]!.name,
+          row: rowNumber,
+        });
     }
-    for (const id of table.order) if (row[id] === undefined) row[id] = id === automatic ? null : defaultOf(table.columns[id]!, nowMs);
-    const isGenerated = automatic !== undefined && (row[automatic] === null || (row[automatic] === 0n && !this.keepsZero()));
+    for (const id of table.order)
+      if (row[id] === undefined) row[id] = id === automatic ? null : defaultOf(table.columns[id]!, nowMs);
+    const isGenerated =
+      automatic !== undefined && (row[automatic] === null || (row[automatic] === 0n && !this.keepsZero()));
     if (isGenerated) await this.generate(row, automatic);
     else if (automatic !== undefined) await context.ids.used(table, row[automatic] as bigint);
     checkNotNull(table, row);
@@ -125,7 +136,9 @@ class Inserter {
 
   /** Programs that copy tables want a 0 to stay a 0. */
   private keepsZero(): boolean {
-    return String(this.context.planner.environment.session.variable('sql_mode', true)).includes('NO_AUTO_VALUE_ON_ZERO');
+    return String(this.context.planner.environment.session.variable('sql_mode', true)).includes(
+      'NO_AUTO_VALUE_ON_ZERO',
+    );
   }
 
   private async generate(row: Value[], automatic: number): Promise<void> {
@@ -198,12 +211,20 @@ class Inserter {
     for (const id of table.order)
       if (table.columns[id]!.updatesToNow && !assigned.includes(id)) row[id] = nowFor(table.columns[id]!, nowMs);
     checkNotNull(table, row);
-    await this.writer.write({ old, next: { row, handle: table.primaryKey.length > 0 ? handleFor(table, row) : handle } });
+    await this.writer.write({
+      old,
+      next: { row, handle: table.primaryKey.length > 0 ? handleFor(table, row) : handle },
+    });
     this.affectedRows += 2;
   }
 
   result(rows: number): WriteResult {
-    const info = rows > 1 ? { info: `Records: ${rows}  Duplicates: ${Math.max(0, rows - this.affectedRows)}  Warnings: 0` } : {};
-    return { affectedRows: this.affectedRows, ...(this.insertId !== undefined && { insertId: this.insertId }), ...info };
+    const info =
+      rows > 1 ? { info: `Records: ${rows}  Duplicates: ${Math.max(0, rows - this.affectedRows)}  Warnings: 0` } : {};
+    return {
+      affectedRows: this.affectedRows,
+      ...(this.insertId !== undefined && { insertId: this.insertId }),
+      ...info,
+    };
   }
 }

@@ -9,7 +9,15 @@ import type { ShowNode } from '#sql/parser/definition-nodes';
 import { COLLATION } from '#sql/parser/parse-type';
 import type { PlannedQuery, Planner } from '#sql/planner/planner';
 
-import { INFORMATION_SCHEMA, extraOf, indexRows, informationTableNames, keyOf, shownDefault, tablesIn } from './information-schema';
+import {
+  INFORMATION_SCHEMA,
+  extraOf,
+  indexRows,
+  informationTableNames,
+  keyOf,
+  shownDefault,
+  tablesIn,
+} from './information-schema';
 import { type KnownTable, planKnownTable } from './known-table';
 import { printCreateTable } from './show-create-table';
 
@@ -23,7 +31,9 @@ export function planShow(planner: Planner, node: ShowNode, variables: () => Know
     rows: rows.filter(([first]) => pattern === undefined || pattern.test(String(first).toLowerCase())),
   });
   if (node.where === undefined) return found;
-  const scope = new Scope([{ alias: 'show', bit: 1, columns: found.columns.map((column, slot) => ({ ...column, slot })) }]);
+  const scope = new Scope([
+    { alias: 'show', bit: 1, columns: found.columns.map((column, slot) => ({ ...column, slot })) },
+  ]);
   return { ...found, node: new Filter(found.node, planner.conditions(node.where, scope, 'where clause')) };
 }
 
@@ -47,7 +57,10 @@ function tableOf(planner: Planner, schema: Schema, node: ShowNode, variables: ()
     case 'variables':
       return { columns: ['Variable_name', 'Value'], rows: variables() };
     case 'engines':
-      return { columns: ['Engine', 'Support', 'Comment'], rows: [['TypeKV', 'DEFAULT', 'Replicated, with transactions']] };
+      return {
+        columns: ['Engine', 'Support', 'Comment'],
+        rows: [['TypeKV', 'DEFAULT', 'Replicated, with transactions']],
+      };
     case 'processes': {
       const { connectionId, user } = planner.environment.session;
       return { columns: ['Id', 'User', 'db', 'Command'], rows: [[connectionId, user, database, 'Query']] };
@@ -75,7 +88,8 @@ function tables(schema: Schema, database: string, isFull: boolean): KnownTable {
 
 function describeTable(planner: Planner, schema: Schema, { what, table: name, isFull }: ShowNode): KnownTable {
   const table = tableNamed(schema, planner.databaseOf(name!), name!.name);
-  if (what === 'createTable') return { columns: ['Table', 'Create Table'], rows: [[table.name, printCreateTable(table)]] };
+  if (what === 'createTable')
+    return { columns: ['Table', 'Create Table'], rows: [[table.name, printCreateTable(table)]] };
   if (what === 'indexes')
     return {
       columns: ['Table', 'Non_unique', 'Key_name', 'Seq_in_index', 'Column_name', 'Collation', 'Null', 'Index_type'],

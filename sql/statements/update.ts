@@ -41,7 +41,10 @@ export async function update(context: StatementContext, node: UpdateNode): Promi
       matchedRows++;
       const next = await changedRow(context, source, own, row);
       if (next !== undefined)
-        changes.push({ old, next: { row: next, handle: source.table.primaryKey.length > 0 ? handleFor(source.table, next) : old.handle } });
+        changes.push({
+          old,
+          next: { row: next, handle: source.table.primaryKey.length > 0 ? handleFor(source.table, next) : old.handle },
+        });
     }
     await writeAll(context, source.table, changes);
     affectedRows += changes.length;
@@ -58,9 +61,15 @@ export async function writeAll({ use }: StatementContext, table: Table, changes:
   }
 }
 
-function compileAssignment({ planner }: StatementContext, built: BuiltSources, { column, table, value }: Assignment): CompiledAssignment {
+function compileAssignment(
+  { planner }: StatementContext,
+  built: BuiltSources,
+  { column, table, value }: Assignment,
+): CompiledAssignment {
   const { slot } = built.scope.column({ name: column, ...(table !== undefined && { table }) });
-  const source = built.sources.find(({ offset, width }) => slot !== undefined && slot >= offset && slot < offset + width);
+  const source = built.sources.find(
+    ({ offset, width }) => slot !== undefined && slot >= offset && slot < offset + width,
+  );
   if (source?.table === undefined) throw unsupported(`UPDATE of a derived table (column ${column})`);
   const id = findColumn(source.table, column);
   if (id === undefined) throw unknownColumn(column);
@@ -91,7 +100,8 @@ async function changedRow(
   if (assignments.every(({ column }) => equalValues(all[offset + column]!, found[offset + column]!))) return undefined;
   const row = all.slice(offset, offset + table.columns.length);
   const assigned = new Set(assignments.map(({ column }) => column));
-  for (const id of table.order) if (table.columns[id]!.updatesToNow && !assigned.has(id)) row[id] = nowFor(table.columns[id]!, nowMs);
+  for (const id of table.order)
+    if (table.columns[id]!.updatesToNow && !assigned.has(id)) row[id] = nowFor(table.columns[id]!, nowMs);
   checkNotNull(table, row);
   return row;
 }

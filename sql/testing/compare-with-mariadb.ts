@@ -1,10 +1,12 @@
 /**
  * Sends the same random queries to two servers, and prints those with different answers:
  *
- *     node -C reference -r ./tools/typescript/register.js sql/testing/compare-with-mariadb.ts OWN_PORT MARIADB_PORT [QUERIES] [FIRST_SEED]
+ *     node -C reference -r ./tools/typescript/register.js sql/testing/compare-with-mariadb.ts OWN_PORT MARIADB_PORT
+ *     [QUERIES] [FIRST_SEED]
  *
- * Both servers must be on this machine, and let root in without a password. MariaDB needs the collation of TypeKV: start it with
- * `--character-set-server=utf8mb4 --collation-server=utf8mb4_nopad_bin --default-time-zone=+00:00`. Its database `test` is used.
+ * Both servers must be on this machine, and let root in without a password. MariaDB needs the collation of TypeKV:
+ * start it with `--character-set-server=utf8mb4 --collation-server=utf8mb4_nopad_bin
+ * --default-time-zone=+00:00`. Its database `test` is used.
  */
 import { randomQuery } from './random/random-query';
 import { randomTables } from './random/recorded-queries';
@@ -43,13 +45,15 @@ async function main([ownPort, otherPort, queries = '1000', firstSeed = '1']: rea
   let [different, compared, refused] = [0, 0, 0];
   for (let seed = Number(firstSeed); compared < Number(queries); seed++) {
     const { random, tables } = randomTables(seed);
-    for (const sql of tables.flatMap(({ statements }) => statements)) for (const client of [own, other]) await client.query(sql);
+    for (const sql of tables.flatMap(({ statements }) => statements))
+      for (const client of [own, other]) await client.query(sql);
     for (let i = 0; i < QUERIES_PER_SEED && compared < Number(queries); i++) {
       const sql = randomQuery(random, tables);
       const answers = await Promise.all([answerOf(own, sql), answerOf(other, sql)]);
       compared++;
       if (answers[1] instanceof AnswerError) refused++;
-      if (compared % 1_000 === 0) console.log(`${compared} queries, ${different} with different answers; MariaDB refused ${refused}`);
+      if (compared % 1_000 === 0)
+        console.log(`${compared} queries, ${different} with different answers; MariaDB refused ${refused}`);
       if (isSame(...answers, sql)) continue;
       different++;
       console.log(`seed ${seed}: ${sql}\n  TypeKV:  ${shown(answers[0])}\n  MariaDB: ${shown(answers[1])}`);

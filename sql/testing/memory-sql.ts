@@ -12,8 +12,12 @@ function fail(error: unknown): never {
   throw error;
 }
 
-/** What a server or a node needs on data in memory, with the code of lab4 that is imported. Several can share the data. */
-export async function memoryParts(): Promise<Omit<SqlNodeOptions, 'client'> & { readonly options: TransactionOptions }> {
+/**
+ * What a server or a node needs on data in memory, with the code of lab4 that is imported. Several can share the data.
+ */
+export async function memoryParts(): Promise<
+  Omit<SqlNodeOptions, 'client'> & { readonly options: TransactionOptions }
+> {
   const runtime = new ProcessRuntime(fail);
   return { options: await memoryOptions(transactionCalls, runtime, Date.now), runtime, now: Date.now, log: fail };
 }

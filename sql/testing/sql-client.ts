@@ -36,7 +36,8 @@ export interface LoginOptions {
 }
 
 const ANSWER_BYTES_MAX = 1024 ** 3;
-const CAPABILITIES = CAPABILITY.protocol41 | CAPABILITY.secureConnection | CAPABILITY.authenticationPlugin | CAPABILITY.longPassword;
+const CAPABILITIES =
+  CAPABILITY.protocol41 | CAPABILITY.secureConnection | CAPABILITY.authenticationPlugin | CAPABILITY.longPassword;
 
 /** A small client of MySQL's protocol, for tests. */
 export class SqlClient {
@@ -57,17 +58,24 @@ export class SqlClient {
   }
 
   /** @throws AnswerError if the server refuses the login */
-  static async connect(port: number, { database = '', password = '', isEncrypted = false }: LoginOptions = {}): Promise<SqlClient> {
+  static async connect(
+    port: number,
+    { database = '', password = '', isEncrypted = false }: LoginOptions = {},
+  ): Promise<SqlClient> {
     const socket = connect(port, '127.0.0.1');
     socket.on('error', () => undefined);
     await once(socket, 'connect');
     const client = new SqlClient(socket);
     const salt = SqlClient.saltIn(await client.read());
-    const capabilities = CAPABILITIES | (database === '' ? 0 : CAPABILITY.connectWithDatabase) | (isEncrypted ? CAPABILITY.tls : 0);
-    const start = (): Payload => new Payload().integer(capabilities, 4).integer(ANSWER_BYTES_MAX, 4).integer(UTF8, 1).zeros(23);
+    const capabilities =
+      CAPABILITIES | (database === '' ? 0 : CAPABILITY.connectWithDatabase) | (isEncrypted ? CAPABILITY.tls : 0);
+    const start = (): Payload =>
+      new Payload().integer(capabilities, 4).integer(ANSWER_BYTES_MAX, 4).integer(UTF8, 1).zeros(23);
     if (isEncrypted) {
       await client.send(start().toBuffer());
-      client.packets.replaceStream(connectEncrypted({ socket, rejectUnauthorized: false }).on('error', () => undefined));
+      client.packets.replaceStream(
+        connectEncrypted({ socket, rejectUnauthorized: false }).on('error', () => undefined),
+      );
     }
     const proof = password === '' ? Buffer.alloc(0) : proofOf(password, salt);
     const login = start().terminated('root').integer(proof.length, 1).add(proof);
@@ -77,7 +85,10 @@ export class SqlClient {
     return client;
   }
 
-  /** Prepares a statement and executes it. The parameters are text. @returns the values of the result, which must be text or integers */
+  /**
+   * Prepares a statement and executes it. The parameters are text.
+   * @returns the values of the result, which must be text or integers
+   */
   async execute(sql: string, parameters: readonly string[]): Promise<readonly (readonly (string | null)[])[]> {
     this.packets.startCommand();
     await this.send(new Payload().integer(COMMAND.prepare, 1).bytes(Buffer.from(sql)).toBuffer());
@@ -99,7 +110,8 @@ export class SqlClient {
       const reader = new PayloadReader(row, 1);
       const nulls = reader.take((columns + 9) >> 3);
       const isNull = (i: number): boolean => (nulls[(i + 2) >> 3]! & (1 << ((i + 2) & 7))) !== 0;
-      const valueOf = (type: number): string => (type === WIRE_TYPE.longLong ? reader.take(8).readBigInt64LE() : reader.text()).toString();
+      const valueOf = (type: number): string =>
+        (type === WIRE_TYPE.longLong ? reader.take(8).readBigInt64LE() : reader.text()).toString();
       rows.push(types.map((type, i) => (isNull(i) ? null : valueOf(type))));
     }
     return rows;

@@ -1,6 +1,6 @@
 /**
- * The collation of all text: texts compare by their code points, as their UTF-8 bytes do. Upper and lower case differ, and so do spaces at the end. MySQL
- * calls it `utf8mb4_0900_bin`, MariaDB `utf8mb4_nopad_bin`.
+ * The collation of all text: texts compare by their code points, as their UTF-8 bytes do. Upper and lower case differ,
+ * and so do spaces at the end. MySQL calls it `utf8mb4_0900_bin`, MariaDB `utf8mb4_nopad_bin`.
  */
 export function compareText(left: string, right: string): number {
   if (left === right) return 0;
@@ -12,7 +12,10 @@ export function compareText(left: string, right: string): number {
   return left.length - right.length;
 }
 
-/** JavaScript writes the greatest code points as two units from 0xd800 to 0xdfff, which are less than the units after them. */
+/**
+ * JavaScript writes the greatest code points as two units from 0xd800 to 0xdfff, which are less than the units after
+ * them.
+ */
 function inOrderOfCodePoints(unit: number): number {
   if (unit < 0xd800) return unit;
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;

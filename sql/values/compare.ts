@@ -59,7 +59,11 @@ export interface SortKey {
 
 /** The order of rows: that of the first key in which they differ. */
 export function orderOfRows(keys: readonly SortKey[]): (left: Row, right: Row) => number {
-  const compares = keys.map(({ slot, type, isDescending }) => ({ slot, order: orderOf(type), sign: isDescending ? -1 : 1 }));
+  const compares = keys.map(({ slot, type, isDescending }) => ({
+    slot,
+    order: orderOf(type),
+    sign: isDescending ? -1 : 1,
+  }));
   return (left, right) => {
     for (const { slot, order, sign } of compares) {
       const result = order(left[slot]!, right[slot]!);
@@ -73,7 +77,8 @@ export function orderOfRows(keys: readonly SortKey[]): (left: Row, right: Row) =
 export function comparison(left: SqlType, right: SqlType): (left: Value, right: Value) => number | undefined {
   const type = comparisonType(left, right);
   const compare = type.kind === 'time' ? compareTimes : compareValues;
-  const isSame = (from: SqlType): boolean => from.kind === type.kind && (!isTemporal(type) || from.scale === type.scale);
+  const isSame = (from: SqlType): boolean =>
+    from.kind === type.kind && (!isTemporal(type) || from.scale === type.scale);
   const [keepsLeft, keepsRight] = [isSame(left), isSame(right)];
   return (a, b) => {
     if (a === null || b === null) return undefined;

@@ -34,7 +34,9 @@ export function toDouble(value: Exclude<Value, null>, type?: SqlType): number {
 
 /** A date is the number of its digits: 2024-02-29 is 20240229. */
 function digitsOf(text: string, type?: SqlType): string {
-  return type?.kind === 'date' || type?.kind === 'datetime' || type?.kind === 'time' ? text.replace(/(?!^)[-: ]/g, '') : text;
+  return type?.kind === 'date' || type?.kind === 'datetime' || type?.kind === 'time'
+    ? text.replace(/(?!^)[-: ]/g, '')
+    : text;
 }
 
 export function toDecimal(value: Exclude<Value, null>, type?: SqlType): Decimal {
@@ -72,7 +74,8 @@ export function toDate(value: Exclude<Value, null>): string | null {
 export function toTime(value: Exclude<Value, null>, scale: number): string | null {
   const text = toText(value);
   const date = text.length > 8 ? parseDateTime(text) : undefined;
-  const us = date === undefined ? parseTime(text) : (toMilliseconds(date) % 86_400_000) * 1_000 + (date.microsecond % 1_000);
+  const us =
+    date === undefined ? parseTime(text) : (toMilliseconds(date) % 86_400_000) * 1_000 + (date.microsecond % 1_000);
   return us === undefined ? null : formatTime(us, scale);
 }
 

@@ -11,7 +11,8 @@ export interface DateTime {
 
 const MS_PER_DAY = 86_400_000;
 
-const DELIMITED = /^\s*(\d{4}|\d{2})[-/.](\d{1,2})[-/.](\d{1,2})(?:[ T]+(\d{1,2}):(\d{1,2})(?::(\d{1,2})(?:\.(\d*))?)?)?\s*(Z)?\s*$/;
+const DELIMITED =
+  /^\s*(\d{4}|\d{2})[-/.](\d{1,2})[-/.](\d{1,2})(?:[ T]+(\d{1,2}):(\d{1,2})(?::(\d{1,2})(?:\.(\d*))?)?)?\s*(Z)?\s*$/;
 const COMPACT = /^\s*(\d{4})(\d{2})(\d{2})(?:(\d{2})(\d{2})(\d{2}))?\s*$/;
 
 /** @returns `undefined` if the text is no date that exists */
@@ -27,7 +28,9 @@ export function parseDateTime(text: string): DateTime | undefined {
 }
 
 function exists({ year, month, day, hour, minute, second }: DateTime): boolean {
-  return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth(year, month) && hour < 24 && minute < 60 && second < 60;
+  return (
+    month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth(year, month) && hour < 24 && minute < 60 && second < 60
+  );
 }
 
 export function daysInMonth(year: number, month: number): number {

@@ -9,8 +9,8 @@ export interface SqlType {
   /** Integers: whether the range is 0 to 2^64 - 1. */
   readonly isUnsigned?: boolean;
   /**
-   * Decimals: the digits after the point. Dates with a time: the digits of the fraction of a second. Doubles: the digits that are shown; missing: as many as
-   * there are.
+   * Decimals: the digits after the point. Dates with a time: the digits of the fraction of a second. Doubles: the
+   * digits that are shown; missing: as many as there are.
    */
   readonly scale?: number;
 }
@@ -49,9 +49,11 @@ export function commonType(types: readonly SqlType[]): SqlType {
   const scale = Math.max(0, ...known.map((type) => type.scale ?? 0));
   if (known.length === 0) return NULL_TYPE;
   if (kinds.size === 1 && known[0]!.kind === 'integer') return commonInteger(known);
-  if (kinds.size === 1 && known[0]!.kind !== 'double') return known[0]!.scale === undefined ? known[0]! : { ...known[0]!, scale };
+  if (kinds.size === 1 && known[0]!.kind !== 'double')
+    return known[0]!.scale === undefined ? known[0]! : { ...known[0]!, scale };
   if (known.every(isExact)) return decimalType(scale);
-  if (known.every((type) => isExact(type) || type.kind === 'double')) return doubleOf(known, (scales) => Math.max(...scales));
+  if (known.every((type) => isExact(type) || type.kind === 'double'))
+    return doubleOf(known, (scales) => Math.max(...scales));
   if (known.every(({ kind }) => kind === 'date' || kind === 'datetime')) return { kind: 'datetime', scale };
   return kinds.has('binary') ? BINARY : TEXT;
 }

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * The settings of jest for a student's project, which has TypeKV as a package. Every import of a part is the student's file, also in the given
- * code, and there is one instance of the kit.
+ * The settings of jest for a student's project, which has TypeKV as a package. Every import of a part is the student's
+ * file, also in the given code, and there is one instance of the kit.
  */
 const { join } = require('node:path');
 
@@ -11,7 +11,10 @@ module.exports = {
   testEnvironment: 'node',
   testMatch: ['<rootDir>/labs/**/*.test.ts'],
   transform: {
-    '^.+\\.ts$': ['@swc/jest', { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } }],
+    '^.+\\.ts$': [
+      '@swc/jest',
+      { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
+    ],
   },
   // TypeKV has TypeScript files. pnpm puts it into node_modules/.pnpm/…/node_modules/typekv/.
   transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/)'],

@@ -1,10 +1,11 @@
 'use strict';
 /**
- * A jest environment that runs tests with Node's own globals. jest's standard environment runs them in a context of Node's
- * `vm`, where each access to a global calls an interceptor: there our asynchronous simulations take 1.9 times as long.
+ * A jest environment that runs tests with Node's own globals. jest's standard environment runs them in a context of
+ * Node's `vm`, where each access to a global calls an interceptor: there our asynchronous simulations take 1.9 times as
+ * long.
  *
- * The test files of one jest worker share the globals. Globals that a file adds are removed when the file is done. The files
- * do not share our modules. A watchdog ends a test that hangs.
+ * The test files of one jest worker share the globals. Globals that a file adds are removed when the file is done. The
+ * files do not share our modules. A watchdog ends a test that hangs.
  */
 const path = require('node:path');
 const v8 = require('node:v8');
@@ -14,7 +15,8 @@ const { ModuleMocker } = require('jest-mock');
 
 const Watchdog = require('./watchdog.js');
 
-// Most test files end before optimized code pays for its compilation, so V8 optimizes later than by default (132,000). Later versions lack the flag.
+// Most test files end before optimized code pays for its compilation, so V8 optimizes later than by default (132,000).
+// Later versions lack the flag.
 if (process.versions.node.startsWith('20.')) v8.setFlagsFromString('--interrupt-budget=1000000');
 
 /** Stands for Node's own context. jest's runtime accepts nothing but a context of `vm`. */
@@ -23,14 +25,22 @@ const NATIVE = vm.createContext(Object.freeze({}));
 const { compileFunction } = vm;
 // jest's runtime compiles every module with this function.
 vm.compileFunction = (code, parameters, options) =>
-  options?.parsingContext === NATIVE ? compileModule(code, parameters, options) : compileFunction(code, parameters, options);
+  options?.parsingContext === NATIVE
+    ? compileModule(code, parameters, options)
+    : compileFunction(code, parameters, options);
 
-/** The compiled modules by file. Each call of such a function creates a new instance of the module, so test files can share it. */
+/**
+ * The compiled modules by file. Each call of such a function creates a new instance of the module, so test files can
+ * share it.
+ */
 const compiled = new Map();
 
 function compileModule(code, parameters, options) {
   if (compiled.get(options.filename)?.code !== code)
-    compiled.set(options.filename, { code, run: compileFunction(code, parameters, { ...options, parsingContext: undefined }) });
+    compiled.set(options.filename, {
+      code,
+      run: compileFunction(code, parameters, { ...options, parsingContext: undefined }),
+    });
   return compiled.get(options.filename).run;
 }
 

@@ -11,8 +11,9 @@ const TestContext = require('./test-context.js');
 const requires = new Map();
 
 /**
- * jest's module loader, except that Node loads the packages, once per worker. jest would load `expect`, gRPC, TypeScript and the others again for
- * every test file. Each test file still gets its own instances of our modules, and `jest.mock` still replaces a package for them.
+ * jest's module loader, except that Node loads the packages, once per worker. jest would load `expect`, gRPC,
+ * TypeScript and the others again for every test file. Each test file still gets its own instances of our modules, and
+ * `jest.mock` still replaces a package for them.
  */
 module.exports = class SharedPackagesRuntime extends Runtime {
   requireInternalModule(from, name) {

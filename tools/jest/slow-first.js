@@ -4,13 +4,24 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 
 /** The test files that take longest, the longest first. */
 const SLOW = [
-  ...['edition', 'package', 'two-sided', 'cheats', 'elsewhere', 'cluster-bench', 'cluster-changes', 'cluster', 'kv', 'bad-solutions'],
+  ...[
+    'edition',
+    'package',
+    'two-sided',
+    'cheats',
+    'elsewhere',
+    'cluster-bench',
+    'cluster-changes',
+    'cluster',
+    'kv',
+    'bad-solutions',
+  ],
   ...['primary-backup', 'misbehaving-worker', 'next', 'released-solutions'],
 ];
 
 /**
- * Starts the slowest files first, so that no worker is left alone with one of them at the end. On a fresh checkout, jest knows only how large the files
- * are.
+ * Starts the slowest files first, so that no worker is left alone with one of them at the end. On a fresh checkout,
+ * jest knows only how large the files are.
  */
 module.exports = class SlowFirst extends Sequencer {
   sort(tests) {

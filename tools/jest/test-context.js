@@ -3,11 +3,12 @@
 const { AsyncLocalStorage } = require('node:async_hooks');
 
 /**
- * Replaces the `AsyncLocalStorage` in which jest-circus stores the running test. Before Node 24, an enabled `AsyncLocalStorage` runs a hook for
- * every promise, and a simulation consists of promises. jest-circus also creates one per test file and never disables it, so each file would be
- * slower than the one before.
+ * Replaces the `AsyncLocalStorage` in which jest-circus stores the running test. Before Node 24, an enabled
+ * `AsyncLocalStorage` runs a hook for every promise, and a simulation consists of promises. jest-circus also creates
+ * one per test file and never disables it, so each file would be slower than the one before.
  *
- * Tests that run one after the other need only a variable. Concurrent tests get a real storage, until the last of them ends.
+ * Tests that run one after the other need only a variable. Concurrent tests get a real storage, until the last of them
+ * ends.
  */
 module.exports = class TestContext {
   #sequential = undefined;

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * The thread that ends a process in which a test hangs. jest's timeout is a timer of the main thread, so it cannot interrupt a synchronous loop,
- * an endless chain of microtasks, or a synchronous wait for another process.
+ * The thread that ends a process in which a test hangs. jest's timeout is a timer of the main thread, so it cannot
+ * interrupt a synchronous loop, an endless chain of microtasks, or a synchronous wait for another process.
  *
  * The limit for loops is CPU time: on a busy machine, a test that waits for a core does not hang.
  */
@@ -47,7 +47,9 @@ function cpuMs() {
   return (user + system) / 1000;
 }
 
-/** In a worker, jest then fails the file and continues with a new worker. If jest runs the file itself, the run ends. */
+/**
+ * In a worker, jest then fails the file and continues with a new worker. If jest runs the file itself, the run ends.
+ */
 function end(name, reason) {
   clearInterval(timer);
   withStack((frames) => {
@@ -68,7 +70,11 @@ function withStack(report) {
   session.on('Debugger.scriptParsed', ({ params }) => files.set(params.scriptId, params.url));
   session.on('Debugger.paused', ({ params }) => {
     const frames = params.callFrames.slice(0, FRAMES_MAX);
-    report(frames.map(({ functionName, location }) => `    at ${functionName || '(anonymous)'} (${files.get(location.scriptId)})`));
+    report(
+      frames.map(
+        ({ functionName, location }) => `    at ${functionName || '(anonymous)'} (${files.get(location.scriptId)})`,
+      ),
+    );
   });
   session.post('Debugger.enable');
   session.post('Debugger.pause');

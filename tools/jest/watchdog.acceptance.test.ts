@@ -1,4 +1,7 @@
-/** Goal: a test that hangs is ended and named, and the run fails. Method: jest runs such tests with our environment and a short timeout. */
+/**
+ * Goal: a test that hangs is ended and named, and the run fails. Method: jest runs such tests with our environment and
+ * a short timeout.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
@@ -79,7 +82,8 @@ test.concurrent('the limit holds per test, and a test with a longer timeout has 
 });
 
 test.concurrent('an uncaught error fails the test that caused it, also among concurrent tests', async () => {
-  const throwsLater = `() => new Promise((resolve) => setTimeout(() => { setTimeout(resolve); throw new Error('late'); }))`;
+  const throwsLater =
+    '() => new Promise((resolve) => setTimeout(() => { setTimeout(resolve); ' + `throw new Error('late'); }))`;
   const output = await outputOfFailure(`
     jest.setTimeout(60000);
     test('sequential', ${throwsLater});

@@ -11,7 +11,9 @@ const configuration = require('../../eslint.config.js') as Linter.Config[];
 const eslint = new ESLint({ overrideConfigFile: true, overrideConfig: configuration });
 
 async function optionsOf(rule: string, file: string): Promise<unknown[] | undefined> {
-  const config = (await eslint.calculateConfigForFile(inTree(file))) as { rules: Record<string, unknown[]> } | undefined;
+  const config = (await eslint.calculateConfigForFile(inTree(file))) as
+    | { rules: Record<string, unknown[]> }
+    | undefined;
   const options = config?.rules[rule];
   return options?.[0] === 0 ? undefined : options;
 }

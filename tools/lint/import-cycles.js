@@ -28,8 +28,8 @@ const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
 );
 
 /**
- * Rejects import cycles between files, also of imports that are types only. `npm run lint` runs it with dependency-cruiser:
- * a rule of ESLint looks at one file at a time, and would parse the whole repository for each.
+ * Rejects import cycles between files, also of imports that are types only. `npm run lint` runs it with
+ * dependency-cruiser: a rule of ESLint looks at one file at a time, and would parse the whole repository for each.
  *
  * @type {import('dependency-cruiser').IConfiguration}
  */
@@ -37,7 +37,8 @@ module.exports = {
   forbidden: [
     {
       name: 'no-import-cycles',
-      comment: 'Two files that import each other are one idea or three: merge them, or move what both need to a third file.',
+      comment:
+        'Two files that import each other are one idea or three: merge them, or move what both need to a third file.',
       severity: 'error',
       from: {},
       to: { circular: true },
@@ -51,6 +52,9 @@ module.exports = {
     doNotFollow: { path: 'node_modules' },
     exclude: { path: 'node_modules|/gen/' },
     // `#labs/…` is the reference: the stubs import less.
-    enhancedResolveOptions: { conditionNames: ['reference', 'require', 'node', 'default'], extensions: ['.ts', '.js', '.json'] },
+    enhancedResolveOptions: {
+      conditionNames: ['reference', 'require', 'node', 'default'],
+      extensions: ['.ts', '.js', '.json'],
+    },
   },
 };

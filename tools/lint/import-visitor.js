@@ -1,8 +1,8 @@
 'use strict';
 
 /**
- * A visitor that calls `visit(node, specifier)` for every module that a file names: imports and re-exports of values and types,
- * `import()`, `require()`, `import x = require()`, and the type `import('…').T`.
+ * A visitor that calls `visit(node, specifier)` for every module that a file names: imports and re-exports of values
+ * and types, `import()`, `require()`, `import x = require()`, and the type `import('…').T`.
  */
 function importVisitor(visit) {
   const visitSource = (source) => {

@@ -26,7 +26,9 @@ const MAY_IMPORT = {
   cli: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser', 'docs', 'cli'],
 };
 
-/** Tests in these folders may run their code in the simulation: nothing imports a test, so this cannot close a cycle. */
+/**
+ * Tests in these folders may run their code in the simulation: nothing imports a test, so this cannot close a cycle.
+ */
 const TESTS_MAY_USE_HARNESS = ['part', 'cluster', 'server'];
 
 /** Folders whose code may read files in the root folder, for example package.json. Tests may do so everywhere. */

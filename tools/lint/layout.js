@@ -13,12 +13,16 @@ module.exports = {
     schema: [],
     messages: {
       arrow: '{{from}} must not import {{to}}: imports point one way, and {{from}} may import only {{allowed}}.',
-      laterPart: '{{from}} must not import the later part {{to}}: a part may import only the parts before it ({{earlier}}).',
-      ownPart: 'Import a file of the same part relatively (`./…`): "{{specifier}}" may be the stub while this file is the reference.',
+      laterPart:
+        '{{from}} must not import the later part {{to}}: a part may import only the parts before it ({{earlier}}).',
+      ownPart:
+        'Import a file of the same part relatively (`./…`): ' +
+        '"{{specifier}}" may be the stub while this file is the reference.',
       byName: 'Import it by name, "{{name}}": a relative path out of {{from}} bypasses the import map in package.json.',
       rootFile: '{{from}} must not read files in the root folder: take what you need as an argument.',
       unknownName: 'Unknown name "{{specifier}}". Available names: {{names}}.',
-      unknownPart: '{{folder}}/{{part}} is not a part. Available parts: {{parts}}. A new part needs an entry in kit/parts.json.',
+      unknownPart:
+        '{{folder}}/{{part}} is not a part. Available parts: {{parts}}. A new part needs an entry in kit/parts.json.',
     },
   },
 
@@ -30,7 +34,11 @@ module.exports = {
     return {
       Program(node) {
         if (from.layer !== 'part' || PARTS.includes(from.part)) return;
-        context.report({ node, messageId: 'unknownPart', data: { folder: from.folder, part: from.part, parts: PARTS.join(', ') } });
+        context.report({
+          node,
+          messageId: 'unknownPart',
+          data: { folder: from.folder, part: from.part, parts: PARTS.join(', ') },
+        });
       },
       ...importVisitor((node, specifier) => {
         const problem = problemOf(from, isTest, specifier, context.filename);
@@ -55,7 +63,10 @@ function problemOfName(from, isTest, specifier) {
 
 function problemOfPath(from, isTest, target) {
   const to = placeOfFile(target);
-  if (to.atRoot) return isTest || MAY_READ_ROOT.includes(from.layer) ? undefined : { messageId: 'rootFile', data: { from: nameOf(from) } };
+  if (to.atRoot)
+    return isTest || MAY_READ_ROOT.includes(from.layer)
+      ? undefined
+      : { messageId: 'rootFile', data: { from: nameOf(from) } };
   if (to.folder === from.folder && to.part === from.part) return undefined;
   const arrow = to.layer && problemOfArrow(from, isTest, to);
   return arrow ?? { messageId: 'byName', data: { from: nameOf(from), name: to.importName ?? '#…' } };
@@ -64,7 +75,10 @@ function problemOfPath(from, isTest, target) {
 function problemOfArrow(from, isTest, to) {
   const allowed = allowedFrom(from, isTest);
   if (!allowed.includes(to.layer)) {
-    return { messageId: 'arrow', data: { from: nameOf(from), to: nameOf(to), allowed: allowed.map(layerName).join(', ') } };
+    return {
+      messageId: 'arrow',
+      data: { from: nameOf(from), to: nameOf(to), allowed: allowed.map(layerName).join(', ') },
+    };
   }
   if (from.layer === 'part' && to.layer === 'part' && PARTS.indexOf(to.part) > PARTS.indexOf(from.part)) {
     const earlier = PARTS.slice(0, PARTS.indexOf(from.part)).join(', ') || 'none';

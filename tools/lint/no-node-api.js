@@ -4,15 +4,21 @@ const { importVisitor } = require('./import-visitor');
 const { GLOBALS, MEMBERS, replacementOfModule } = require('./node-api');
 
 /**
- * Code that runs in the simulation reaches time, randomness, disk and network only through the interfaces of kit. Otherwise
- * a run is no function of its seed, and the simulation cannot run in a browser. eslint.config.js says which files implement
- * a runtime and are exempt; `allow` lists globals that one file may use.
+ * Code that runs in the simulation reaches time, randomness, disk and network only through the interfaces of kit.
+ * Otherwise a run is no function of its seed, and the simulation cannot run in a browser. eslint.config.js says which
+ * files implement a runtime and are exempt; `allow` lists globals that one file may use.
  */
 module.exports = {
   meta: {
     type: 'problem',
     docs: { description: 'no Node API, clock, timer or randomness outside the files that implement the runtime' },
-    schema: [{ type: 'object', properties: { allow: { type: 'array', items: { type: 'string' } } }, additionalProperties: false }],
+    schema: [
+      {
+        type: 'object',
+        properties: { allow: { type: 'array', items: { type: 'string' } } },
+        additionalProperties: false,
+      },
+    ],
     messages: {
       module: 'No "{{name}}" here: {{replacement}}.',
       global: 'No {{name}} here: {{replacement}}.',
@@ -22,11 +28,13 @@ module.exports = {
   create(context) {
     const allow = context.options[0]?.allow ?? [];
     const report = (node, name, replacement) => {
-      if (replacement && !allow.includes(name)) context.report({ node, messageId: 'global', data: { name, replacement } });
+      if (replacement && !allow.includes(name))
+        context.report({ node, messageId: 'global', data: { name, replacement } });
     };
     return {
       'Program:exit': (program) => {
-        for (const identifier of globalReferences(context.sourceCode.getScope(program))) checkGlobal(identifier, report);
+        for (const identifier of globalReferences(context.sourceCode.getScope(program)))
+          checkGlobal(identifier, report);
       },
       ...importVisitor((node, name) => {
         const replacement = replacementOfModule(name);
@@ -36,9 +44,13 @@ module.exports = {
   },
 };
 
-/** Identifiers used as values that are not declared in the file: undeclared ones, and the globals of the configuration. */
+/**
+ * Identifiers used as values that are not declared in the file: undeclared ones, and the globals of the configuration.
+ */
 function globalReferences(globalScope) {
-  const known = globalScope.variables.filter((variable) => variable.defs.length === 0).flatMap((variable) => variable.references);
+  const known = globalScope.variables
+    .filter((variable) => variable.defs.length === 0)
+    .flatMap((variable) => variable.references);
   return [...globalScope.through, ...known].filter(isValue).map((reference) => reference.identifier);
 }
 

@@ -1,7 +1,7 @@
 /**
  * Goal: the simulation uses nothing that does not depend on the seed, and the message names what to use instead.
- * Method: one use per case; a local name that only looks like a global must pass. configuration.test.ts tests which files
- * the rule covers.
+ * Method: one use per case; a local name that only looks like a global must pass. configuration.test.ts tests which
+ * files the rule covers.
  */
 import { rules } from './index';
 import { ruleTester } from './rule-tester';
@@ -44,7 +44,11 @@ ruleTester.run('no-node-api', rules['no-node-api'], {
     refused(`globalThis.setTimeout(() => {}, 5);`, /^No setTimeout here/),
     refused(`globalThis['Date'];`, /^No Date here/),
     refused(`global.anything;`, /^No global here/),
-    refused(`if (process.env.DEBUG) { process.exit(1); }`, /^No process here: take what you need as an argument/, /^No process here/),
+    refused(
+      `if (process.env.DEBUG) { process.exit(1); }`,
+      /^No process here: take what you need as an argument/,
+      /^No process here/,
+    ),
     refused(`const bytes = Buffer.from('x');`, /^No Buffer here: use Uint8Array and kit\/bytes/),
     refused(`bytes instanceof Buffer;`, /use Uint8Array/),
     refused(`new WeakRef({});`, /garbage collector/),

@@ -46,7 +46,8 @@ const MODULES = {
   timers: TIMER,
 };
 
-const OTHER_MODULES = 'put it behind an interface of kit, and implement it in a file that eslint.config.js lists as a runtime';
+const OTHER_MODULES =
+  'put it behind an interface of kit, and implement it in a file that eslint.config.js lists as a runtime';
 
 /** The replacement for the module `specifier`; undefined if it is not a module of Node. */
 function replacementOfModule(specifier) {

@@ -6,8 +6,8 @@ const { MAY_IMPORT, PARTS, PART_FOLDERS } = require('./layout-map');
 const ROOT = path.resolve(__dirname, '../..');
 
 /**
- * The place of a file in the repository: its top-level folder, its layer (`part` for labs/ and reference/), its part if it
- * has one, and its import name. `layer` is undefined for files outside the layout.
+ * The place of a file in the repository: its top-level folder, its layer (`part` for labs/ and reference/), its part if
+ * it has one, and its import name. `layer` is undefined for files outside the layout.
  */
 function placeOfFile(filename) {
   const relative = path.relative(ROOT, filename).split(path.sep).join('/');
@@ -18,7 +18,12 @@ function placeOfFile(filename) {
     const [part] = inside;
     return { folder, layer: 'part', part, atRoot: false, importName: importName('labs', inside) };
   }
-  return { folder, layer: folder in MAY_IMPORT ? folder : undefined, atRoot: false, importName: importName(folder, inside) };
+  return {
+    folder,
+    layer: folder in MAY_IMPORT ? folder : undefined,
+    atRoot: false,
+    importName: importName(folder, inside),
+  };
 }
 
 /** The place that a `#…` name refers to; `layer` is undefined for an unknown name. */

@@ -1,8 +1,8 @@
 'use strict';
 
 /**
- * The stub generator keeps signatures and drops bodies. The shapes below would copy a piece of the solution into a stub, or
- * leave the stub without a type.
+ * The stub generator keeps signatures and drops bodies. The shapes below would copy a piece of the solution into a
+ * stub, or leave the stub without a type.
  */
 const WHY = 'so that the generated stub leaks nothing of the solution';
 
@@ -12,8 +12,12 @@ module.exports = {
     docs: { description: `the reference has a shape that stubs can be made from, ${WHY}` },
     schema: [],
     messages: {
-      arrow: `Write "{{name}}" as \`export function {{name}}(…) {…}\`, ${WHY}: the generator replaces the bodies of declarations.`,
-      constant: `Tag the exported constant "{{name}}" with @given if students should have it, otherwise do not export it, ${WHY}.`,
+      arrow:
+        `Write "{{name}}" as \`export function {{name}}(…) {…}\`, ${WHY}: ` +
+        'the generator replaces the bodies of declarations.',
+      constant:
+        'Tag the exported constant "{{name}}" with @given if students should have it, otherwise do not ' +
+        `export it, ${WHY}.`,
       mutable: `Export no variable ("{{name}}"): keep state in an object that the caller makes, ${WHY}.`,
       field: `Initialize the field "{{name}}" in the constructor, ${WHY}: the generator keeps fields and drops bodies.`,
       staticField: `Give the static member "{{name}}" no initializer, ${WHY}. Use a constant of the file instead.`,
@@ -21,8 +25,12 @@ module.exports = {
       doc: 'Give the exported "{{name}}" a doc comment: it becomes the assignment.',
       result: 'State the type that "{{name}}" returns: in the stub there is no body to infer it from.',
       type: 'State the type of "{{name}}": in the stub there is nothing to infer it from.',
-      superCall: 'Give the derived class "{{name}}" no constructor, or tag it @given: a stub cannot throw before it calls super.',
-      form: 'Export at the declaration (`export function …`, `export class …`): the stub generator knows no other form.',
+      superCall:
+        'Give the derived class "{{name}}" no constructor, or tag it @given: ' +
+        'a stub cannot throw before it calls super.',
+      form:
+        'Export at the declaration (`export function …`, `export class …`): ' +
+        'the stub generator knows no other form.',
     },
   },
 
@@ -90,7 +98,8 @@ function checkMethod(declaration, member, report) {
 /** A public parameter property with a default would have another type in the stub, because the default is dropped. */
 function checkParameterProperty(parameter, report) {
   const isProperty = parameter.type === 'TSParameterProperty' && isPublic(parameter);
-  if (isProperty && parameter.parameter.type === 'AssignmentPattern') report(parameter, 'field', parameter.parameter.left.name);
+  if (isProperty && parameter.parameter.type === 'AssignmentPattern')
+    report(parameter, 'field', parameter.parameter.left.name);
 }
 
 function checkFunction(node, name, report, isSetter = false) {
@@ -125,7 +134,9 @@ function followsOverload(node) {
 }
 
 function isFunction(node) {
-  return ['ArrowFunctionExpression', 'FunctionExpression', 'FunctionDeclaration', 'TSDeclareFunction'].includes(node?.type);
+  return ['ArrowFunctionExpression', 'FunctionExpression', 'FunctionDeclaration', 'TSDeclareFunction'].includes(
+    node?.type,
+  );
 }
 
 function isField(member) {

@@ -1,7 +1,8 @@
 /**
  * Compiles the programs in `dist/` of the npm package.
  *
- * - `index.js` is the client for programs. It loads the modules of `kit/` that the program can load, too, so classes of errors are the same.
+ * - `index.js` is the client for programs. It loads the modules of `kit/` that the program can load, too, so classes of
+ *   errors are the same.
  * - `kit/` is for projects of students, who import it as `typekv/kit/…`.
  * - `kv.js` is the command `kv`, and `report-page.js` and `status-page.js` are the scripts of pages.
  *
@@ -29,7 +30,13 @@ const ROOT = join(__dirname, '..', '..');
 /** The names by which the compiled files and their types import each other. */
 const IMPORTS = { '#kit/*': './kit/*.js', '#cluster/*': './cluster/*.js', '#server/*': './server/*.js' };
 
-const FOR_NODE = { absWorkingDir: ROOT, platform: 'node', target: 'node20', format: 'cjs', keepNames: true } satisfies BuildOptions;
+const FOR_NODE = {
+  absWorkingDir: ROOT,
+  platform: 'node',
+  target: 'node20',
+  format: 'cjs',
+  keepNames: true,
+} satisfies BuildOptions;
 
 function compileKit(output: string): void {
   const names = readdirSync(join(ROOT, 'kit'), { recursive: true, encoding: 'utf8' });
@@ -53,5 +60,11 @@ export function compilePrograms(output: string): void {
   buildSync({ ...FOR_NODE, ...client, bundle: true, packages: 'external', external: ['#kit/*'] });
   writeFileSync(join(output, 'kv.js'), bundleProgram(ROOT, 'cli/kv/main.ts').code);
   for (const [name, entryPoint] of Object.entries(PAGES))
-    buildSync({ ...BUNDLE_OPTIONS, absWorkingDir: ROOT, entryPoints: [entryPoint], write: true, outfile: join(output, `${name}.js`) });
+    buildSync({
+      ...BUNDLE_OPTIONS,
+      absWorkingDir: ROOT,
+      entryPoints: [entryPoint],
+      write: true,
+      outfile: join(output, `${name}.js`),
+    });
 }

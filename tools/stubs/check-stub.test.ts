@@ -6,7 +6,8 @@ const THROW = "throw new NotImplemented('lab1: f');";
 it.each([
   `export function f(): void { ${THROW} }`,
   `import { A } from './a';\nexport * from './b';\nexport class B { c!: number; private constructor() { ${THROW} } }`,
-  `/** @given */\nconst limit = 5;\n/** @given */\nexport class A { private b = 5; static { limit; } c(): number { return 5; } }`,
+  '/** @given */\nconst limit = 5;\n/** @given */\nexport class A { private b = 5; static { limit; } c(): ' +
+    'number { return 5; } }',
   `export class A {\n /** @given */\n private b(c = 5): number { return [c].map((d) => d + 1).length; } }`,
   `export abstract class A { abstract b(): void; }\nexport enum B { C = 5 }\nexport interface D { e(): void }`,
   `export function f(): void { throw new NotImplemented('lab1: A.\\'quoted\\''); }`,

@@ -3,8 +3,8 @@ import { isGiven } from './doc-comment';
 import { parse } from './parse';
 
 /**
- * The code in a stub that is neither a declaration nor the throw, one line each. The result is empty for a correct stub. The check is independent
- * of the generator, so that it detects a mistake there: it visits every node.
+ * The code in a stub that is neither a declaration nor the throw, one line each. The result is empty for a correct
+ * stub. The check is independent of the generator, so that it detects a mistake there: it visits every node.
  */
 export function checkStub(text: string): string[] {
   const file = parse(text, 'stub');
@@ -45,14 +45,17 @@ function hasInitialValue(node: Node): boolean {
 function bodyReason(body: Node | undefined): string | undefined {
   if (body === undefined || Node.isModuleBlock(body)) return undefined;
   const statements = Node.isBlock(body) ? body.getStatementsWithComments() : [];
-  const isThrow = statements.length === 1 && /^throw new NotImplemented\('(\\.|[^'\\])*'\);$/.test(statements[0]!.getText());
+  const isThrow =
+    statements.length === 1 && /^throw new NotImplemented\('(\\.|[^'\\])*'\);$/.test(statements[0]!.getText());
   return isThrow ? undefined : 'does more than throw NotImplemented';
 }
 
 function isHiddenMember(node: Node): boolean {
   if (Node.isPrivateIdentifier(node)) return true;
   if (!Node.isScoped(node) && !Node.isScopeable(node)) return false;
-  return !Node.isConstructorDeclaration(node) && (node.getScope() === Scope.Private || node.getScope() === Scope.Protected);
+  return (
+    !Node.isConstructorDeclaration(node) && (node.getScope() === Scope.Private || node.getScope() === Scope.Protected)
+  );
 }
 
 function complaint(node: Node, reason: string): string {

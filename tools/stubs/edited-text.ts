@@ -7,7 +7,9 @@ export interface Edit {
   readonly text: string;
 }
 
-/** The text of `node`'s file from `start` up to `end` with `edits` made, and without comments other than doc comments. */
+/**
+ * The text of `node`'s file from `start` up to `end` with `edits` made, and without comments other than doc comments.
+ */
 export function editedText(node: Node, start: number, end: number, edits: readonly Edit[] = []): string {
   const source = node.getSourceFile().getFullText();
   let text = '';

@@ -12,6 +12,7 @@ function headerLength(file: SourceFile, comments: readonly ts.CommentRange[]): n
   const first = file.getStatements()[0];
   if (first === undefined || Node.isImportDeclaration(first)) return comments.length;
   const nextStart = (index: number) => comments[index + 1]?.pos ?? first.getStart();
-  const isAbout = (comment: ts.CommentRange, index: number) => isBlankLineBetween(file.getFullText(), comment.end, nextStart(index));
+  const isAbout = (comment: ts.CommentRange, index: number) =>
+    isBlankLineBetween(file.getFullText(), comment.end, nextStart(index));
   return comments.findLastIndex(isAbout) + 1;
 }

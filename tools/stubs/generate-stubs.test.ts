@@ -5,7 +5,8 @@ import { generateStubs } from './generate-stubs';
 import { SmallTree } from './small-tree';
 
 const REFERENCE = {
-  'reference/lab1/raw-api.ts': '/** Gets. */\nexport function rawGet(): void { secret(); }\nfunction secret(): void {}\n',
+  'reference/lab1/raw-api.ts':
+    '/** Gets. */\nexport function rawGet(): void { secret(); }\nfunction secret(): void {}\n',
   'reference/lab1/raw-api.test.ts': 'import { rawGet } from "./raw-api"; rawGet();\n',
   'reference/lab1/notes.md': 'SECRET\n',
   'reference/lab2a/deep/log.ts': 'export interface Log {}\n',
@@ -46,7 +47,8 @@ it('finds nothing to do the second time', async () => {
 describe('check', () => {
   it('accepts files with line ends of Windows, and files that the system made', async () => {
     await finishedTree();
-    for (const name of [...STUBS, 'reference/lab1/raw-api.ts']) tree.write(name, tree.read(name)!.replaceAll('\n', '\r\n'));
+    for (const name of [...STUBS, 'reference/lab1/raw-api.ts'])
+      tree.write(name, tree.read(name)!.replaceAll('\n', '\r\n'));
     tree.write('labs/lab1/.DS_Store', '\0\0\0\x01Bud1');
     expect((await generate({ check: true })).differences).toEqual([]);
   });
@@ -115,7 +117,10 @@ describe('work in labs/', () => {
     tree.write('labs/lab1/helper.ts', '// my work\n');
     tree.commit();
     const { differences } = await generate({ check: false });
-    expect(differences).toEqual(['labs/lab1/helper.ts has no file in reference/', 'labs/lab1/raw-api.ts differs from line 1']);
+    expect(differences).toEqual([
+      'labs/lab1/helper.ts has no file in reference/',
+      'labs/lab1/raw-api.ts differs from line 1',
+    ]);
     expect(tree.read('labs/lab1/helper.ts')).toBeUndefined();
     expect((await generate({ check: true })).differences).toEqual([]);
   });
@@ -141,6 +146,8 @@ it('a tree without a reference is an error, not an empty reference', async () =>
 
 it('a bad shape is reported with the name of its file, and nothing is written', async () => {
   tree = new SmallTree({ ...REFERENCE, 'reference/lab2a/z.ts': 'export function f() {}\n' });
-  await expect(generate({ check: false })).rejects.toThrow('reference/lab2a/z.ts: lab2a: f: state the type that it returns');
+  await expect(generate({ check: false })).rejects.toThrow(
+    'reference/lab2a/z.ts: lab2a: f: state the type that it returns',
+  );
   expect(tree.read(STUBS[0]!)).toBeUndefined();
 });

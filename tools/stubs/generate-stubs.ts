@@ -25,8 +25,8 @@ export interface StubResult {
 }
 
 /**
- * Generates labs/ from reference/: of every file that is not a test, the exported and public declarations, with bodies that
- * throw.
+ * Generates labs/ from reference/: of every file that is not a test, the exported and public declarations, with bodies
+ * that throw.
  *
  * @throws UnstubbableReference if a file of the reference has a shape that no stub can be made from
  * @throws UnsavedWork if writing would lose changes in labs/ that git does not have, unless `force`
@@ -74,7 +74,9 @@ function stubOf(root: string, name: string): string {
 async function readTree(root: string): Promise<Map<string, string>> {
   // Students write tests of their own beside their files.
   const names = treeFiles(root, 'labs').filter((name) => !isTest(name));
-  const texts = await Promise.all(names.map(async (name) => decodeText(await fs.promises.readFile(path.join(root, name)))));
+  const texts = await Promise.all(
+    names.map(async (name) => decodeText(await fs.promises.readFile(path.join(root, name)))),
+  );
   return new Map(names.map((name, index) => [name, texts[index]!]));
 }
 
@@ -82,7 +84,8 @@ function refuseToLose(unsaved: readonly string[]): void {
   if (unsaved.length === 0) return;
   const list = unsaved.map((name) => `  ${name}`).join('\n');
   throw new UnsavedWork(
-    `Writing would lose work in labs/ that git does not have:\n${list}\nCommit it or move it, then try again. --force overwrites it.`,
+    `Writing would lose work in labs/ that git does not have:\n${list}\nCommit it or move it, then try again. ` +
+      '--force overwrites it.',
   );
 }
 

@@ -14,8 +14,8 @@ interface Imported {
 }
 
 /**
- * The import lines of a stub: those imports of the reference that `draft` (the stub without imports) still uses, as type
- * imports if only types are used, and `NotImplemented` if a body throws it. Imports for side effects are dropped.
+ * The import lines of a stub: those imports of the reference that `draft` (the stub without imports) still uses, as
+ * type imports if only types are used, and `NotImplemented` if a body throws it. Imports for side effects are dropped.
  */
 export function pruneImports(reference: SourceFile, draft: SourceFile): string[] {
   const uses = references(draft);
@@ -50,7 +50,8 @@ function usedName(name: string | undefined, uses: ReadonlyMap<string, Use>): str
 function withThrown(imports: readonly Imported[]): Imported[] {
   const thrown = { text: THROWN, isType: false };
   const same = imports.findIndex((imported) => imported.from === ERRORS && imported.namespaceName === undefined);
-  if (same >= 0) return imports.with(same, { ...imports[same]!, isType: false, names: [thrown, ...imports[same]!.names] });
+  if (same >= 0)
+    return imports.with(same, { ...imports[same]!, isType: false, names: [thrown, ...imports[same]!.names] });
   const after = imports.findIndex((imported) => imported.from > ERRORS);
   return imports.toSpliced(after < 0 ? imports.length : after, 0, { from: ERRORS, isType: false, names: [thrown] });
 }

@@ -47,20 +47,26 @@ function isPropertyNameOf(parent: Node, identifier: Identifier): boolean {
 }
 
 function isMember(parent: Node): boolean {
-  if (Node.isPropertyAccessExpression(parent) || Node.isPropertyAssignment(parent) || Node.isTypeElement(parent)) return true;
+  if (Node.isPropertyAccessExpression(parent) || Node.isPropertyAssignment(parent) || Node.isTypeElement(parent))
+    return true;
   return Node.isClassDeclaration(parent.getParent()) || Node.isEnumMember(parent);
 }
 
 /** A name after `typeof` in a type, in an interface or after `implements` is removed together with the types. */
 function useOf(identifier: Identifier): Use {
-  const isType = ts.isPartOfTypeNode(wholeName(identifier).compilerNode) || identifier.getFirstAncestorByKind(SyntaxKind.TypeQuery);
+  const isType =
+    ts.isPartOfTypeNode(wholeName(identifier).compilerNode) || identifier.getFirstAncestorByKind(SyntaxKind.TypeQuery);
   return isType ? 'type' : 'value';
 }
 
 /** `a.b.c` for its `a`: the whole name shows how it is used. */
 function wholeName(identifier: Identifier): Node {
   let name: Node = identifier;
-  for (let parent = name.getParent(); Node.isQualifiedName(parent) || Node.isPropertyAccessExpression(parent); parent = name.getParent()) {
+  for (
+    let parent = name.getParent();
+    Node.isQualifiedName(parent) || Node.isPropertyAccessExpression(parent);
+    parent = name.getParent()
+  ) {
     name = parent;
   }
   return name;

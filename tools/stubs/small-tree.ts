@@ -29,7 +29,17 @@ export class SmallTree {
   commit(): void {
     this.git('init', '--quiet');
     this.stage();
-    this.git('-c', 'user.name=Test', '-c', 'user.email=test@example.org', 'commit', '--quiet', '--no-gpg-sign', '--message', 'all');
+    this.git(
+      '-c',
+      'user.name=Test',
+      '-c',
+      'user.email=test@example.org',
+      'commit',
+      '--quiet',
+      '--no-gpg-sign',
+      '--message',
+      'all',
+    );
   }
 
   stage(): void {

@@ -10,7 +10,12 @@ import { editedText } from './edited-text';
 import { UnstubbableReference } from './errors';
 import { stubParameters } from './stub-parameters';
 
-type Callable = FunctionDeclaration | MethodDeclaration | ConstructorDeclaration | GetAccessorDeclaration | SetAccessorDeclaration;
+type Callable =
+  | FunctionDeclaration
+  | MethodDeclaration
+  | ConstructorDeclaration
+  | GetAccessorDeclaration
+  | SetAccessorDeclaration;
 
 /**
  * The signature of `callable` with a body that only throws. `what` is what the error says is missing, `lab1: rawGet`.
@@ -34,7 +39,8 @@ export function throwingBody(what: string, node: Node): string {
 
 function requireReturnType(callable: Callable, what: string): void {
   const needsNone = Node.isConstructorDeclaration(callable) || Node.isSetAccessorDeclaration(callable);
-  if (!needsNone && !callable.getReturnTypeNode()) throw new UnstubbableReference(`${what}: state the type that it returns`);
+  if (!needsNone && !callable.getReturnTypeNode())
+    throw new UnstubbableReference(`${what}: state the type that it returns`);
 }
 
 function withSemicolon(text: string): string {

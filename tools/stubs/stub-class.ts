@@ -21,7 +21,9 @@ export function stubClass(declaration: ClassDeclaration, part: string): string {
   const brace = declaration.getFirstChildByKindOrThrow(SyntaxKind.OpenBraceToken);
   const heading = editedText(declaration, declaration.getStart(), brace.getStart());
   const members = membersOf(declaration).filter((member) => isGiven(member) || !isDropped(member));
-  const text = members.map((member, index) => separator(members[index - 1], member) + stubMember(member, what)).join('');
+  const text = members
+    .map((member, index) => separator(members[index - 1], member) + stubMember(member, what))
+    .join('');
   return text === '' ? `${heading} {}` : `${heading} {\n${text}\n}`;
 }
 
@@ -31,7 +33,8 @@ function membersOf(declaration: ClassDeclaration): Member[] {
 }
 
 function isMember(node: Node): node is Member {
-  if (Node.isMethodDeclaration(node) || Node.isConstructorDeclaration(node) || Node.isIndexSignatureDeclaration(node)) return true;
+  if (Node.isMethodDeclaration(node) || Node.isConstructorDeclaration(node) || Node.isIndexSignatureDeclaration(node))
+    return true;
   if (Node.isGetAccessorDeclaration(node) || Node.isSetAccessorDeclaration(node)) return true;
   return Node.isPropertyDeclaration(node) || Node.isClassStaticBlockDeclaration(node);
 }
@@ -54,7 +57,9 @@ function stubMember(member: Member, what: string): string {
   return doc === undefined ? `  ${text}` : `  ${doc}\n  ${text}`;
 }
 
-/** A given field keeps its initial value. One without an initial value would get it from a constructor, which is a stub. */
+/**
+ * A given field keeps its initial value. One without an initial value would get it from a constructor, which is a stub.
+ */
 function givenText(member: Member, what: string): string {
   return Node.isPropertyDeclaration(member) && !member.hasInitializer() ? stubField(member, what) : member.getText();
 }
@@ -68,7 +73,9 @@ function stubText(member: Member, what: string): string {
 
 function stubConstructor(member: ConstructorDeclaration, what: string): string {
   if ((member.getParent() as ClassDeclaration).getExtends()) {
-    throw new UnstubbableReference(`${what}: a stub cannot throw before it calls super; give the constructor to students, with @given`);
+    throw new UnstubbableReference(
+      `${what}: a stub cannot throw before it calls super; give the constructor to students, with @given`,
+    );
   }
   if (!isHidden(member)) return stubCallable(member, `${what}.constructor`);
   return `${member.getScope()} constructor() ${throwingBody(`${what}.constructor`, member)}`;
@@ -87,5 +94,7 @@ function isOverload(member: Member): boolean {
 }
 
 function isBareField(member: Member): boolean {
-  return (Node.isPropertyDeclaration(member) || Node.isIndexSignatureDeclaration(member)) && docComment(member) === undefined;
+  return (
+    (Node.isPropertyDeclaration(member) || Node.isIndexSignatureDeclaration(member)) && docComment(member) === undefined
+  );
 }

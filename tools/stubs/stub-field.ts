@@ -5,7 +5,8 @@ import { literalType } from './literal-type';
 
 /** The declaration of a field without its initial value: `readonly rows!: Row[];`. */
 export function stubField(field: PropertyDeclaration, what: string): string {
-  if (field.getDecorators().length > 0) throw new UnstubbableReference(`${what}.${field.getName()}: decorators are not supported`);
+  if (field.getDecorators().length > 0)
+    throw new UnstubbableReference(`${what}.${field.getName()}: decorators are not supported`);
   const name = field.getNameNode();
   const modifiers = editedText(field, field.getStart(), name.getStart());
   return `${modifiers}${modifiers && ' '}${name.getText()}${markOf(field)}: ${typeOf(field, what)};`;
@@ -18,7 +19,10 @@ function typeOf(field: PropertyDeclaration, what: string): string {
   return type;
 }
 
-/** The mark `!` says that the field is initialized elsewhere. TypeScript does not allow it if no initial value is needed. */
+/**
+ * The mark `!` says that the field is initialized elsewhere. TypeScript does not allow it if no initial value is
+ * needed.
+ */
 function markOf(field: PropertyDeclaration): string {
   if (field.hasQuestionToken()) return '?';
   return field.isStatic() || field.isAbstract() || field.hasDeclareKeyword() ? '' : '!';

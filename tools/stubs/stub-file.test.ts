@@ -1,12 +1,15 @@
 /**
- * Goal: a stub contains everything a student needs and nothing of the solution. Method: small files of a reference, each with
- * one shape; names that must not leak contain SECRET, so that one search finds every leak.
+ * Goal: a stub contains everything a student needs and nothing of the solution. Method: small files of a reference,
+ * each with one shape; names that must not leak contain SECRET, so that one search finds every leak.
  */
 import { checkStub } from './check-stub';
 import { UnstubbableReference } from './errors';
 import { stubFile } from './stub-file';
 
-/** The stub of `reference` without its first line, which is the same in all; it must leak nothing and stay as it is when made again. */
+/**
+ * The stub of `reference` without its first line, which is the same in all; it must leak nothing and stay as it is when
+ * made again.
+ */
 function stub(reference: string): string {
   const text = stubFile('lab1', reference);
   expect(text).not.toMatch(/secret/i);
@@ -79,7 +82,9 @@ export function f(a: unknown): void {
     ['options: Options, { a }: More = SECRET', 'options: Options, options2?: More'],
     ['a: number, // SECRET\n  /* SECRET */ b: number', 'a: number, b: number'],
   ])('with the parameters (%s) has (%s) in the stub', (parameters, expected) => {
-    const text = body(`export function f(${parameters}): void { SECRET(); }\nexport interface Options {}\nexport interface More {}`);
+    const text = body(
+      `export function f(${parameters}): void { SECRET(); }\nexport interface Options {}\nexport interface More {}`,
+    );
     expect(text.slice(0, text.indexOf('): void')).replace(/\n */, ' ')).toBe(`export function f(${expected}`);
   });
 
@@ -111,7 +116,9 @@ describe('what is private', () => {
       '// A SECRET about f.\n/** Says. */\n// Another SECRET.\nexport function f(): void { secret(); }',
       '// SECRET at the end',
     ].join('\n');
-    expect(body(reference)).toBe("/** Says. */\nexport function f(): void {\n  throw new NotImplemented('lab1: f');\n}");
+    expect(body(reference)).toBe(
+      "/** Says. */\nexport function f(): void {\n  throw new NotImplemented('lab1: f');\n}",
+    );
   });
 
   it('is gone too when it is an exported constant without @given', () => {
@@ -289,7 +296,9 @@ describe('the head of a file', () => {
   });
 
   it('keeps the comment about the file, above imports and above a first declaration', () => {
-    expect(stub("/** The file. */\nimport type { A } from './a';\nexport type B = A;")).toMatch(/^\/\*\* The file\. \*\/\n\nimport/);
+    expect(stub("/** The file. */\nimport type { A } from './a';\nexport type B = A;")).toMatch(
+      /^\/\*\* The file\. \*\/\n\nimport/,
+    );
     expect(
       stub(`/** The file. */
 
@@ -299,7 +308,9 @@ export type B = 1;`),
 
 /** The type. */
 export type B = 1;`);
-    expect(stub('/** The file. */\n\nconst SECRET = 1;\nexport type B = 1;')).toBe('/** The file. */\n\nexport type B = 1;');
+    expect(stub('/** The file. */\n\nconst SECRET = 1;\nexport type B = 1;')).toBe(
+      '/** The file. */\n\nexport type B = 1;',
+    );
     expect(stub('/** The file. */\n\nexport type B = 1;')).toBe('/** The file. */\n\nexport type B = 1;');
     expect(stub('// A SECRET.\nconst SECRET = 1;\nexport type B = 1;')).toBe('export type B = 1;');
   });
@@ -331,9 +342,9 @@ export function f(x: a.X.Y): typeof c { return SECRET; }`),
   });
 
   it('take NotImplemented from a line that is already there', () => {
-    expect(stub("import { TypeKVError } from '#kit/errors';\nexport function f(): TypeKVError { return SECRET; }")).toMatch(
-      /^import \{ NotImplemented, type TypeKVError \} from '#kit\/errors';\n\n/,
-    );
+    expect(
+      stub("import { TypeKVError } from '#kit/errors';\nexport function f(): TypeKVError { return SECRET; }"),
+    ).toMatch(/^import \{ NotImplemented, type TypeKVError \} from '#kit\/errors';\n\n/);
   });
 
   it('do not name NotImplemented where nothing throws it', () => {
@@ -356,9 +367,9 @@ export interface A {
   });
 
   it('are not kept by the property that a pattern takes apart', () => {
-    expect(stub("import { hidden } from './hidden';\nexport function f({ hidden: a }: B): void {}\nexport type B = 1;")).not.toContain(
-      "'./hidden'",
-    );
+    expect(
+      stub("import { hidden } from './hidden';\nexport function f({ hidden: a }: B): void {}\nexport type B = 1;"),
+    ).not.toContain("'./hidden'");
   });
 
   it('leave re-exports alone', () => {
@@ -391,15 +402,30 @@ describe('a reference that no stub can be made from is refused, with the reason'
     ['export function f(a = [5]): void {}', 'lab1: f: state the type of the parameter a'],
     ['export class A { b = [5]; }', 'lab1: A: state the type of the field b'],
     ['export class A { get b() { return 5; } }', 'lab1: A.b: state the type that it returns'],
-    ['export class A { constructor(readonly b = 5) {} }', 'lab1: A.constructor: declare the field b, and set it in the constructor'],
+    [
+      'export class A { constructor(readonly b = 5) {} }',
+      'lab1: A.constructor: declare the field b, and set it in the constructor',
+    ],
     [
       'export class A extends B { constructor() { super(); } }',
       'lab1: A: a stub cannot throw before it calls super; give the constructor to students, with @given',
     ],
-    ['export default function f(): void {}', 'line 1: export at the declaration (`export function …`, `export class …`)'],
-    ['function f(): void {}\nexport { f };', 'line 2: export at the declaration (`export function …`, `export class …`)'],
-    ['export namespace A { export const b = 5; }', 'line 1: export at the declaration (`export function …`, `export class …`)'],
-    ['interface Row {}\nexport function f(): Row { return {}; }', 'the stub uses Row, which is private: export it, or tag it @given'],
+    [
+      'export default function f(): void {}',
+      'line 1: export at the declaration (`export function …`, `export class …`)',
+    ],
+    [
+      'function f(): void {}\nexport { f };',
+      'line 2: export at the declaration (`export function …`, `export class …`)',
+    ],
+    [
+      'export namespace A { export const b = 5; }',
+      'line 1: export at the declaration (`export function …`, `export class …`)',
+    ],
+    [
+      'interface Row {}\nexport function f(): Row { return {}; }',
+      'the stub uses Row, which is private: export it, or tag it @given',
+    ],
     [
       `const LIMIT = 5;
 /** @given */

@@ -12,8 +12,8 @@ import { stubClass } from './stub-class';
  * The stub of one file of the reference: exported and public declarations with their doc comments, and bodies that only
  * throw.
  *
- * Each statement is added to the stub by its own rule. A statement without a rule is left out, so an unexpected shape is
- * missing in the stub and never leaks.
+ * Each statement is added to the stub by its own rule. A statement without a rule is left out, so an unexpected shape
+ * is missing in the stub and never leaks.
  *
  * @param part `lab2a`, which the errors of the stub name
  * @throws UnstubbableReference if no stub can be made that leaks nothing and has types
@@ -29,7 +29,10 @@ export function stubFile(part: string, text: string): string {
 }
 
 function guide(part: string): string {
-  return `// Part ${part}: write what throws NotImplemented, then run \`npx typekv grade ${part}\`. \`npx typekv docs ${part}\` opens the page.`;
+  return (
+    `// Part ${part}: write what throws NotImplemented, then run \`npx typekv grade ${part}\`. ` +
+    `\`npx typekv docs ${part}\` opens the page.`
+  );
 }
 
 /** A file with private declarations only stays a module. */
@@ -61,7 +64,10 @@ function stubStatement(statement: Statement, part: string): string | undefined {
   if (Node.isFunctionDeclaration(statement)) return stubCallable(statement, `${part}: ${statement.getName()}`);
   if (Node.isClassDeclaration(statement)) return stubClass(statement, part);
   if (Node.isModuleDeclaration(statement)) throw badForm(statement);
-  const isType = Node.isInterfaceDeclaration(statement) || Node.isTypeAliasDeclaration(statement) || Node.isEnumDeclaration(statement);
+  const isType =
+    Node.isInterfaceDeclaration(statement) ||
+    Node.isTypeAliasDeclaration(statement) ||
+    Node.isEnumDeclaration(statement);
   return isType ? statement.getText() : undefined;
 }
 
@@ -91,7 +97,8 @@ function refuseDropped(reference: SourceFile, draft: SourceFile): void {
 
 function topLevelNames(file: SourceFile): string[] {
   return file.getStatements().flatMap((statement) => {
-    if (Node.isVariableStatement(statement)) return statement.getDeclarations().map((declaration) => declaration.getName());
+    if (Node.isVariableStatement(statement))
+      return statement.getDeclarations().map((declaration) => declaration.getName());
     return Node.hasName(statement) ? [statement.getName()] : [];
   });
 }

@@ -4,8 +4,8 @@ import { UnstubbableReference } from './errors';
 import { literalType } from './literal-type';
 
 /**
- * The edits that make the parameters of a stub: default values go, and the parameter becomes optional; private and protected
- * parameter properties become plain parameters; defaults inside a pattern go.
+ * The edits that make the parameters of a stub: default values go, and the parameter becomes optional; private and
+ * protected parameter properties become plain parameters; defaults inside a pattern go.
  */
 export function stubParameters(parameters: readonly ParameterDeclaration[], owner: string): Edit[] {
   return parameters.flatMap((parameter, index) => {
@@ -23,15 +23,19 @@ function propertyEdits(parameter: ParameterDeclaration): Edit[] {
 function declarationEdits(parameters: readonly ParameterDeclaration[], index: number, owner: string): Edit[] {
   const parameter = parameters[index]!;
   if (parameter.hasInitializer()) return [optionalEdit(parameters, index, owner)];
-  if (!parameter.getTypeNode()) throw new UnstubbableReference(`${owner}: state the type of the parameter ${parameter.getName()}`);
+  if (!parameter.getTypeNode())
+    throw new UnstubbableReference(`${owner}: state the type of the parameter ${parameter.getName()}`);
   return bindingDefaults(parameter.getNameNode());
 }
 
-/** `limit = 10` becomes `limit?: number`, or `limit: number | undefined` where a parameter that must be given follows. */
+/**
+ * `limit = 10` becomes `limit?: number`, or `limit: number | undefined` where a parameter that must be given follows.
+ */
 function optionalEdit(parameters: readonly ParameterDeclaration[], index: number, owner: string): Edit {
   const parameter = parameters[index]!;
   const type = parameter.getTypeNode()?.getText() ?? literalType(parameter.getInitializer());
-  if (type === undefined) throw new UnstubbableReference(`${owner}: state the type of the parameter ${parameter.getName()}`);
+  if (type === undefined)
+    throw new UnstubbableReference(`${owner}: state the type of the parameter ${parameter.getName()}`);
   if (isPublicProperty(parameter)) {
     throw new UnstubbableReference(`${owner}: declare the field ${parameter.getName()}, and set it in the constructor`);
   }

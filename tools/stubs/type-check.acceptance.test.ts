@@ -1,6 +1,6 @@
 /**
- * Goal: generated stubs have no type errors under the strict settings of this repository. Method: one reference with every
- * kind of declaration, checked by the compiler before and after.
+ * Goal: generated stubs have no type errors under the strict settings of this repository. Method: one reference with
+ * every kind of declaration, checked by the compiler before and after.
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
@@ -118,9 +118,17 @@ afterAll(() => tree.remove());
 
 function typeErrors(): string[] {
   const { config } = ts.readConfigFile(path.join(HOUSE, 'tsconfig.json'), ts.sys.readFile) as { config: object };
-  const { options } = ts.convertCompilerOptionsFromJson((config as { compilerOptions: object }).compilerOptions, tree.root);
+  const { options } = ts.convertCompilerOptionsFromJson(
+    (config as { compilerOptions: object }).compilerOptions,
+    tree.root,
+  );
   const files = ['reference/lab1/log.ts', 'labs/lab1/log.ts'].map((name) => path.join(tree.root, name));
-  const here = { types: ['node'], typeRoots: [path.join(HOUSE, 'node_modules/@types')], incremental: false, tsBuildInfoFile: undefined };
+  const here = {
+    types: ['node'],
+    typeRoots: [path.join(HOUSE, 'node_modules/@types')],
+    incremental: false,
+    tsBuildInfoFile: undefined,
+  };
   const program = ts.createProgram(files, { ...options, ...here });
   return ts.getPreEmitDiagnostics(program).map((error) => `${error.file?.fileName}: ${messageOf(error)}`);
 }
@@ -131,6 +139,9 @@ function messageOf(error: ts.Diagnostic): string {
 
 it('the stubs have no type errors', () => {
   expect(typeErrors()).toEqual([]);
-  tree.write('labs/lab1/log.ts', tree.read('labs/lab1/log.ts')!.replace('count(from: number | undefined', 'count(from?: number'));
+  tree.write(
+    'labs/lab1/log.ts',
+    tree.read('labs/lab1/log.ts')!.replace('count(from: number | undefined', 'count(from?: number'),
+  );
   expect(typeErrors()).toEqual([expect.stringContaining('A required parameter cannot follow an optional parameter')]);
 });

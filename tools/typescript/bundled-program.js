@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Runs a program as one file with its libraries, from the bytecode of its last run. This takes half of the time in which Node loads two hundred
- * files. It is for commands that do little, and that people run often.
+ * Runs a program as one file with its libraries, from the bytecode of its last run. This takes half of the time in
+ * which Node loads two hundred files. It is for commands that do little, and that people run often.
  */
 const { statSync } = require('node:fs');
 const { createRequire } = require('node:module');
@@ -16,7 +16,8 @@ const CHECKSUM_BYTES = 4;
 /**
  * @param {string} root the folder of `package.json`
  * @param {string} source the first file of the program, relative to `root`
- * @returns {{ code: string, inputs: string[] }} the program as one file, and the files that it was made of, relative to `root`
+ * @returns {{ code: string, inputs: string[] }} the program as one file, and the files that it was made of, relative to
+ *   `root`
  */
 function bundleProgram(root, source) {
   const { outputFiles, metafile } = require('esbuild').buildSync({

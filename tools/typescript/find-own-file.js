@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Finds the files of our own imports at once. For each import, Node reads `package.json`, tries every extension, and resolves links: this was a
- * quarter of the time in which a process of a grade starts.
+ * Finds the files of our own imports at once. For each import, Node reads `package.json`, tries every extension, and
+ * resolves links: this was a quarter of the time in which a process of a grade starts.
  */
 const { existsSync } = require('node:fs');
 const Module = require('node:module');

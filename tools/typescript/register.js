@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Lets Node load TypeScript: `node -r ./tools/typescript/register.js FILE.ts`. Every program and every worker of a grade begins with it, so it
- * loads no compiler if the output is in `.cache/compiled`.
+ * Lets Node load TypeScript: `node -r ./tools/typescript/register.js FILE.ts`. Every program and every worker of a
+ * grade begins with it, so it loads no compiler if the output is in `.cache/compiled`.
  */
 const { createHash } = require('node:crypto');
 const { readFileSync } = require('node:fs');

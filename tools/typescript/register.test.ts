@@ -10,7 +10,8 @@ const file = join(folder, 'program.ts');
 const cached = join(ROOT, '.cache', 'compiled', `${encodeURIComponent(relative(ROOT, file))}.js`);
 afterAll(() => [folder, cached].forEach((made) => rmSync(made, { recursive: true, force: true })));
 
-const HAS_COMPILER = "Object.keys(require.cache).some((name) => /@swc.core.index|typescript.lib/.test(name)) ? 'compiled' : 'cached'";
+const HAS_COMPILER =
+  "Object.keys(require.cache).some((name) => /@swc.core.index|typescript.lib/.test(name)) ? 'compiled' : 'cached'";
 
 /** Runs a program of TypeScript after the hook. */
 function run(program: string): { stdout: string; stderr: string } {
@@ -19,8 +20,15 @@ function run(program: string): { stdout: string; stderr: string } {
 }
 
 test('a file is compiled again only after an edit, and otherwise no compiler is loaded', () => {
-  const programs = ['1', '1', '2', '2'].map((value) => `const value: number = ${value};\nconsole.log(value, ${HAS_COMPILER});\n`);
-  expect(programs.map((program) => run(program).stdout)).toEqual(['1 compiled\n', '1 cached\n', '2 compiled\n', '2 cached\n']);
+  const programs = ['1', '1', '2', '2'].map(
+    (value) => `const value: number = ${value};\nconsole.log(value, ${HAS_COMPILER});\n`,
+  );
+  expect(programs.map((program) => run(program).stdout)).toEqual([
+    '1 compiled\n',
+    '1 cached\n',
+    '2 compiled\n',
+    '2 cached\n',
+  ]);
 });
 
 test('a stack names the lines of the source, also from the cache', () => {

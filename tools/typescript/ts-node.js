@@ -1,10 +1,11 @@
 'use strict';
 /**
- * ts-node loads this file before a script of the user: see "ts-node" in `tsconfig.json`. It resolves the names that `package.json` cannot.
+ * ts-node loads this file before a script of the user: see "ts-node" in `tsconfig.json`. It resolves the names that
+ * `package.json` cannot.
  *
  * - In a checkout, `typekv` is the source of the client, because nothing is compiled there.
- * - In a project, given code such as `#cluster/raft-node` calls the student's parts, not the stubs in the package. It shares the compiled kit with
- *   the script, so that each class exists once.
+ * - In a project, given code such as `#cluster/raft-node` calls the student's parts, not the stubs in the package. It
+ *   shares the compiled kit with the script, so that each class exists once.
  */
 const Module = require('node:module');
 const { join, sep } = require('node:path');

@@ -37,7 +37,10 @@ export const BODY = `<header>
 <noscript>The debugger needs JavaScript.</noscript>`;
 
 function tab(id: string, label: string, selected = false): string {
-  return `<button type="button" role="tab" id="${id}-tab" aria-controls="${id}-panel" aria-selected="${selected}">${label}</button>`;
+  return (
+    `<button type="button" role="tab" id="${id}-tab" aria-controls="${id}-panel" ` +
+    `aria-selected="${selected}">${label}</button>`
+  );
 }
 
 function panel(id: string): string {

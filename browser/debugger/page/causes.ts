@@ -13,20 +13,27 @@ import { standstill } from './standstill';
 export function causesOf(trace: readonly StepEvent[], operations: readonly ClientOperation[]): readonly Mark[] {
   const end = trace.at(-1)!;
   if (end.data['property'] === 'liveness') return standstill(trace);
-  // Of several calls that contradict each other, any one can be wrong. A transaction has many answers, and we see only its last one.
+  // Of several calls that contradict each other, any one can be wrong. A transaction has many answers, and we see only
+  // its last one.
   const isProven = operations.length === 1 && end.data['property'] !== 'snapshot isolation';
   const answers = isProven ? 'sends an answer that cannot be right' : 'answers a call of the counterexample';
   const ofCalls = operations.flatMap(({ actor, operation }) => {
-    const index = trace.findLastIndex((event) => event.kind === 'return' && event.actor === actor && event.data['operation'] === operation);
+    const index = trace.findLastIndex(
+      (event) => event.kind === 'return' && event.actor === actor && event.data['operation'] === operation,
+    );
     return index === -1 ? [] : originOf(trace, index, answers);
   });
   const marks = ofCalls.length > 0 ? ofCalls : originOf(trace, trace.length - 1);
   const write = lastWriteOfState(trace);
-  if (write !== undefined && !marks.some(({ step, actor }) => step === write.step && actor === write.actor)) marks.push(write);
+  if (write !== undefined && !marks.some(({ step, actor }) => step === write.step && actor === write.actor))
+    marks.push(write);
   return marks.sort((left, right) => left.step - right.step);
 }
 
-/** A message depends on state that is not durable: the last time that its sender wrote the term, the vote and the end of the log. */
+/**
+ * A message depends on state that is not durable: the last time that its sender wrote the term, the vote and the end of
+ * the log.
+ */
 function lastWriteOfState(trace: readonly StepEvent[]): Mark | undefined {
   const attempt = trace.findLast(({ kind }) => kind === 'attempt');
   if (attempt === undefined || trace.at(-1)!.data['property'] !== 'persisted before sent') return undefined;
@@ -34,7 +41,9 @@ function lastWriteOfState(trace: readonly StepEvent[]): Mark | undefined {
   const record = `put ${region === 1 ? '' : `region ${region}: `}hard state`;
   const operationsOf = ({ data }: StepEvent): readonly string[] => String(data['operations'] ?? '').split('; ');
   const isOfState = (operation: string): boolean => operation.startsWith(record);
-  const write = trace.findLast((event) => event.kind === 'write' && event.actor === attempt.actor && operationsOf(event).some(isOfState));
+  const write = trace.findLast(
+    (event) => event.kind === 'write' && event.actor === attempt.actor && operationsOf(event).some(isOfState),
+  );
   return write && causeAt(write, `makes the last write of this state: ${operationsOf(write).find(isOfState)}`);
 }
 
@@ -62,7 +71,10 @@ function originOf(trace: readonly StepEvent[], index: number, answers?: string):
   return [];
 }
 
-/** `vote request of store 3 to store 1, term 2: log ends at 6@1`. The summary of a Raft message begins with the ids of its nodes. */
+/**
+ * `vote request of store 3 to store 1, term 2: log ends at 6@1`. The summary of a Raft message begins with the ids of
+ * its nodes.
+ */
 function describeSent({ actor, data: { to, type, summary } }: StepEvent): string {
   const text = String(summary ?? type ?? '');
   const [, name, more] = /^([a-z -]+) \d+→\d+(.*)$/.exec(text) ?? [];
@@ -70,7 +82,10 @@ function describeSent({ actor, data: { to, type, summary } }: StepEvent): string
   return `${name}${name.endsWith('vote') ? ' request' : ''} of ${actor} to ${to}${more!.replace(' term', ', term')}`;
 }
 
-/** Whether a message cannot be the mistake. Clients make none, and a store that sends too early does so whatever it received. */
+/**
+ * Whether a message cannot be the mistake. Clients make none, and a store that sends too early does so whatever it
+ * received.
+ */
 function isCorrect({ actor }: StepEvent, end: StepEvent): boolean {
   return isClientActor(actor) || end.data['property'] === 'persisted before sent';
 }

@@ -42,7 +42,8 @@ export class ChoiceBar {
   press(key: string): boolean {
     const { chosenStore } = this.session;
     if (chosenStore !== undefined && key === 'u') this.session.until({ kind: 'actor', actor: chosenStore.actor });
-    else if (chosenStore !== undefined && /^e$/i.test(key)) this.session.elect(chosenStore.actor, key === 'E' ? 'leader' : 'candidate');
+    else if (chosenStore !== undefined && /^e$/i.test(key))
+      this.session.elect(chosenStore.actor, key === 'E' ? 'leader' : 'candidate');
     else return this.pressOffer(key);
     return true;
   }
@@ -89,11 +90,15 @@ export class ChoiceBar {
     until.append(element('kbd', {}, 'u'));
     const elections = (['candidate', 'leader'] as const).map((role) => {
       const title = `The timers of the other stores are late, until ${actor} is ${role}`;
-      const made = button(role === 'leader' ? 'Make it leader ' : 'Start an election ', { title }, () => session.elect(actor, role));
+      const made = button(role === 'leader' ? 'Make it leader ' : 'Start an election ', { title }, () =>
+        session.elect(actor, role),
+      );
       made.append(element('kbd', {}, role === 'leader' ? 'E' : 'e'));
       return made;
     });
-    const hasRaft = condition === 'running' && peers.some(({ fields }) => fields['role'] !== undefined && fields['role'] !== 'leader');
+    const hasRaft =
+      condition === 'running' &&
+      peers.some(({ fields }) => fields['role'] !== undefined && fields['role'] !== 'leader');
     const links = session.moment.links.filter(({ from, to }) => from === actor || to === actor);
     return [
       element('span', { class: 'about' }, element('strong', {}, actor), ` is ${condition}`),
@@ -126,13 +131,18 @@ export class ChoiceBar {
       end === undefined
         ? 'Nothing is left to happen.'
         : `The run ends here: ${end.verdict}${end.property === '' ? '' : `, ${end.property}`}.`;
-    return [main, element('span', { class: 'about' }, `${text} Go back to see what led to it, or to decide something else.`)];
+    return [
+      main,
+      element('span', { class: 'about' }, `${text} Go back to see what led to it, or to decide something else.`),
+    ];
   }
 
   /** An impossible offer says why when it is pressed. */
   private offer(offer: Offer): HTMLButtonElement {
-    const made = button(`${offer.label} `, offer.whyNot === undefined ? {} : { 'aria-disabled': 'true', title: offer.whyNot }, () =>
-      this.session.take(offer),
+    const made = button(
+      `${offer.label} `,
+      offer.whyNot === undefined ? {} : { 'aria-disabled': 'true', title: offer.whyNot },
+      () => this.session.take(offer),
     );
     const key = keyOf(offer.decision);
     if (key !== undefined && offer.whyNot === undefined) made.append(element('kbd', {}, key));

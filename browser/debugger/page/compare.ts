@@ -17,7 +17,10 @@ interface Side {
   readonly step: number;
 }
 
-/** How the states of the stores differ, and since when. Both runs are replayed from their traces, one step of each after the other. */
+/**
+ * How the states of the stores differ, and since when. Both runs are replayed from their traces, one step of each after
+ * the other.
+ */
 export function differencesOf(here: Side, there: Side): readonly Difference[] {
   const [left, right] = [new Replay(here), new Replay(there)];
   const since = new Map<string, number>();

@@ -30,7 +30,10 @@ const EVENT_MIDDLE = 11;
 
 /** The lanes with the roles of the stores, the messages and the calls of clients, as the text of an SVG element. */
 export function drawHistory(recent: Recent, geometry: Scene, chosen: Choice | undefined): string {
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${geometry.width}" height="${geometry.height}" aria-hidden="true">${new History(recent, geometry, chosen).draw()}</svg>`;
+  return (
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${geometry.width}" height="${geometry.height}" ` +
+    `aria-hidden="true">${new History(recent, geometry, chosen).draw()}</svg>`
+  );
 }
 
 class History {
@@ -74,9 +77,13 @@ class History {
     const { steps } = this.recent;
     const last = this.x(steps.length * STEP_LENGTH);
     const current =
-      steps.length === 0 ? '' : `<rect class="current" x="${last - column / 2}" y="18" width="${column}" height="${height - 18}"/>`;
+      steps.length === 0
+        ? ''
+        : `<rect class="current" x="${last - column / 2}" y="18" width="${column}" height="${height - 18}"/>`;
     const numbers = steps.map((step, i) =>
-      (steps.length - 1 - i) % 2 === 0 ? `<text x="${this.x((i + 1) * STEP_LENGTH)}" y="14" text-anchor="middle">${step}</text>` : '',
+      (steps.length - 1 - i) % 2 === 0
+        ? `<text x="${this.x((i + 1) * STEP_LENGTH)}" y="14" text-anchor="middle">${step}</text>`
+        : '',
     );
     return current + numbers.join('');
   }
@@ -103,11 +110,18 @@ class History {
     const labels = isUp ? [label, `${status.role ?? ''}`, `${status.term ?? ''}`] : [condition];
     const text = height < BAND ? '' : (labels.find((one) => textWidth(one) * 1.12 < wide - 8) ?? '');
     const title = `<title>${escapeMarkup(region === undefined ? label : `region ${region}: ${label}`)}</title>`;
-    const band = `<rect class="${color}" x="${left}" y="${top}" width="${wide - 1}" height="${Math.max(1, height - (height < BAND ? 1 : 0))}" rx="${height < BAND ? 1 : 3}">${title}</rect>`;
+    const band =
+      `<rect class="${color}" x="${left}" y="${top}" width="${wide - 1}" ` +
+      `height="${Math.max(1, height - (height < BAND ? 1 : 0))}" rx="${height < BAND ? 1 : 3}">${title}</rect>`;
     return `${band}<text class="on-${color}" x="${left + 6}" y="${top + 14}">${escapeMarkup(text)}</text>`;
   }
 
-  private message({ message: { from, to, family, sentAt, type, summary }, end, endAt, endActor }: Transmission): string {
+  private message({
+    message: { from, to, family, sentAt, type, summary },
+    end,
+    endAt,
+    endActor,
+  }: Transmission): string {
     const [start, goal] = [this.lanes.get(from), this.lanes.get(to)];
     if (start === undefined || goal === undefined || endAt === 0) return '';
     const isDown = goal.top > start.top;
@@ -118,8 +132,12 @@ class History {
     const title = `<title>${escapeMarkup(`${from} → ${to}: ${shortLabel({ type, summary })}`)}</title>`;
     const head = isLost
       ? `<path class="lost" d="M${x2 - 4} ${reach - 4}l8 8m0-8l-8 8"/>`
-      : `<path class="message ${classOfMessage(from, to, family)}" d="M${x2 - 3} ${reach + (isDown ? -6 : 6)}L${x2} ${reach}L${x2 + 3} ${reach + (isDown ? -6 : 6)}"/>`;
-    return `<path class="message ${classOfMessage(from, to, family)}" d="M${x1} ${y1}L${x2} ${reach}">${title}</path>${head}`;
+      : `<path class="message ${classOfMessage(from, to, family)}" d="M${x2 - 3} ` +
+        `${reach + (isDown ? -6 : 6)}L${x2} ${reach}L${x2 + 3} ${reach + (isDown ? -6 : 6)}"/>`;
+    return (
+      `<path class="message ${classOfMessage(from, to, family)}" d="M${x1} ${y1}L${x2} ` +
+      `${reach}">${title}</path>${head}`
+    );
   }
 
   /** Messages in flight lead to the events with which they arrive. */
@@ -131,7 +149,10 @@ class History {
       const sentAt = this.recent.run.messages.get(event.messages?.[0] ?? NaN)?.sentAt ?? 0;
       const isChosen = this.chosen?.kind === 'event' && this.chosen.id === event.id;
       const begin = edge(start, goal.top > start.top);
-      return `<path class="message waiting ${familyOf(event)}${isChosen ? ' chosen' : ''}" d="M${this.x(sentAt)} ${begin}L${now} ${top + EVENT_MIDDLE}H${left}"/>`;
+      return (
+        `<path class="message waiting ${familyOf(event)}${isChosen ? ' chosen' : ''}" d="M${this.x(sentAt)} ` +
+        `${begin}L${now} ${top + EVENT_MIDDLE}H${left}"/>`
+      );
     });
   }
 
@@ -148,7 +169,11 @@ class History {
       .map((other) => this.x(other.invokedAt));
     const whole = describeOperation(operation);
     const text = fit(whole.replaceAll('"', ''), Math.min(this.geometry.now, ...next) - left - 8);
-    return `<rect class="call${illegal ? ' illegal' : ''}" x="${left}" y="${y}" width="${Math.max(4, right - left)}" height="${BAND}" rx="3"><title>${escapeMarkup(whole)}</title></rect><text class="label" x="${left + 5}" y="${y + 14}">${escapeMarkup(text)}</text>`;
+    return (
+      `<rect class="call${illegal ? ' illegal' : ''}" x="${left}" y="${y}" width="${Math.max(4, right - left)}" ` +
+      `height="${BAND}" rx="3"><title>${escapeMarkup(whole)}</title></rect><text class="label" x="${left + 5}" ` +
+      `y="${y + 14}">${escapeMarkup(text)}</text>`
+    );
   }
 
   /** The end of the run. */
@@ -172,7 +197,8 @@ function stretchesOf(spans: readonly TimelineSpan[]): readonly TimelineSpan[] {
   const stretches: TimelineSpan[] = [];
   for (const span of spans) {
     const last = stretches.at(-1);
-    if (last !== undefined && labelOf(last) === labelOf(span)) stretches[stretches.length - 1] = { ...last, to: span.to };
+    if (last !== undefined && labelOf(last) === labelOf(span))
+      stretches[stretches.length - 1] = { ...last, to: span.to };
     else stretches.push(span);
   }
   return stretches;

@@ -35,7 +35,8 @@ export class Keyboard {
   private handle(event: KeyboardEvent): void {
     if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog[open]') !== null) return;
     const { target, key } = event;
-    const isControl = target instanceof Element && target.closest('input, summary, [role="tab"], [role="tabpanel"]') !== null;
+    const isControl =
+      target instanceof Element && target.closest('input, summary, [role="tab"], [role="tabpanel"]') !== null;
     // There, these keys have their usual meaning.
     if (isControl && (/^(Arrow|Home|End|Enter)/.test(key) || key === ' ')) return;
     if (key === 'Enter' && target instanceof HTMLButtonElement) return;

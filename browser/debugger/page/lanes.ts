@@ -61,7 +61,11 @@ function rowsOf(events: readonly PendingEvent[], canShare: boolean): readonly (r
 export class Lanes {
   private readonly heights = new Map<string, number>();
 
-  place(actors: readonly string[], pending: readonly PendingEvent[], { width, height }: { width: number; height: number }): Geometry {
+  place(
+    actors: readonly string[],
+    pending: readonly PendingEvent[],
+    { width, height }: { width: number; height: number },
+  ): Geometry {
     const names = Math.min(110, 22 + Math.max(...actors.map((actor) => textWidth(actor) * 1.2)));
     const now = Math.round(names + (width - names) * (width < 600 ? 0.34 : 0.5));
     const space = width - now - GAP - 8;

@@ -122,7 +122,8 @@ class Page {
     this.keptOpen.restore(open);
     // Not with scrollIntoView, which on a phone would move the whole page.
     const current = open.querySelector<HTMLElement>('.marks [aria-current="true"]');
-    if (current !== null && open.id === 'steps-panel') open.scrollTop = current.offsetTop - open.offsetTop - open.clientHeight / 2;
+    if (current !== null && open.id === 'steps-panel')
+      open.scrollTop = current.offsetTop - open.offsetTop - open.clientHeight / 2;
   }
 
   private offerFiles(files: readonly NamedFile[]): void {
@@ -148,7 +149,10 @@ class Page {
 /** The playground opens this page, and sends the run when the page is ready. */
 function runFromOpener(): Promise<DebuggedRun> {
   return new Promise((resolve) => {
-    addEventListener('message', ({ source, data }: MessageEvent<DebuggedRun>) => source === opener && source !== null && resolve(data));
+    addEventListener(
+      'message',
+      ({ source, data }: MessageEvent<DebuggedRun>) => source === opener && source !== null && resolve(data),
+    );
     (opener as Window | null)?.postMessage('debugger', '*');
   });
 }
@@ -163,7 +167,9 @@ function download({ name, text }: NamedFile): void {
 
 /** A page that was opened from disk can start a worker only from a text that it has. */
 function startWorker(): DebuggerThread {
-  const address = URL.createObjectURL(new Blob([JSON.parse(byId(WORKER_ID).textContent ?? '') as string], { type: 'text/javascript' }));
+  const address = URL.createObjectURL(
+    new Blob([JSON.parse(byId(WORKER_ID).textContent ?? '') as string], { type: 'text/javascript' }),
+  );
   const worker = new Worker(address);
   return {
     postMessage: (message) => worker.postMessage(message),

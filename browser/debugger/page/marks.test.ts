@@ -46,12 +46,24 @@ test('a run that ends when a write is complete: the step that made this write is
 test('a vote that is not persisted: the last write of the hard state is marked, and the message is in words', () => {
   const marks = new Marks();
   marks.read([
-    event(1, 'store 1', 'write', { number: 1, operations: 'put entry 1@1: x; put hard state term 2 vote 0 commit 1, last entry 1@1' }),
+    event(1, 'store 1', 'write', {
+      number: 1,
+      operations: 'put entry 1@1: x; put hard state term 2 vote 0 commit 1, last entry 1@1',
+    }),
     event(2, 'store 1', 'write', { number: 2, operations: 'put applied 1' }),
     event(2, 'store 2', 'write', { number: 1, operations: 'put hard state term 2 vote 3 commit 1, last entry 1@1' }),
-    event(3, 'store 3', 'send', { message: 4, to: 'store 1', type: 'vote', summary: 'vote 3→1 term 2: log ends at 1@1' }),
+    event(3, 'store 3', 'send', {
+      message: 4,
+      to: 'store 1',
+      type: 'vote',
+      summary: 'vote 3→1 term 2: log ends at 1@1',
+    }),
     event(4, 'store 1', 'receive', { message: 4, from: 'store 3' }),
-    event(4, 'store 1', 'attempt', { to: 'store 3', type: 'vote response', summary: 'vote response 1→3 term 2: granted' }),
+    event(4, 'store 1', 'attempt', {
+      to: 'store 3',
+      type: 'vote response',
+      summary: 'vote response 1→3 term 2: granted',
+    }),
     event(4, 'world', 'violation', { property: 'persisted before sent' }),
   ]);
   expect(marks.causesAt(4).map(({ step, text }) => [step, text])).toEqual([

@@ -8,7 +8,10 @@ import type { Mark } from './mark';
 
 const NEAR = 10;
 
-/** The important steps of a run: faults, new leaders, the answers that clients got, its end and the causes. The trace becomes longer with each step. */
+/**
+ * The important steps of a run: faults, new leaders, the answers that clients got, its end and the causes. The trace
+ * becomes longer with each step.
+ */
 export class Marks {
   readonly all: Mark[] = [];
   private length = 0;
@@ -78,7 +81,12 @@ export class Marks {
 
 type Found = Pick<Mark, 'kind' | 'text'>;
 
-const FAULTS: Readonly<Record<string, string>> = { crash: 'crashes', pause: 'is paused', resume: 'resumes', heal: 'all faults end' };
+const FAULTS: Readonly<Record<string, string>> = {
+  crash: 'crashes',
+  pause: 'is paused',
+  resume: 'resumes',
+  heal: 'all faults end',
+};
 
 function isEnd({ actor, kind }: StepEvent): boolean {
   return actor === SIMULATION_ACTOR && END_KINDS.has(kind);

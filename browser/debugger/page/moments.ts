@@ -9,7 +9,10 @@ const KEPT_MAX = 300;
 /** So many steps back are ready after the first one. */
 const READY = 8;
 
-/** The moments of the runs, as the worker shows them. A simulation cannot go back: the worker repeats the run, so the page remembers moments. */
+/**
+ * The moments of the runs, as the worker shows them. A simulation cannot go back: the worker repeats the run, so the
+ * page remembers moments.
+ */
 export class Moments {
   private readonly kept = new Map<string, Moment>();
 
@@ -17,7 +20,8 @@ export class Moments {
 
   /** @param from the step that is shown now */
   async at(branch: Branch, step: number, from: number): Promise<Moment> {
-    // A moment that was kept has no trace, because its branch knew that already. A new branch with the same decisions does not.
+    // A moment that was kept has no trace, because its branch knew that already. A new branch with the same decisions
+    // does not.
     const kept = step <= branch.steps ? this.kept.get(nameOf(branch, step)) : undefined;
     if (kept !== undefined) return kept;
     // One repetition brings the moments to which the reader will probably go back next.
@@ -44,7 +48,10 @@ function nameOf({ decisions }: Branch, step: number): string {
   return JSON.stringify([step, ...decisions.filter((one) => one.step <= step)]);
 }
 
-/** The step to which a reader goes back: before the last one that did something. Most steps are timers without an effect. */
+/**
+ * The step to which a reader goes back: before the last one that did something. Most steps are timers without an
+ * effect.
+ */
 export function stepBefore({ trace, decisions }: Branch, step: number): number {
   const recorded = trace[firstAfter(trace, step) - 1]?.step ?? 0;
   const decided = decisions.findLast((one) => one.step <= step)?.step ?? 0;
@@ -53,7 +60,11 @@ export function stepBefore({ trace, decisions }: Branch, step: number): number {
 
 function stepsBefore(branch: Branch, step: number): readonly number[] {
   const steps: number[] = [];
-  for (let one = stepBefore(branch, step); steps.length < READY && one < (steps[0] ?? step); one = stepBefore(branch, one))
+  for (
+    let one = stepBefore(branch, step);
+    steps.length < READY && one < (steps[0] ?? step);
+    one = stepBefore(branch, one)
+  )
     steps.unshift(one);
   return steps;
 }

@@ -42,7 +42,10 @@ export class Picture {
     const size = { width: Math.max(320, root.clientWidth), height: root.parentElement!.clientHeight };
     const geometry = this.lanes.place([...actors, TEST_LANE], moment.pending, size);
     const past = geometry.now - geometry.left;
-    const recent = recentSteps(branch.trace, moment.step, { columns: Math.max(3, Math.floor(past / COLUMN) - 1), actors });
+    const recent = recentSteps(branch.trace, moment.step, {
+      columns: Math.max(3, Math.floor(past / COLUMN) - 1),
+      actors,
+    });
     const column = Math.min(COLUMN_MAX, past / (recent.steps.length + 1));
     const drawn = document.createElement('template');
     drawn.innerHTML = drawHistory(recent, { ...geometry, column }, chosen);
@@ -61,7 +64,9 @@ export class Picture {
 
   /** The keyboard is where the choice is. */
   focus(): void {
-    this.root.querySelector<HTMLElement>('.event.chosen .happen, .actor[aria-current="true"]')?.focus({ preventScroll: true });
+    this.root
+      .querySelector<HTMLElement>('.event.chosen .happen, .actor[aria-current="true"]')
+      ?.focus({ preventScroll: true });
     this.root.querySelector('.event.chosen, .actor[aria-current="true"]')?.scrollIntoView({ block: 'nearest' });
   }
 
@@ -76,13 +81,17 @@ export class Picture {
     this.seen.delete(SIMULATION_ACTOR);
     const actors = actorsOf([...this.seen].map((actor) => ({ at: 0, actor, kind: 'start', data: {} })));
     const clients = actors.filter(isClientActor);
-    return clients.length <= CLIENTS_ABOVE_MAX ? actors : [...actors.filter((actor) => !isClientActor(actor)), ...clients];
+    return clients.length <= CLIENTS_ABOVE_MAX
+      ? actors
+      : [...actors.filter((actor) => !isClientActor(actor)), ...clients];
   }
 
   private name({ actor, top }: Lane): HTMLElement {
     const { session } = this;
     const isChosen = session.chosen?.kind === 'store' && session.chosen.id === actor;
-    const made = button(actor, { class: 'actor', 'aria-current': `${isChosen}` }, () => session.choose({ kind: 'store', id: actor }));
+    const made = button(actor, { class: 'actor', 'aria-current': `${isChosen}` }, () =>
+      session.choose({ kind: 'store', id: actor }),
+    );
     made.disabled = !session.moment.stores.some((store) => store.actor === actor);
     made.style.top = `${top + 7}px`;
     return made;
@@ -98,7 +107,11 @@ export class Picture {
     const happen = button('', { class: 'happen', title: text }, () => session.take(event.offers[0]!));
     happen.append(
       element('span', { class: 'what-text' }, isSmall ? 'timer' : text),
-      element('span', { class: isFirst ? 'first' : 'time' }, isFirst ? 'next' : `+${later < 10 ? later.toFixed(1) : Math.round(later)} ms`),
+      element(
+        'span',
+        { class: isFirst ? 'first' : 'time' },
+        isFirst ? 'next' : `+${later < 10 ? later.toFixed(1) : Math.round(later)} ms`,
+      ),
     );
     const choose = (): void => session.choose({ kind: 'event', id });
     const more = button('⋯', { class: 'more', 'aria-label': `Other choices: ${text}`, tabindex: '-1' }, choose);

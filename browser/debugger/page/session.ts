@@ -1,4 +1,14 @@
-import type { DebuggedRun, ElectedRole, Goal, Moment, Offer, Opened, PendingEvent, Saved, StoreState } from '#browser/debugger/messages';
+import type {
+  DebuggedRun,
+  ElectedRole,
+  Goal,
+  Moment,
+  Offer,
+  Opened,
+  PendingEvent,
+  Saved,
+  StoreState,
+} from '#browser/debugger/messages';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import { quantity } from '#kit/quantity';
 
@@ -103,7 +113,10 @@ export class Session {
     const { branch, step, following } = this;
     if (same(decision, following)) return this.show(branch, step + 1);
     const isFirst = same(decision, { do: 'run', event: this.moment.pending[0]?.id ?? '' });
-    const decisions = [...branch.decisions.filter((one) => one.step <= step), ...(isFirst ? [] : [{ ...decision, step: step + 1 }])];
+    const decisions = [
+      ...branch.decisions.filter((one) => one.step <= step),
+      ...(isFirst ? [] : [{ ...decision, step: step + 1 }]),
+    ];
     await this.show(this.fork(decisions, step), step + 1);
   }
 
@@ -125,7 +138,10 @@ export class Session {
     this.move(async () => {
       const { branch, step } = this;
       const { decisions } = branch;
-      await this.arriveSoon(branch, await this.connection.ask({ kind: 'until', step, decisions, knownSteps: branch.steps, goal }));
+      await this.arriveSoon(
+        branch,
+        await this.connection.ask({ kind: 'until', step, decisions, knownSteps: branch.steps, goal }),
+      );
     });
   }
 
@@ -135,7 +151,14 @@ export class Session {
       const { branch, step } = this;
       const decisions = branch.decisions.filter((one) => one.step <= step);
       const fork = this.fork(decisions, step);
-      const moment = await this.connection.ask({ kind: 'election', step, actor, role, decisions, knownSteps: fork.steps });
+      const moment = await this.connection.ask({
+        kind: 'election',
+        step,
+        actor,
+        role,
+        decisions,
+        knownSteps: fork.steps,
+      });
       await this.arriveSoon({ ...fork, decisions: moment.decisions! }, moment);
     });
   }
@@ -145,7 +168,10 @@ export class Session {
     this.move(async () => use(await this.connection.ask({ kind: 'save', decisions: this.branch.decisions })));
   }
 
-  /** Tries the orders of the next events. The shortest way to a violation becomes a branch. @param progress called with the number of runs */
+  /**
+   * Tries the orders of the next events. The shortest way to a violation becomes a branch.
+   * @param progress called with the number of runs
+   */
   search(progress: (runs: number) => void): void {
     this.move(async () => {
       const { branch, step } = this;
@@ -157,7 +183,8 @@ export class Session {
       const tried = `tried ${quantity(runs, 'run')}, ${states} of them different`;
       if (found === undefined)
         return this.view.say(
-          `No violation was found: ${tried}. All runs with ${depth === 1 ? 'one more decision' : `${depth} more decisions`} are among them.`,
+          `No violation was found: ${tried}. All runs with ` +
+            `${depth === 1 ? 'one more decision' : `${depth} more decisions`} are among them.`,
         );
       const name = `Found from step ${step}: ${found.end.property}`;
       await this.show({ ...this.fork(found.decisions, step), name }, found.step);

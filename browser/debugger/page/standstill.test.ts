@@ -44,7 +44,9 @@ test('a store that refuses a request again and again: the first of these answers
   const trace = [event(1, 'client 1', 'invoke', { operation: 1, what: 'get "x"' })];
   for (const step of [2, 4, 6]) {
     trace.push(event(step, 'store 1', 'receive', { message: step, from: 'client 1' }));
-    trace.push(event(step, 'store 1', 'send', { message: step + 1, to: 'client 1', type: 'response', summary: 'locked' }));
+    trace.push(
+      event(step, 'store 1', 'send', { message: step + 1, to: 'client 1', type: 'response', summary: 'locked' }),
+    );
   }
   expect(causesOf(...trace)).toEqual(['2 store 1 gives an answer to get "x" that it repeats until the end: locked']);
 });

@@ -7,8 +7,8 @@ import { type Mark, causeAt } from './mark';
 const MARKS_MAX = 3;
 
 /**
- * Where a run that is stuck stopped making progress, and what is missing since then: the answer that never came, the store that never got its
- * entries, or else the last progress.
+ * Where a run that is stuck stopped making progress, and what is missing since then: the answer that never came, the
+ * store that never got its entries, or else the last progress.
  */
 export function standstill(trace: readonly StepEvent[]): readonly Mark[] {
   const stores = behind(trace);
@@ -24,23 +24,32 @@ interface Peer {
   readonly role: unknown;
 }
 
-/** Stores whose commit index stays lower than that of their leader: the last message with entries that was sent to them. */
+/**
+ * Stores whose commit index stays lower than that of their leader: the last message with entries that was sent to them.
+ */
 function behind(trace: readonly StepEvent[]): readonly Mark[] {
   const peers = new Map<string, Peer>();
-  /** What the peers know about others: by the name of the other, within a peer. Only a leader knows something about its followers. */
+  /**
+   * What the peers know about others: by the name of the other, within a peer. Only a leader knows something about its
+   * followers.
+   */
   const followers = new Map<string, unknown>();
   for (const { kind, actor, data } of trace) {
     const { region, role, commit } = data;
     if (kind === 'status') peers.set(`${actor} ${region}`, { actor, region, commit: Number(commit ?? 0), role });
     if (kind === 'state')
-      for (const [name, value] of Object.entries(data)) if (name.startsWith('store ')) followers.set(`${actor} ${region} ${name}`, value);
+      for (const [name, value] of Object.entries(data))
+        if (name.startsWith('store ')) followers.set(`${actor} ${region} ${name}`, value);
   }
   const all = [...peers.values()];
   return all
     .filter(({ role }) => role === 'leader')
     .flatMap((leader) =>
       all
-        .filter(({ actor, region }) => region === leader.region && (followers.get(`${leader.actor} ${region} ${actor}`) ?? '') !== '')
+        .filter(
+          ({ actor, region }) =>
+            region === leader.region && (followers.get(`${leader.actor} ${region} ${actor}`) ?? '') !== '',
+        )
         .filter(({ commit }) => commit < leader.commit)
         .flatMap((follower) => lastEntriesTo(follower, leader, trace)),
     );
@@ -54,7 +63,9 @@ function lastEntriesTo({ actor, commit }: Peer, leader: Peer, trace: readonly St
   // A message that is repeated until the end: the first of them.
   const sent = trace.findIndex((event) => ofEntries(event) && event.data['summary'] === last.data['summary']);
   const often = trace[sent] === last ? 'for the last time' : 'again and again';
-  const text = `sends entries to ${actor} ${often}. ${actor} stays at commit ${commit}, and ${leader.actor} is at ${leader.commit}`;
+  const text =
+    `sends entries to ${actor} ${often}. ${actor} stays at commit ${commit}, and ${leader.actor} is at ` +
+    `${leader.commit}`;
   return [causeAt(trace[sent]!, text), ...lossOf(trace, sent)];
 }
 
@@ -103,7 +114,9 @@ function reasonOf(trace: readonly StepEvent[]): readonly Mark[] {
     if (same === undefined) answers.set(text, { first: event, count: 1 });
     else same.count++;
   }
-  const missing = [...requests.values()].map((event) => causeAt(event, `gets the request ${what}, and never answers it`));
+  const missing = [...requests.values()].map((event) =>
+    causeAt(event, `gets the request ${what}, and never answers it`),
+  );
   if (missing.length > 0) return missing;
   const repeated = [...answers.values()].filter(({ count }) => count > 1);
   if (repeated.length === 0) return [causeAt(trace[0]!, `calls ${what}, and never gets an answer`)];
@@ -123,7 +136,8 @@ function lastProgress(trace: readonly StepEvent[]): readonly Mark[] {
     if (commits.get(peer) !== data['commit']) last = event;
     commits.set(peer, data['commit']);
   }
-  if (last !== undefined) return [causeAt(last, `has commit ${last.data['commit']}. After this step, no commit index increases`)];
+  if (last !== undefined)
+    return [causeAt(last, `has commit ${last.data['commit']}. After this step, no commit index increases`)];
   const answer = trace.findLast(({ kind, actor }) => kind === 'return' && isClientActor(actor));
   return answer === undefined ? [] : [causeAt(answer, 'gets the last answer of the run')];
 }

@@ -3,7 +3,13 @@ import { button, byId } from '#harness/report/html/client/element';
 import type { Mark } from './mark';
 import type { Session } from './session';
 
-const COLORS: Readonly<Record<Mark['kind'], string>> = { leader: 'leader', fault: 'crash', answer: 'operations', cause: 'bad', end: 'bad' };
+const COLORS: Readonly<Record<Mark['kind'], string>> = {
+  leader: 'leader',
+  fault: 'crash',
+  answer: 'operations',
+  cause: 'bad',
+  end: 'bad',
+};
 
 /** The way through time: back, next, and a slider with the important steps above it. */
 export class Travel {
@@ -25,9 +31,15 @@ export class Travel {
       'until',
       button('a leader', { title: 'Continue until a store becomes leader' }, () => session.until({ kind: 'leader' })),
       button('an answer', { title: 'Continue until a client has an answer' }, () => session.until({ kind: 'answer' })),
-      button('a request', { title: 'Continue until a client is ready for its next request' }, () => session.until({ kind: 'request' })),
-      button('the end', { title: 'Continue until a property is violated or the test ends' }, () => session.until({ kind: 'end' })),
-      button('Search', { title: 'Try all orders of the next events, and show the shortest way to a violation' }, () => this.search()),
+      button('a request', { title: 'Continue until a client is ready for its next request' }, () =>
+        session.until({ kind: 'request' }),
+      ),
+      button('the end', { title: 'Continue until a property is violated or the test ends' }, () =>
+        session.until({ kind: 'end' }),
+      ),
+      button('Search', { title: 'Try all orders of the next events, and show the shortest way to a violation' }, () =>
+        this.search(),
+      ),
     );
   }
 
@@ -56,7 +68,12 @@ export class Travel {
     for (const { step, kind } of marks) {
       context.fillStyle = style.getPropertyValue(`--${COLORS[kind]}`);
       // The middle of the slider's thumb does not reach the ends.
-      context.fillRect(8 + (step / Math.max(1, steps)) * (width - 16) - 1, kind === 'answer' ? 5 : 1, 2, kind === 'answer' ? 5 : 9);
+      context.fillRect(
+        8 + (step / Math.max(1, steps)) * (width - 16) - 1,
+        kind === 'answer' ? 5 : 1,
+        2,
+        kind === 'answer' ? 5 : 9,
+      );
     }
   }
 }

@@ -73,10 +73,16 @@ export function firstAfter(trace: readonly StepEvent[], step: number): number {
   return low;
 }
 
-/** Messages and calls that began earlier than so many events before the window come from the left edge of the picture anyway. */
+/**
+ * Messages and calls that began earlier than so many events before the window come from the left edge of the picture
+ * anyway.
+ */
 const SEARCHED_EVENTS = 1_000;
 
-/** From the events before the window, those that it continues: the last status of each store, calls without an answer, messages in flight. */
+/**
+ * From the events before the window, those that it continues: the last status of each store, calls without an answer,
+ * messages in flight.
+ */
 function stillTrue(trace: readonly StepEvent[], end: number): StepEvent[] {
   const found: StepEvent[] = [];
   const seen = new Set<string>();

@@ -29,7 +29,8 @@ function threadFor(testId: string, solution: string): DebuggerThread {
     asked.kind === 'open' ? session.open() : session.answer(asked);
   let receive: (message: FromDebugger) => void = () => undefined;
   return {
-    postMessage: (message) => void answer(message).then((answered) => receive({ question: message.question, ...answered })),
+    postMessage: (message) =>
+      void answer(message).then((answered) => receive({ question: message.question, ...answered })),
     listen: (listener) => void (receive = listener),
   };
 }
@@ -115,7 +116,10 @@ export class ByHand {
   private event(what: string): PendingEvent {
     const { pending } = this.session.moment;
     const found = pending.find(({ id, summary }) => `${id}: ${summary}`.includes(what));
-    assert(found !== undefined, `no event "${what}" among ${pending.map(({ id, summary }) => `${id}: ${summary}`).join('; ')}`);
+    assert(
+      found !== undefined,
+      `no event "${what}" among ${pending.map(({ id, summary }) => `${id}: ${summary}`).join('; ')}`,
+    );
     return found;
   }
 

@@ -5,7 +5,10 @@ import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { pendingEvents } from './offers';
 import type { SteppedRun } from './stepped-run';
 
-/** Runs until the end, and says in one line what each decision did: `383.250 ms: store 1 → store 2, append request: entry 4, is lost`. */
+/**
+ * Runs until the end, and says in one line what each decision did: `383.250 ms: store 1 → store 2, append request:
+ * entry 4, is lost`.
+ */
 export async function describeDecisions(run: SteppedRun, decisions: readonly DecisionAt[]): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const decision of decisions) {
@@ -34,7 +37,10 @@ function describe(decision: Decision, run: SteppedRun): string {
     return `${decision.event}, ${event?.summary ?? 'which does not wait'}, ${EVENT_ENDS[decision.do]}`;
   }
   if ('from' in decision)
-    return `the link from ${actorName(decision.from)} to ${actorName(decision.to)} is ${decision.do === 'cut' ? 'cut' : 'connected'}`;
+    return (
+      `the link from ${actorName(decision.from)} to ${actorName(decision.to)} is ` +
+      `${decision.do === 'cut' ? 'cut' : 'connected'}`
+    );
   const store = actorName(decision.store);
   if (decision.do !== 'crash') return `${store} ${STORE_ENDS[decision.do]}`;
   return `${store} loses its power, and ${decision.unsynced === 'lost' ? 'loses' : 'keeps'} its unsynced writes`;

@@ -13,8 +13,14 @@ const described = new WeakMap<MemTree, ReadonlyMap<string, string>>();
 export function diskRecords(disk: SimulatedDisk): readonly DiskRecord[] {
   const visible = recordsIn(disk.tree);
   const durable = recordsIn(disk.durableTree);
-  const present = [...visible].map(([id, text]): DiskRecord => ({ id, text, state: durable.get(id) === text ? 'durable' : 'unsynced' }));
-  const deleted = [...durable].filter(([id]) => !visible.has(id)).map(([id, text]): DiskRecord => ({ id, text, state: 'deleted' }));
+  const present = [...visible].map(([id, text]): DiskRecord => ({
+    id,
+    text,
+    state: durable.get(id) === text ? 'durable' : 'unsynced',
+  }));
+  const deleted = [...durable]
+    .filter(([id]) => !visible.has(id))
+    .map(([id, text]): DiskRecord => ({ id, text, state: 'deleted' }));
   return [...present, ...deleted, ...inFlight(disk)];
 }
 

@@ -15,17 +15,32 @@ const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${P
 test.each([1, 2, 3])('store %i becomes leader first, and the decisions repeat it', async (store) => {
   const session = new Session({ test: testById('lab2b/free-run-3-1') as SimulatedTest, code, seed: 1, variation: {} });
   const asked = { step: 40, decisions: [], knownSteps: 0 } as const;
-  const elected = (await session.answer({ kind: 'election', actor: `store ${store}`, role: 'leader', ...asked })) as Moment;
+  const elected = (await session.answer({
+    kind: 'election',
+    actor: `store ${store}`,
+    role: 'leader',
+    ...asked,
+  })) as Moment;
   const roles = elected.stores.map(({ peers }) => peers[0]!.fields['role']);
   expect(roles.indexOf('leader')).toBe(store - 1);
-  const again = await session.answer({ kind: 'show', step: elected.step, decisions: elected.decisions!, knownSteps: 0 });
+  const again = await session.answer({
+    kind: 'show',
+    step: elected.step,
+    decisions: elected.decisions!,
+    knownSteps: 0,
+  });
   expect(again).toMatchObject({ traceHash: elected.traceHash });
 });
 
 test.each([2, 3])('with PreVote, store %i becomes leader although store 1 leads', async (store) => {
   const session = new Session({ test: testById('lab5a/free-run-3-1') as SimulatedTest, code, seed: 1, variation: {} });
   const asked = { step: 300, decisions: [], knownSteps: 0 } as const;
-  const elected = (await session.answer({ kind: 'election', actor: `store ${store}`, role: 'leader', ...asked })) as Moment;
+  const elected = (await session.answer({
+    kind: 'election',
+    actor: `store ${store}`,
+    role: 'leader',
+    ...asked,
+  })) as Moment;
   expect(elected.stores[store - 1]!.peers[0]!.fields['role']).toBe('leader');
 });
 

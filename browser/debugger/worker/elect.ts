@@ -17,10 +17,15 @@ export interface Election {
 }
 
 /**
- * Continues until a store is a candidate or leader. The timers of the other stores are late, so that none of them starts an election.
+ * Continues until a store is a candidate or leader. The timers of the other stores are late, so that none of them
+ * starts an election.
  * @returns all decisions of the run; `undefined` if the store does not get so far
  */
-export async function elect(run: SteppedRun, known: readonly DecisionAt[], election: Election): Promise<readonly DecisionAt[] | undefined> {
+export async function elect(
+  run: SteppedRun,
+  known: readonly DecisionAt[],
+  election: Election,
+): Promise<readonly DecisionAt[] | undefined> {
   const { actor, role, isInterrupted } = election;
   const decisions = [...known];
   for (let steps = 0; steps < STEPS_MAX && run.result === undefined && !isInterrupted(); steps++) {
@@ -42,7 +47,10 @@ function mayHappen({ subject }: Channel, actor: string, context: ScenarioContext
   return subject.kind !== 'timer' || subject.actor === actor || refusesElections(subject.actor, context);
 }
 
-/** With PreVote, a follower agrees to no election until it has not heard from its leader for some ticks. So these ticks must happen. */
+/**
+ * With PreVote, a follower agrees to no election until it has not heard from its leader for some ticks. So these ticks
+ * must happen.
+ */
 function refusesElections(actor: string, { nodes }: ScenarioContext): boolean {
   const node = [...nodes.values()].find((one) => one.actor === actor);
   const state = (node?.service as Partial<RaftHost> | undefined)?.driver?.node.inspect();

@@ -34,7 +34,8 @@ export function keyStates(tree: MemTree): readonly KeyState[] {
 /** `"7", put by transaction 5`. */
 function describeVersion(tree: MemTree, userKey: Uint8Array, record: Uint8Array): string {
   const write = decodeWrite(record);
-  const value = write.kind === WriteKind.Put ? tree.get('default', versionKey(userKey, write.startTimestamp)) : undefined;
+  const value =
+    write.kind === WriteKind.Put ? tree.get('default', versionKey(userKey, write.startTimestamp)) : undefined;
   return `${value === undefined ? '' : `${printBytes(value)}, `}${describeWrite(write)}`;
 }
 

@@ -30,13 +30,18 @@ function testStep({ at }: ScheduledEvent): PendingEvent {
 
 function pendingEvent({ name, subject, events }: Channel): PendingEvent {
   const about =
-    subject.kind === 'message' ? aboutMessages(events[0]!.subject as MessagesInFlight) : aboutStore(events[0]!.subject as LocalEvent);
+    subject.kind === 'message'
+      ? aboutMessages(events[0]!.subject as MessagesInFlight)
+      : aboutStore(events[0]!.subject as LocalEvent);
   const run: Offer = { decision: { do: 'run', event: name }, label: subject.kind === 'message' ? 'Deliver' : 'Run' };
   const more = subject.kind === 'message' ? messageOffers(name, subject) : [];
   return { id: name, ...about, at: events[0]!.at, behind: events.length - 1, offers: [run, ...more] };
 }
 
-function aboutMessages({ link, messages }: MessagesInFlight): Pick<PendingEvent, 'kind' | 'actor' | 'from' | 'messages' | 'summary'> {
+function aboutMessages({
+  link,
+  messages,
+}: MessagesInFlight): Pick<PendingEvent, 'kind' | 'actor' | 'from' | 'messages' | 'summary'> {
   const texts = messages.map(({ type, body, summary }) => [type, summary?.(body)].filter(Boolean).join(': '));
   return {
     kind: 'message',
@@ -85,7 +90,9 @@ export function storeOffers(
     { decision: { do: 'crash', store, unsynced: 'lost' }, label: 'Crash, lose unsynced writes', ...down },
     { decision: { do: 'crash', store, unsynced: 'kept' }, label: 'Crash, keep unsynced writes', ...down },
     { decision: { do: 'restart', store }, label: 'Restart', ...up },
-    isPaused ? { decision: { do: 'resume', store }, label: 'Resume' } : { decision: { do: 'pause', store }, label: 'Pause', ...down },
+    isPaused
+      ? { decision: { do: 'resume', store }, label: 'Resume' }
+      : { decision: { do: 'pause', store }, label: 'Pause', ...down },
     ...(nodes.size === 1
       ? []
       : [

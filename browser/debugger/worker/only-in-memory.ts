@@ -4,7 +4,10 @@ import type { RaftState } from '#kit/raft/state';
 import { RAFT_COLUMN_FAMILY, raftStateKey } from '#kit/store/layout';
 import { type DurableRaftState, decodeRaftState } from '#kit/store/records';
 
-/** What the peers of a store know and its disk does not have, in sentences: a crash would lose it, although no write waits. */
+/**
+ * What the peers of a store know and its disk does not have, in sentences: a crash would lose it, although no write
+ * waits.
+ */
 export function onlyInMemory({ service, disk }: SimulatedNode<unknown>): readonly string[] {
   try {
     const peers = (service as Partial<KvStoreService> | undefined)?.store?.allPeers?.() ?? [];
@@ -24,14 +27,21 @@ export function lostInCrash(
     term,
     vote,
     log,
-  }: Pick<RaftState, 'term' | 'vote'> & { readonly log: Pick<RaftState['log'], 'entries' | 'snapshotIndex' | 'snapshotTerm'> },
+  }: Pick<RaftState, 'term' | 'vote'> & {
+    readonly log: Pick<RaftState['log'], 'entries' | 'snapshotIndex' | 'snapshotTerm'>;
+  },
   { hardState, lastIndex, lastTerm }: DurableRaftState,
 ): readonly string[] {
   const lost: string[] = [];
   if (term !== hardState.term || vote !== hardState.vote)
-    lost.push(`vote ${vote} of term ${term} is only in memory: the disk has vote ${hardState.vote} of term ${hardState.term}`);
+    lost.push(
+      `vote ${vote} of term ${term} is only in memory: the disk has vote ${hardState.vote} of term ${hardState.term}`,
+    );
   const last = log.entries.at(-1) ?? { index: log.snapshotIndex, term: log.snapshotTerm };
   if (last.index !== lastIndex || last.term !== lastTerm)
-    lost.push(`the last entry ${last.index}@${last.term} is only in memory: the last entry of the disk is ${lastIndex}@${lastTerm}`);
+    lost.push(
+      `the last entry ${last.index}@${last.term} is only in memory: ` +
+        `the last entry of the disk is ${lastIndex}@${lastTerm}`,
+    );
   return lost;
 }

@@ -20,11 +20,14 @@ import type { Entry } from '#kit/wire/raft';
 
 import { describeEntryData } from './describe-entry';
 
-/** The Raft peers of a store; of a store that is down, what its disk has of their logs. Other kinds of stores have none. */
+/**
+ * The Raft peers of a store; of a store that is down, what its disk has of their logs. Other kinds of stores have none.
+ */
 export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
   const service = node.service as Partial<KvStoreService & RaftHost> | undefined;
   try {
-    if (service === undefined) return node.ownData instanceof RaftDisk ? [plainNodeOnDisk(node.ownData)] : peersOnDisk(node);
+    if (service === undefined)
+      return node.ownData instanceof RaftDisk ? [plainNodeOnDisk(node.ownData)] : peersOnDisk(node);
     // In a scripted test, a store has no host around its driver.
     const driver = service instanceof RaftDriver ? service : service.driver;
     if (driver !== undefined) return [plainNode(driver.node.inspect())];

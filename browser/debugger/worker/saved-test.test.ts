@@ -15,7 +15,12 @@ test('a value is written as TypeScript that has this value', () => {
 
 test('a saved test is a program that says what each decision did, whatever the texts contain', () => {
   const decisions: DecisionAt[] = [{ step: 7, do: 'drop', event: 'store 1 → store 2' }];
-  const replay = { schema: 1, test: 'lab2aa/simulated-elections', seed: 3, variation: { stores: 3, decisions } } as const;
+  const replay = {
+    schema: 1,
+    test: 'lab2aa/simulated-elections',
+    seed: 3,
+    variation: { stores: 3, decisions },
+  } as const;
   const end = { verdict: 'violation', property: 'a */ b', message: '' } as const;
   const { name, text } = savedTest({ replay, title: "A 'node'", end, did: ['1 ms: put "x\n*/" is lost'] });
   expect(toJavaScript(name, text)).toContain('run.replay.json');

@@ -12,7 +12,10 @@ export interface TestedRun {
   readonly did: readonly string[];
 }
 
-/** A test of the student's own, for jest: it repeats the run with `typekv grade --replay`, and fails until the code is correct. */
+/**
+ * A test of the student's own, for jest: it repeats the run with `typekv grade --replay`, and fails until the code is
+ * correct.
+ */
 export function savedTest({ replay, title, end, did }: TestedRun): NamedFile {
   const [part = '', name = ''] = replay.test.split('/');
   const { folder } = PARTS.find((candidate) => candidate.name === part)!;
@@ -28,7 +31,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** What happens instead of the earliest event, by the number of the event. Only the decisions that the failure needs. */
+/**
+ * What happens instead of the earliest event, by the number of the event. Only the decisions that the failure needs.
+ */
 const decisions: object[] = [${lines.map((line) => `\n${line}`).join('')}${lines.length === 0 ? '' : '\n'}];
 
 const run = {

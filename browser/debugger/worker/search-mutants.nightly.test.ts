@@ -1,6 +1,7 @@
 /**
- * Goal: the search finds the mistake of a wrong solution from a state ten steps before it shows, and finds nothing in the reference from the same state.
- * Method: shrunk runs in which mutants of all labs fail. With `decisions`, the run passes unless the search decides something else.
+ * Goal: the search finds the mistake of a wrong solution from a state ten steps before it shows, and finds nothing in
+ * the reference from the same state. Method: shrunk runs in which mutants of all labs fail. With `decisions`, the run
+ * passes unless the search decides something else.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -90,7 +91,11 @@ const folder = mkdtempSync(join(tmpdir(), 'typekv-searched-'));
 beforeAll(lengthenStacks);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function searchIn(solution: string, { test, seed, variation, step, decisions = [] }: Start, maxRuns: number): Promise<Searched> {
+function searchIn(
+  solution: string,
+  { test, seed, variation, step, decisions = [] }: Start,
+  maxRuns: number,
+): Promise<Searched> {
   const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])));
   const session = new Session({ test: testById(test) as SimulatedTest, code, seed, variation, onStart });
   return session.answer({ kind: 'search', step, decisions, maxRuns }) as Promise<Searched>;

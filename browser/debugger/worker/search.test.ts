@@ -44,9 +44,16 @@ test('decisions that a failure does not need are left out', async () => {
     { step: 2, do: 'pause', store: 3 },
     { step: 3, do: 'resume', store: 3 },
   ];
-  const all = [...needless, ...found!.decisions.map((decision) => ({ ...decision, step: decision.step + needless.length }))];
+  const all = [
+    ...needless,
+    ...found!.decisions.map((decision) => ({ ...decision, step: decision.step + needless.length })),
+  ];
   const options = { seed: SEED, code, variation: NO_FAULTS };
-  const failed = await runScenario(SCENARIO, { ...options, keepEvents: false, variation: { ...NO_FAULTS, decisions: all } });
+  const failed = await runScenario(SCENARIO, {
+    ...options,
+    keepEvents: false,
+    variation: { ...NO_FAULTS, decisions: all },
+  });
   expect(failed.failure).toBeDefined();
   const kept = await shorten(SCENARIO, options, all, failed);
   expect(kept.length).toBeLessThanOrEqual(found!.decisions.length);

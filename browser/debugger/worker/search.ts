@@ -13,7 +13,10 @@ import type { SteppedRunOptions } from './stepped-run';
 /** The number of steps in which the search decides. After them, the earliest event happens, until the run ends. */
 const WINDOW = 80;
 
-/** How late an event can be because another one came first, in virtual microseconds: with faults that delay, and without. */
+/**
+ * How late an event can be because another one came first, in virtual microseconds: with faults that delay, and
+ * without.
+ */
 const LATENESS_MAX = { withDelays: 100_000, without: 3_000 };
 
 const DELAYS: readonly FaultKind[] = ['delay', 'reordering', 'slow store', 'clog'];
@@ -32,10 +35,12 @@ export interface SearchOptions extends Pick<SteppedRunOptions, 'code' | 'seed' |
 }
 
 /**
- * Searches for the smallest number of decisions after which a property is violated: first all runs with one more decision, then those with two.
+ * Searches for the smallest number of decisions after which a property is violated: first all runs with one more
+ * decision, then those with two.
  *
- * Only the order of two events at the same store can make a difference, so a decision exchanges only such events (partial-order reduction; Flanagan
- * & Godefroid 2005). If the test has such faults, a message is lost, or a store crashes and restarts.
+ * Only the order of two events at the same store can make a difference, so a decision exchanges only such events
+ * (partial-order reduction; Flanagan & Godefroid 2005). If the test has such faults, a message is lost, or a store
+ * crashes and restarts.
  */
 export async function search(options: SearchOptions): Promise<Searched> {
   const { decisions, maxRuns, progressed, isInterrupted } = options;
@@ -46,7 +51,8 @@ export async function search(options: SearchOptions): Promise<Searched> {
   for (; round.length > 0; depth++) {
     const next: (readonly DecisionAt[])[] = [];
     for (const candidate of round) {
-      if (runs >= maxRuns || isInterrupted()) return { kind: 'searched', runs, states: hashes.size, depth: Math.max(0, depth - 1) };
+      if (runs >= maxRuns || isInterrupted())
+        return { kind: 'searched', runs, states: hashes.size, depth: Math.max(0, depth - 1) };
       const { result, ways } = await runOnce(options, candidate);
       progressed(++runs);
       const { failure, traceHash, events } = result;
@@ -86,12 +92,17 @@ async function runOnce(
 }
 
 /** What could happen at a step instead of the next event, and could make a difference. */
-function otherDecisions(decided: DecidedEvents, step: number, faults: readonly FaultKind[]): readonly (readonly DecisionAt[])[] {
+function otherDecisions(
+  decided: DecidedEvents,
+  step: number,
+  faults: readonly FaultKind[],
+): readonly (readonly DecisionAt[])[] {
   const next = decided.next();
   if (next?.subject === undefined) return [];
   const { subject } = next;
   const actor = actorOf(subject);
-  const latest = next.at + (DELAYS.some((kind) => faults.includes(kind)) ? LATENESS_MAX.withDelays : LATENESS_MAX.without);
+  const latest =
+    next.at + (DELAYS.some((kind) => faults.includes(kind)) ? LATENESS_MAX.withDelays : LATENESS_MAX.without);
   const rivals = decided
     .channels()
     .filter(({ subject: other, events }) => actorOf(other) === actor && events[0] !== next && events[0]!.at <= latest);

@@ -13,7 +13,9 @@ import { unexpectedFaults } from './unexpected-faults';
 
 const SEED = 3;
 /** Few operations: a short run is enough. */
-const SMALL = { operations: Object.fromEntries([1, 2, 3, 4].flatMap((client) => [1, 2].map((number) => [`${client}.${number}`, 0]))) };
+const SMALL = {
+  operations: Object.fromEntries([1, 2, 3, 4].flatMap((client) => [1, 2].map((number) => [`${client}.${number}`, 0]))),
+};
 const SCENARIO = { ...primaryBackup({}, []), title: 'a replicated register' };
 
 function open(code = codeOf()): Session {
@@ -40,20 +42,23 @@ test('without decisions, each step and the end are those of the graded run', asy
   expect(backwards.reverse().map(({ traceHash }) => traceHash)).toEqual(forwards.map(({ traceHash }) => traceHash));
 });
 
-test('each event that is offered happens next if it is chosen, and a replay of the decisions has the same hash', async () => {
-  const session = open();
-  const { pending } = await show(session, 40);
-  expect(pending.length).toBeGreaterThan(3);
-  for (const { id, kind, messages } of pending.slice(0, 5)) {
-    if (kind === 'test') continue;
-    const decisions: DecisionAt[] = [{ step: 41, do: 'run', event: id }];
-    const { trace, pending: after } = await show(session, 41, decisions);
-    if (messages !== undefined) expect(trace.at(-1)!.step).toBe(41);
-    if (messages !== undefined) expect(after.flatMap((event) => event.messages ?? [])).not.toContain(messages[0]);
-    const end = await show(session, Infinity, decisions);
-    expect([id, end.traceHash]).toEqual([id, combineHashes([(await replay(decisions)).traceHash])]);
-  }
-});
+test(
+  'each event that is offered happens next if it is chosen, and a replay of the decisions has ' + 'the same hash',
+  async () => {
+    const session = open();
+    const { pending } = await show(session, 40);
+    expect(pending.length).toBeGreaterThan(3);
+    for (const { id, kind, messages } of pending.slice(0, 5)) {
+      if (kind === 'test') continue;
+      const decisions: DecisionAt[] = [{ step: 41, do: 'run', event: id }];
+      const { trace, pending: after } = await show(session, 41, decisions);
+      if (messages !== undefined) expect(trace.at(-1)!.step).toBe(41);
+      if (messages !== undefined) expect(after.flatMap((event) => event.messages ?? [])).not.toContain(messages[0]);
+      const end = await show(session, Infinity, decisions);
+      expect([id, end.traceHash]).toEqual([id, combineHashes([(await replay(decisions)).traceHash])]);
+    }
+  },
+);
 
 test('a message can be dropped, duplicated and delayed', async () => {
   const session = open();
@@ -62,7 +67,9 @@ test('a message can be dropped, duplicated and delayed', async () => {
   const [message] = event.messages!;
   const kindsOf = async (decision: DecisionAt): Promise<readonly string[]> => {
     const { trace } = await show(session, Infinity, [decision]);
-    return trace.filter(({ kind, data }) => (kind === 'receive' || kind === 'drop') && data['message'] === message).map(({ kind }) => kind);
+    return trace
+      .filter(({ kind, data }) => (kind === 'receive' || kind === 'drop') && data['message'] === message)
+      .map(({ kind }) => kind);
   };
   expect(await kindsOf({ step: 41, do: 'drop', event: event.id })).toEqual(['drop']);
   expect(await kindsOf({ step: 41, do: 'duplicate', event: event.id })).toEqual(['receive', 'receive']);
@@ -108,7 +115,9 @@ test('a run continues until a goal is reached, or until a violation', async () =
   const answered = await until(10, { kind: 'answer' });
   expect(answered.trace.filter(({ kind }) => kind === 'return').map(({ step }) => step)).toEqual([answered.step]);
   const touched = await until(10, { kind: 'actor', actor: 'store 3' });
-  expect(touched.trace.filter(({ actor }) => actor === 'store 3').every(({ step }) => step === touched.step)).toBe(true);
+  expect(touched.trace.filter(({ actor }) => actor === 'store 3').every(({ step }) => step === touched.step)).toBe(
+    true,
+  );
 });
 
 test('a sentence says when decisions go beyond the faults of a test', () => {
@@ -124,7 +133,10 @@ test('a sentence says when decisions go beyond the faults of a test', () => {
 test('a test without events is refused: there is nothing to decide', async () => {
   const test = { id: 'calls', title: 'calls', faults: [], run: () => Promise.resolve() };
   const session = new Session({ test, code: codeOf(), seed: 1, variation: {} });
-  expect(await session.open()).toMatchObject({ kind: 'refused', message: expect.stringContaining('only calls functions') });
+  expect(await session.open()).toMatchObject({
+    kind: 'refused',
+    message: expect.stringContaining('only calls functions'),
+  });
 });
 
 test('a free run that fails at its start says why, and names no graded test', async () => {

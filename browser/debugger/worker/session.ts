@@ -49,7 +49,8 @@ function nothingToDecide(id: string, end: End): string {
   if (id.includes('/free-run-')) return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
   return (
-    'This test only calls functions of the solution, so there is nothing to decide. If it fails, its report shows each call. ' +
+    'This test only calls functions of the solution, so there is nothing to decide. ' +
+    'If it fails, its report shows each call. ' +
     `To stop in your code, set a breakpoint, and run: npx typekv grade ${part} --test ${name} --seed 1 --in-process`
   );
 }
@@ -59,7 +60,10 @@ export class Session {
   private run: SteppedRun | undefined;
   /** Whether nobody waits for the answer any more. */
   isInterrupted: () => boolean = () => false;
-  /** Called often while an answer is prepared, with the number of events that were repeated, or the number of runs of a search. */
+  /**
+   * Called often while an answer is prepared, with the number of events that were repeated, or the number of runs of a
+   * search.
+   */
   working: (done: number) => void = () => undefined;
 
   constructor(private readonly options: SessionOptions) {}
@@ -70,7 +74,14 @@ export class Session {
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
     if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run)) };
-    return { kind: 'opened', title: test.title, steps: run.step, end: this.endOf(run), decisions, trace: traceAfter(run, 0) };
+    return {
+      kind: 'opened',
+      title: test.title,
+      steps: run.step,
+      end: this.endOf(run),
+      decisions,
+      trace: traceAfter(run, 0),
+    };
   }
 
   async answer(question: Exclude<Question, { readonly kind: 'open' }>): Promise<Answer> {
@@ -89,13 +100,21 @@ export class Session {
     // Two runs at once would disturb each other.
     await this.run?.abandon();
     this.run = undefined;
-    return search({ ...this.options, ...question, progressed: this.working, isInterrupted: () => this.isInterrupted() });
+    return search({
+      ...this.options,
+      ...question,
+      progressed: this.working,
+      isInterrupted: () => this.isInterrupted(),
+    });
   }
 
   private async save(decisions: readonly DecisionAt[]): Promise<Saved> {
     const { test, seed, variation } = this.options;
     const replay: ReplayFile = { schema: 1, test: test.id, seed, variation: { ...variation, decisions } };
-    const saved = { name: `${test.id.replace('/', '-')}-debugged.replay.json`, text: `${JSON.stringify(replay, null, 2)}\n` };
+    const saved = {
+      name: `${test.id.replace('/', '-')}-debugged.replay.json`,
+      text: `${JSON.stringify(replay, null, 2)}\n`,
+    };
     const run = await this.runWith(decisions, 0, Infinity);
     await run.runWhile(() => true);
     const end = this.endOf(run);
@@ -128,7 +147,12 @@ export class Session {
     return this.moment(run, before, knownSteps);
   }
 
-  private async until({ step, decisions, knownSteps, goal }: Extract<Question, { readonly kind: 'until' }>): Promise<Moment> {
+  private async until({
+    step,
+    decisions,
+    knownSteps,
+    goal,
+  }: Extract<Question, { readonly kind: 'until' }>): Promise<Moment> {
     const run = await this.runWith(decisions, step, Math.min(step, knownSteps));
     let requests: readonly string[] = [];
     await run.runWhile(() => {
@@ -148,7 +172,10 @@ export class Session {
     await run.runWhile(() => run.step < step);
     const decisions = await elect(run, known, { actor, role, isInterrupted: () => this.isInterrupted() });
     if (decisions === undefined)
-      return { kind: 'refused', message: `${actor} does not become ${role}. Its log may be behind, or it reaches no majority.` };
+      return {
+        kind: 'refused',
+        message: `${actor} does not become ${role}. Its log may be behind, or it reaches no majority.`,
+      };
     return { ...this.moment(run, [], knownSteps), decisions };
   }
 
@@ -159,7 +186,8 @@ export class Session {
   private async runWith(decisions: readonly DecisionAt[], step: number, untracedSteps: number): Promise<SteppedRun> {
     const { test, code, seed, variation, onStart } = this.options;
     const { run } = this;
-    const canContinue = run !== undefined && run.step < step && run.result === undefined && run.untracedSteps <= untracedSteps;
+    const canContinue =
+      run !== undefined && run.step < step && run.result === undefined && run.untracedSteps <= untracedSteps;
     if (canContinue && run.hasDecided(decisions)) {
       run.decide(decisions);
       return run;

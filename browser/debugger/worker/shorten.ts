@@ -40,5 +40,8 @@ export async function shorten(
 /** Without a crash, the events after it have lower numbers. */
 function withoutGaps(all: readonly DecisionAt[], kept: readonly DecisionAt[]): readonly DecisionAt[] {
   const removed = all.filter((decision) => !kept.includes(decision) && !INSTEAD.has(decision.do));
-  return kept.map((decision) => ({ ...decision, step: decision.step - removed.filter(({ step }) => step < decision.step).length }));
+  return kept.map((decision) => ({
+    ...decision,
+    step: decision.step - removed.filter(({ step }) => step < decision.step).length,
+  }));
 }

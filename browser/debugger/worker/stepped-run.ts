@@ -14,7 +14,10 @@ export interface SteppedRunOptions extends Pick<RunOptions, 'seed' | 'variation'
   readonly untracedSteps: number;
 }
 
-/** A run that waits between two events until it may continue. It cannot go back: a run is repeated up to an earlier step. */
+/**
+ * A run that waits between two events until it may continue. It cannot go back: a run is repeated up to an earlier
+ * step.
+ */
 export class SteppedRun {
   context!: ScenarioContext;
   decided!: DecidedEvents;

@@ -23,7 +23,13 @@ test('a replicated store has its log and its disk; a store that is down has what
   const [up, down] = stores;
   expect([up!.condition, down!.condition]).toEqual(['running', 'down']);
   for (const { peers, disk } of [up!, down!]) {
-    expect(peers[0]!.log[1]).toMatchObject({ index: 2, term: 1, text: 'put "x"="2.0"', isCommitted: true, isDurable: true });
+    expect(peers[0]!.log[1]).toMatchObject({
+      index: 2,
+      term: 1,
+      text: 'put "x"="2.0"',
+      isCommitted: true,
+      isDurable: true,
+    });
     expect(disk.map(({ text }) => text)).toContain('entry 2@1: put "x"="2.0"');
   }
 });
@@ -38,15 +44,24 @@ test('the last step names the line of the solution that made a write', async () 
 
 test('a plain Raft node that is down has its log, too', async () => {
   const { stores } = await show('lab2ac/simulated-host', 500, [{ step: 500, do: 'crash', store: 1, unsynced: 'lost' }]);
-  expect(stores[0]).toMatchObject({ condition: 'down', peers: [{ region: 0, log: expect.arrayContaining([expect.anything()]) }] });
+  expect(stores[0]).toMatchObject({
+    condition: 'down',
+    peers: [{ region: 0, log: expect.arrayContaining([expect.anything()]) }],
+  });
 });
 
 test('the keys of transactions have their locks and versions', async () => {
   const { stores } = await show('lab4b/concurrent-prewrites', 11);
-  expect(stores[0]!.keys[0]).toEqual({ key: '"a"', lock: expect.stringMatching(/^put by transaction \d+, primary key "c"/), versions: [] });
+  expect(stores[0]!.keys[0]).toEqual({
+    key: '"a"',
+    lock: expect.stringMatching(/^put by transaction \d+, primary key "c"/),
+    versions: [],
+  });
 });
 
 test('a node of a scripted test has its log and its commit index', async () => {
   const { stores } = await show('lab2ab/commit-quorum', 55);
-  expect(stores[0]!.peers).toMatchObject([{ fields: { role: 'leader', commit: 2 }, log: [{ index: 1 }, { index: 2 }] }]);
+  expect(stores[0]!.peers).toMatchObject([
+    { fields: { role: 'leader', commit: 2 }, log: [{ index: 1 }, { index: 2 }] },
+  ]);
 });

@@ -2,15 +2,16 @@ import type { Decision, DecisionAt } from '#harness/simulation/decisions/decisio
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 
 /** The faults that a decision is like. A test that expects one of them expects the decision. */
-const LIKE: Readonly<Partial<Record<Decision['do'], { readonly name: string; readonly kinds: readonly FaultKind[] }>>> = {
-  drop: { name: 'lost messages', kinds: ['loss', 'cut', 'partition'] },
-  duplicate: { name: 'duplicated messages', kinds: ['duplication'] },
-  delay: { name: 'late messages', kinds: ['delay', 'reordering', 'clog', 'slow store'] },
-  crash: { name: 'crashes', kinds: ['crash'] },
-  pause: { name: 'pauses', kinds: ['pause', 'slow store'] },
-  isolate: { name: 'cut links', kinds: ['cut', 'partition'] },
-  cut: { name: 'cut links', kinds: ['cut', 'partition'] },
-};
+const LIKE: Readonly<Partial<Record<Decision['do'], { readonly name: string; readonly kinds: readonly FaultKind[] }>>> =
+  {
+    drop: { name: 'lost messages', kinds: ['loss', 'cut', 'partition'] },
+    duplicate: { name: 'duplicated messages', kinds: ['duplication'] },
+    delay: { name: 'late messages', kinds: ['delay', 'reordering', 'clog', 'slow store'] },
+    crash: { name: 'crashes', kinds: ['crash'] },
+    pause: { name: 'pauses', kinds: ['pause', 'slow store'] },
+    isolate: { name: 'cut links', kinds: ['cut', 'partition'] },
+    cut: { name: 'cut links', kinds: ['cut', 'partition'] },
+  };
 
 /** A sentence about decisions that go beyond the faults of a test; `undefined` if there are none. */
 export function unexpectedFaults(decisions: readonly DecisionAt[], expected: readonly FaultKind[]): string | undefined {
@@ -19,5 +20,8 @@ export function unexpectedFaults(decisions: readonly DecisionAt[], expected: rea
     return like === undefined || like.kinds.some((kind) => expected.includes(kind)) ? [] : [like.name];
   });
   if (names.length === 0) return undefined;
-  return `This test expects no ${[...new Set(names)].join(' and no ')}. After your decisions, a correct solution can fail it, too.`;
+  return (
+    `This test expects no ${[...new Set(names)].join(' and no ')}. ` +
+    'After your decisions, a correct solution can fail it, too.'
+  );
 }

@@ -16,8 +16,8 @@ export type OpenRun = (scene: string, show: (frame: Frame) => void) => Promise<F
 const SPEEDS = [0.25, 0.5, 1, 2, 4] as const;
 
 /**
- * A figure of a page: first its still picture with a button that starts it, then the running system. Everything that it does is a button, so it
- * works with the keyboard and on a phone.
+ * A figure of a page: first its still picture with a button that starts it, then the running system. Everything that it
+ * does is a button, so it works with the keyboard and on a phone.
  */
 export class Figure {
   private readonly still: HTMLElement;
@@ -95,7 +95,11 @@ export class Figure {
     const own = buttons.filter(({ actor }) => actor === undefined);
     const actors = [...new Set(buttons.flatMap(({ actor }) => actor ?? []))];
     this.controls.replaceChildren(
-      row('', [...this.playing(), control('Start again', () => void this.start(), 'again'), document.createTextNode(end ?? '')]),
+      row('', [
+        ...this.playing(),
+        control('Start again', () => void this.start(), 'again'),
+        document.createTextNode(end ?? ''),
+      ]),
       ...(own.length === 0
         ? []
         : [

@@ -12,7 +12,8 @@ declare global {
 let loading: Promise<void> | undefined;
 
 showFigures((assets) => async (_scene, show) => {
-  // A page that was opened from disk cannot read another file or start a worker from it, but it can run a script, which contains the program as text.
+  // A page that was opened from disk cannot read another file or start a worker from it, but it can run a script, which
+  // contains the program as text.
   await (loading ??= loadScript(`${assets}/figure-worker.js`));
   const program = URL.createObjectURL(new Blob([figureProgram!], { type: 'text/javascript' }));
   const worker = new Worker(program);

@@ -2,12 +2,16 @@ import { PICTURE_STYLE } from '#browser/figures/picture/style';
 
 import { Figure, type OpenRun } from './figure';
 
-/** Starts the figures of this page. @param open gets the address of the folder with the site's assets, and returns how a figure runs */
+/**
+ * Starts the figures of this page.
+ * @param open gets the address of the folder with the site's assets, and returns how a figure runs
+ */
 export function showFigures(open: (assets: string) => OpenRun): void {
   const style = document.createElement('style');
   style.textContent = PICTURE_STYLE;
   document.head.append(style);
 
   const { assets = '' } = (document.currentScript as HTMLScriptElement).dataset;
-  for (const element of document.querySelectorAll<HTMLElement>('figure[data-simulation]')) new Figure(element, open(assets));
+  for (const element of document.querySelectorAll<HTMLElement>('figure[data-simulation]'))
+    new Figure(element, open(assets));
 }

@@ -41,7 +41,10 @@ export function drawPicture(picture: MovingPicture, width: number, title: string
   const span = picture.span * Math.min(1, Math.max(SMALL_SPAN, width / WHOLE_SPAN_WIDTH));
   const x = (at: number): number => round(GUTTER + (1 - (picture.now - at) / span) * (width - GUTTER - 4));
   const inside = new Drawing(picture, lanes, x, { width, height, span });
-  return `<svg xmlns="http://www.w3.org/2000/svg" class="moving-picture" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escapeMarkup(title)}">${inside.draw()}</svg>`;
+  return (
+    `<svg xmlns="http://www.w3.org/2000/svg" class="moving-picture" viewBox="0 0 ${width} ${height}" ` +
+    `width="${width}" height="${height}" role="img" aria-label="${escapeMarkup(title)}">${inside.draw()}</svg>`
+  );
 }
 
 function lanesOf(actors: readonly string[]): readonly Lane[] {
@@ -100,7 +103,8 @@ class Drawing {
       const isInside = left > GUTTER && left < this.width - 48;
       if (isInside)
         lines.push(
-          `<path class="time" d="M${left} 4V${this.height}"/><text class="more" x="${left + 3}" y="13">${at / MICROSECONDS_PER_MILLISECOND} ms</text>`,
+          `<path class="time" d="M${left} 4V${this.height}"/><text class="more" x="${left + 3}" ` +
+            `y="13">${at / MICROSECONDS_PER_MILLISECOND} ms</text>`,
         );
     }
     return lines;
@@ -118,7 +122,10 @@ class Drawing {
       const before = left - (lefts[i - 1] ?? GUTTER) - 6;
       const isLeft = i === 0 && room < textWidth(text) * BOLD && before > room;
       const place = isLeft ? `text-anchor="end" x="${left - 4}"` : `x="${left + 4}"`;
-      return `<path class="press" d="M${left} 20V${this.height}"/><text class="pressed" ${place} y="31">${escapeMarkup(fit(text, (isLeft ? before : room) / BOLD))}</text>`;
+      return (
+        `<path class="press" d="M${left} 20V${this.height}"/><text class="pressed" ${place} ` +
+        `y="31">${escapeMarkup(fit(text, (isLeft ? before : room) / BOLD))}</text>`
+      );
     });
   }
 
@@ -127,7 +134,10 @@ class Drawing {
   }
 
   private name({ actor, top, height, middle }: Lane): string {
-    return `<rect class="gutter" x="0" y="${top}" width="${GUTTER - 2}" height="${height - 1}"/><text class="name" x="2" y="${middle + 4}">${escapeMarkup(actor)}</text>`;
+    return (
+      `<rect class="gutter" x="0" y="${top}" width="${GUTTER - 2}" height="${height - 1}"/><text class="name" ` +
+      `x="2" y="${middle + 4}">${escapeMarkup(actor)}</text>`
+    );
   }
 
   private role({ bandTop }: Lane, { from, to, role, term }: Span): string {
@@ -142,7 +152,9 @@ class Drawing {
 
   /** The pixels from the beginning of a call to that of the next one. */
   private roomOf({ actor, from }: Call): number {
-    const later = [...this.picture.calls.values()].filter((call) => call.actor === actor && call.from > from).map((call) => call.from);
+    const later = [...this.picture.calls.values()]
+      .filter((call) => call.actor === actor && call.from > from)
+      .map((call) => call.from);
     return (later.length === 0 ? this.width : this.x(Math.min(...later))) - Math.max(GUTTER, this.x(from));
   }
 
@@ -154,7 +166,9 @@ class Drawing {
     const told = what.replaceAll('"', '').replace(/ \(transaction \d+\)/, '');
     const whole = outcome === '' ? told : `${told} → ${shortResult(outcome, result)}`;
     const text = textWidth(whole) <= room - 4 ? whole : told;
-    const bar = `<rect class="call ${outcome}" x="${left}" y="${lane.bandTop + BAND_HEIGHT - CALL_HEIGHT}" width="${wide}" height="${CALL_HEIGHT}" rx="2"/>`;
+    const bar =
+      `<rect class="call ${outcome}" x="${left}" y="${lane.bandTop + BAND_HEIGHT - CALL_HEIGHT}" width="${wide}" ` +
+      `height="${CALL_HEIGHT}" rx="2"/>`;
     return `${bar}<text class="told" x="${left}" y="${lane.bandTop + 11}">${escapeMarkup(fit(text, room - 4))}</text>`;
   }
 
@@ -169,10 +183,13 @@ class Drawing {
     const reach = endAt === undefined || isLost ? begin + (goal - begin) / 2 : goal;
     const [left, right] = [this.x(sentAt), this.x(endAt ?? this.picture.now)];
     if (right < GUTTER) return '';
-    const line = `<path class="message ${classOf(family)}" d="M${left} ${begin}L${right} ${round(reach)}"><title>${escapeMarkup(label)}</title></path>`;
+    const line =
+      `<path class="message ${classOf(family)}" d="M${left} ${begin}L${right} ` +
+      `${round(reach)}"><title>${escapeMarkup(label)}</title></path>`;
     const head = isLost
       ? `<path class="lost" d="M${right - 4} ${round(reach) - 4}l8 8m0-8l-8 8"/>`
-      : `<circle class="head ${classOf(family)}" cx="${right}" cy="${round(reach)}" r="${endAt === undefined ? 4 : 2.5}"/>`;
+      : `<circle class="head ${classOf(family)}" cx="${right}" cy="${round(reach)}" ` +
+        `r="${endAt === undefined ? 4 : 2.5}"/>`;
     return line + head;
   }
 
@@ -192,7 +209,9 @@ class Drawing {
       right -= wide + 3;
     }
     // Messages end behind the boxes.
-    const plate = `<rect class="gutter" x="${right}" y="${top - 2}" width="${this.width - right}" height="${BOX_HEIGHT + 4}"/>`;
+    const plate =
+      `<rect class="gutter" x="${right}" y="${top - 2}" width="${this.width - right}" ` +
+      `height="${BOX_HEIGHT + 4}"/>`;
     return boxes.length === 0 ? '' : plate + drawn.reverse().join('');
   }
 }
@@ -205,8 +224,13 @@ function shortResult(outcome: string, result: string): string {
   return result === '' || result.length > 40 || result.startsWith('read at') ? 'ok' : result;
 }
 
-function drawBox({ text, color, state }: Box, { left, top, wide }: { left: number; top: number; wide: number }): string {
-  const box = `<rect class="box color-${color % COLORS} ${state ?? ''}" x="${left}" y="${top}" width="${wide}" height="${BOX_HEIGHT}" rx="3"/>`;
+function drawBox(
+  { text, color, state }: Box,
+  { left, top, wide }: { left: number; top: number; wide: number },
+): string {
+  const box =
+    `<rect class="box color-${color % COLORS} ${state ?? ''}" x="${left}" y="${top}" width="${wide}" ` +
+    `height="${BOX_HEIGHT}" rx="3"/>`;
   return `${box}<text class="in-box" x="${left + wide / 2}" y="${top + 12.5}">${escapeMarkup(text)}</text>`;
 }
 

@@ -39,7 +39,9 @@ export interface Call {
   outcome: string;
 }
 
-/** What a figure shows: the last part of a run that continues. Events that are too old for the picture are forgotten. */
+/**
+ * What a figure shows: the last part of a run that continues. Events that are too old for the picture are forgotten.
+ */
 export class MovingPicture {
   now = 0;
   actors: readonly string[] = [];
@@ -111,14 +113,17 @@ export class MovingPicture {
     const flight = this.flights.get(message);
     if (flight === undefined) return;
     Object.assign(flight, { endAt: at, isLost });
-    this.lastMessage = isLost ? `Lost, from ${flight.from} to ${flight.to}: ${flight.label}` : `${flight.to} receives: ${flight.label}`;
+    this.lastMessage = isLost
+      ? `Lost, from ${flight.from} to ${flight.to}: ${flight.label}`
+      : `${flight.to} receives: ${flight.label}`;
   }
 
   private forget(): void {
     const { from } = this;
     this.presses = this.presses.filter(({ at }) => at >= from);
     for (const spans of this.spans.values()) while (spans[0]?.to !== undefined && spans[0].to < from) spans.shift();
-    for (const [message, { endAt }] of this.flights) if (endAt !== undefined && endAt < from) this.flights.delete(message);
+    for (const [message, { endAt }] of this.flights)
+      if (endAt !== undefined && endAt < from) this.flights.delete(message);
     for (const [name, { to }] of this.calls) if (to !== undefined && to < from) this.calls.delete(name);
   }
 }

@@ -6,7 +6,8 @@ const NARROW = 3.8;
 /** About the width of a text in pixels. A picture is also drawn where no font can be asked. */
 export function textWidth(text: string): number {
   let width = 0;
-  for (const character of text) width += /[mwMW=★→…]/.test(character) ? WIDE : /[ilj.,:;|'() ]/.test(character) ? NARROW : NORMAL;
+  for (const character of text)
+    width += /[mwMW=★→…]/.test(character) ? WIDE : /[ilj.,:;|'() ]/.test(character) ? NARROW : NORMAL;
   return width;
 }
 

@@ -14,8 +14,8 @@ export interface Recording {
 export interface PackedRun {
   readonly label: string;
   /**
-   * Each row is something that happened: the microseconds since the row before, the number of its kind in `KINDS`, who did it, and its data. A word
-   * of the list is written as −1 − its number, so that it differs from a number.
+   * Each row is something that happened: the microseconds since the row before, the number of its kind in `KINDS`, who
+   * did it, and its data. A word of the list is written as −1 − its number, so that it differs from a number.
    */
   readonly rows: readonly Row[];
 }
@@ -106,7 +106,12 @@ export function unpack(rows: readonly Row[], words: readonly Word[]): readonly F
     else if (kind === PRESS) presses.push({ at: now, button: '', actor: actor || undefined, label: data[0] as string });
     else {
       const [name, ...fields] = KINDS[kind!]!;
-      events.push({ at: now, actor, kind: name, data: Object.fromEntries(fields.map((field, i) => [field, data[i] as string | number])) });
+      events.push({
+        at: now,
+        actor,
+        kind: name,
+        data: Object.fromEntries(fields.map((field, i) => [field, data[i] as string | number])),
+      });
     }
   }
   close();

@@ -8,7 +8,10 @@ type PlannedPress = Pick<Press, 'at' | 'button'>;
  *
  * @returns to be called as `SimulationOptions.pace`. `undefined`: no button is pressed before the next event
  */
-export function pressOnTime(run: () => LiveRun, presses: readonly PlannedPress[]): (nextAt: number) => Promise<void> | undefined {
+export function pressOnTime(
+  run: () => LiveRun,
+  presses: readonly PlannedPress[],
+): (nextAt: number) => Promise<void> | undefined {
   const waiting = [...presses];
   return (nextAt) => {
     const [next] = waiting;

@@ -7,7 +7,11 @@ import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { pressOnTime } from './press-on-time';
 
 /** Runs a scene without waiting. Each moment at which something happened is a frame. */
-export function record(scene: Scene, code: CodeSource, { presses, endMs, seed = 1 }: Script): Promise<readonly Frame[]> {
+export function record(
+  scene: Scene,
+  code: CodeSource,
+  { presses, endMs, seed = 1 }: Script,
+): Promise<readonly Frame[]> {
   const frames: Frame[] = [];
   const press = pressOnTime(
     () => run,

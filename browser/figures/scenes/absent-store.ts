@@ -15,7 +15,9 @@ const SPLIT_KEYS = ['m', 'f', 't', 'c', 'i', 'p', 'w'];
 
 export const absentStore: Scene = {
   name: 'absent-store',
-  title: 'Three stores with one region, which was split while store 3 was away. When it returns, it splits its copy in the same way.',
+  title:
+    'Three stores with one region, which was split while store 3 was away. ' +
+    'When it returns, it splits its copy in the same way.',
   speed: 150,
   spanMs: 1_000,
   network: { latencyMin: 6_000, latencyMax: 18_000 },
@@ -36,7 +38,12 @@ export const absentStore: Scene = {
   async run(stage) {
     const { context } = stage;
     const scheduler = modelScheduler(context, () => group);
-    const group: StoreGroup = new StoreGroup(context, { stores: 3, regions: [wholeRegion(3)], scheduler, config: REGIONS_CONFIG });
+    const group: StoreGroup = new StoreGroup(context, {
+      stores: 3,
+      regions: [wholeRegion(3)],
+      scheduler,
+      config: REGIONS_CONFIG,
+    });
     stage.control(group.stores);
     stage.show(() => regionsOn(group));
     await scheduler.node.start();

@@ -6,7 +6,9 @@ import { REGIONS_CONFIG } from './regions-config';
 
 export const balance: Scene = {
   name: 'balance',
-  title: 'Four stores. All regions began on the first three. The scheduler moves copies until each store has as many as the others.',
+  title:
+    'Four stores. All regions began on the first three. ' +
+    'The scheduler moves copies until each store has as many as the others.',
   speed: 300,
   spanMs: 2_000,
   network: { latencyMin: 4_000, latencyMax: 12_000 },
@@ -18,7 +20,11 @@ export const balance: Scene = {
   omits: ({ type }) => !/snapshot|append/.test(type),
   async run(stage) {
     const { context } = stage;
-    const group = await startScheduled(context, { stores: 4, bounds: ['d', 'h', 'm', 'r', 'v'], config: REGIONS_CONFIG });
+    const group = await startScheduled(context, {
+      stores: 4,
+      bounds: ['d', 'h', 'm', 'r', 'v'],
+      config: REGIONS_CONFIG,
+    });
     stage.control(group.stores);
     stage.show(() => regionsOn(group));
     await context.simulation.idle();

@@ -5,7 +5,9 @@ import { type Bank, startBank, transfer } from './transfers';
 
 export const conflict: Scene = {
   name: 'conflict',
-  title: 'Two clients move money between the same accounts at the same time. One transaction commits, the other one is refused.',
+  title:
+    'Two clients move money between the same accounts at the same time. ' +
+    'One transaction commits, the other one is refused.',
   speed: 90,
   spanMs: 700,
   network: { latencyMin: 3_000, latencyMax: 9_000 },

@@ -8,7 +8,8 @@ import { startBank, transfer } from './transfers';
 const LOCK_TTL_MS = 250;
 export const deadClient: Scene = {
   name: 'dead-client',
-  title: 'A client died after it had locked two keys. The next reader waits until the locks have expired, and removes them.',
+  title:
+    'A client died after it had locked two keys. The next reader waits until the locks have expired, and removes them.',
   speed: 110,
   spanMs: 900,
   network: { latencyMin: 3_000, latencyMax: 9_000 },

@@ -18,7 +18,9 @@ const STEPS = [500, 900, 1_500].map((atMs) => ({ atMs, button: 'next step' }));
 /** The situation of figure 8 of the Raft paper, with the code that is graded. */
 export const figure8: Scene = {
   name: 'figure-8',
-  title: 'Five stores in the situation of figure 8 of the Raft paper: an entry of an old term is on a majority, but it is not committed.',
+  title:
+    'Five stores in the situation of figure 8 of the Raft paper: ' +
+    'an entry of an old term is on a majority, but it is not committed.',
   speed: 160,
   spanMs: 900,
   network: { latencyMin: 5_000, latencyMax: 12_000 },
@@ -108,7 +110,10 @@ function offerFigure(stage: Stage, group: SimulatedRaftGroup): void {
       async run() {
         links.allow([one, two, three, four]);
         const term = one.service!.driver.status.term;
-        await until(stage, () => group.stores.filter(({ id }) => entriesOf(group, id).some((entry) => entry.term === term)).length >= 3);
+        await until(
+          stage,
+          () => group.stores.filter(({ id }) => entriesOf(group, id).some((entry) => entry.term === term)).length >= 3,
+        );
         await returnOfFive();
       },
     },
@@ -133,7 +138,8 @@ class Links {
     for (const end of this.cuts.splice(0)) end();
     for (let from = 1; from <= 5; from++) {
       for (let to = 1; to <= 5; to++) {
-        if (from !== to && !isAllowed(from, to)) this.cuts.push(this.stage.context.startFault({ kind: 'cut', from, to }));
+        if (from !== to && !isAllowed(from, to))
+          this.cuts.push(this.stage.context.startFault({ kind: 'cut', from, to }));
       }
     }
   }

@@ -19,7 +19,10 @@ export const leaderDies: Scene = {
   ],
   async run(stage) {
     const { context } = stage;
-    const group = new StoreGroup(context, { stores: 3, config: { tickMs: 25, electionTicks: 8, heartbeatTicks: 3, compacts: false } });
+    const group = new StoreGroup(context, {
+      stores: 3,
+      config: { tickMs: 25, electionTicks: 8, heartbeatTicks: 3, compacts: false },
+    });
     stage.control(group.stores);
     stage.offer({
       id: 'kill leader',

@@ -3,7 +3,10 @@ import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
 /** A log as boxes: the colour is the term. */
-export function logBoxes(log: Pick<LogState, 'entries' | 'stable' | 'committed'>, describe: (entry: Entry) => string): readonly Box[] {
+export function logBoxes(
+  log: Pick<LogState, 'entries' | 'stable' | 'committed'>,
+  describe: (entry: Entry) => string,
+): readonly Box[] {
   return log.entries.map((entry) => {
     const state = entry.index > log.stable ? 'volatile' : entry.index > log.committed ? 'open' : undefined;
     return { text: describe(entry), color: entry.term, ...(state && { state }) };

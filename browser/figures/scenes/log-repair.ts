@@ -8,7 +8,9 @@ const PAUSE_MS = 160;
 
 export const logRepair: Scene = {
   name: 'log-repair',
-  title: 'Three stores. The old leader was cut off with entries that nobody else has. When it returns, the new leader replaces them.',
+  title:
+    'Three stores. The old leader was cut off with entries that nobody else has. ' +
+    'When it returns, the new leader replaces them.',
   speed: 150,
   spanMs: 1_100,
   network: { latencyMin: 6_000, latencyMax: 20_000 },
@@ -55,5 +57,9 @@ function offerStranding(stage: Stage, group: SimulatedRaftGroup): void {
       for (const value of ['a', 'b', 'c']) leader.service?.propose(bytesOf(value));
     },
   });
-  stage.offer({ id: 'connect', label: () => 'Connect all', press: () => group.stores.forEach((store) => stage.connect(store)) });
+  stage.offer({
+    id: 'connect',
+    label: () => 'Connect all',
+    press: () => group.stores.forEach((store) => stage.connect(store)),
+  });
 }

@@ -17,7 +17,9 @@ interface NumberStore {
 
 export const lostWrite: Scene = {
   name: 'lost-write',
-  title: 'One store and a client. The store answered before its writes were synced, lost its power, and forgot what the client was told.',
+  title:
+    'One store and a client. The store answered before its writes were synced, lost its power, and forgot what ' +
+    'the client was told.',
   speed: 60,
   spanMs: 500,
   network: { latencyMin: 2_000, latencyMax: 6_000 },
@@ -37,7 +39,9 @@ export const lostWrite: Scene = {
       label: () => (waitsForSync ? 'Answer before the sync' : 'Answer after the sync'),
       press: () => (waitsForSync = !waitsForSync),
     });
-    stage.show(() => ({ [store.actor]: entriesIn(store.disk, 'default').map(({ value }) => ({ text: textOf(value), color: 1 })) }));
+    stage.show(() => ({
+      [store.actor]: entriesIn(store.disk, 'default').map(({ value }) => ({ text: textOf(value), color: 1 })),
+    }));
     await store.start();
     for (let number = 1; ; number++) {
       await client.call(store, `put ${number}`, 'put', number, 200);
@@ -52,5 +56,8 @@ async function startStore({ engine }: NodeInterfaces, waitsForSync: () => boolea
 }
 
 function write(engine: Engine, number: number, sync: boolean): Promise<void> {
-  return engine.write([{ type: 'put', cf: 'default', key: bytesOf(`${number}`.padStart(4, '0')), value: bytesOf(`${number}`) }], { sync });
+  return engine.write(
+    [{ type: 'put', cf: 'default', key: bytesOf(`${number}`.padStart(4, '0')), value: bytesOf(`${number}`) }],
+    { sync },
+  );
 }

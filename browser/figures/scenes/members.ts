@@ -24,7 +24,12 @@ export const members: Scene = {
   async run(stage) {
     const { context } = stage;
     const scheduler = modelScheduler(context, () => group);
-    const group: StoreGroup = new StoreGroup(context, { stores: 4, regions: [wholeRegion(3)], scheduler, config: REGIONS_CONFIG });
+    const group: StoreGroup = new StoreGroup(context, {
+      stores: 4,
+      regions: [wholeRegion(3)],
+      scheduler,
+      config: REGIONS_CONFIG,
+    });
     stage.control(group.stores);
     offerMove(stage, group);
     stage.show(() => logsOf(group));

@@ -9,7 +9,10 @@ import { textOf } from './text-of';
 /** The logs of a Raft group as boxes: the text is the proposal. Of a node that is down, what is on its disk. */
 export function logsOfNodes(group: SimulatedRaftGroup): Readonly<Record<string, readonly Box[]>> {
   return Object.fromEntries(
-    group.stores.map(({ actor, id, service }) => [actor, logBoxes(service?.driver.node.inspect().log ?? onDisk(group, id), describe)]),
+    group.stores.map(({ actor, id, service }) => [
+      actor,
+      logBoxes(service?.driver.node.inspect().log ?? onDisk(group, id), describe),
+    ]),
   );
 }
 

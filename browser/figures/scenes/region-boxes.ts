@@ -10,7 +10,9 @@ export function regionsOn(group: StoreGroup): Readonly<Record<string, readonly B
   return Object.fromEntries(
     group.stores.map(({ actor, service }) => {
       const peers = group.newestRegions().flatMap(({ id }) => service?.store.peer(id) ?? []);
-      const inOrder = [...peers].sort((left, right) => (textOf(left.region.startKey) < textOf(right.region.startKey) ? -1 : 1));
+      const inOrder = [...peers].sort((left, right) =>
+        textOf(left.region.startKey) < textOf(right.region.startKey) ? -1 : 1,
+      );
       return [
         actor,
         inOrder.map((peer): Box => ({

@@ -9,7 +9,8 @@ const PAUSE_MS = 60;
 export const snapshot: Scene = {
   name: 'snapshot',
   title:
-    'Three stores that discard old entries of their logs. One of them was away for so long that it gets a snapshot instead of entries.',
+    'Three stores that discard old entries of their logs. ' +
+    'One of them was away for so long that it gets a snapshot instead of entries.',
   speed: 140,
   spanMs: 1_000,
   network: { latencyMin: 6_000, latencyMax: 18_000 },
@@ -45,7 +46,11 @@ export const snapshot: Scene = {
         if (follower !== undefined) stage.cutOff(follower);
       },
     });
-    stage.offer({ id: 'connect', label: () => 'Connect all', press: () => group.stores.forEach((store) => stage.connect(store)) });
+    stage.offer({
+      id: 'connect',
+      label: () => 'Connect all',
+      press: () => group.stores.forEach((store) => stage.connect(store)),
+    });
     stage.show(() => logsOf(group));
     await group.start();
     await writeSteadily(stage, group, PAUSE_MS);

@@ -6,7 +6,8 @@ import { logsOfNodes } from './raft-log';
 export const splitVotes: Scene = {
   name: 'split-votes',
   title:
-    'Five stores. Their messages take about as long as an election timeout, so several candidates share the votes, and nobody wins at first.',
+    'Five stores. Their messages take about as long as an election timeout, so several candidates share the ' +
+    'votes, and nobody wins at first.',
   speed: 130,
   spanMs: 900,
   network: { latencyMin: 25_000, latencyMax: 60_000 },

@@ -17,10 +17,18 @@ export interface Bank {
 
 /** Three stores with the accounts `a` and `b`, in two regions, each with 100. */
 export async function startBank(stage: Stage, lockTtlMs: number): Promise<Bank> {
-  const cluster = await startTransactions(stage.context, { stores: 3, bounds: ['b'], config: REGIONS_CONFIG, options: { lockTtlMs } });
+  const cluster = await startTransactions(stage.context, {
+    stores: 3,
+    bounds: ['b'],
+    config: REGIONS_CONFIG,
+    options: { lockTtlMs },
+  });
   stage.control(cluster.group.stores);
   stage.show(() => versionsOn(cluster.group));
-  const clients = [new TransactionSession(stage.context, cluster), new TransactionSession(stage.context, cluster)] as const;
+  const clients = [
+    new TransactionSession(stage.context, cluster),
+    new TransactionSession(stage.context, cluster),
+  ] as const;
   await clients[0].run({ what: 'open accounts', number: 1 }, (transaction) => {
     for (const account of ['a', 'b']) transaction.put(account, '100');
     return Promise.resolve();

@@ -20,7 +20,10 @@ function valuesIn(disk: SimulatedDisk): readonly Box[] {
     const name = textOf(userKey);
     // The newest version of a key comes first.
     if (kind !== WriteKind.Put || newest.has(name)) continue;
-    newest.set(name, { text: `${name}=${textOf(disk.tree.get('default', versionKey(userKey, startTimestamp))!)}`, color: 1 });
+    newest.set(name, {
+      text: `${name}=${textOf(disk.tree.get('default', versionKey(userKey, startTimestamp))!)}`,
+      color: 1,
+    });
   }
   return [...newest.values()];
 }

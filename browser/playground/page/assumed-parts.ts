@@ -22,7 +22,10 @@ export interface Assumed {
 
 const NOTHING: Assumed = { parts: [], files: {} };
 
-/** Lets a student who is stuck continue with the next part, as `--assume` does. The reference solution is loaded only then, and never shown. */
+/**
+ * Lets a student who is stuck continue with the next part, as `--assume` does. The reference solution is loaded only
+ * then, and never shown.
+ */
 export class AssumedParts {
   private readonly box = element('input', { type: 'checkbox' });
   readonly choice = element('label', {}, this.box, ' Take earlier parts from the reference');

@@ -9,7 +9,10 @@ import { textDifference } from './text-difference';
 import type { TypeChecker } from './type-checker';
 import { CHECK_AGAIN, typeSupport } from './type-support';
 
-/** Marks a change that the user did not make in this editor. It is not reported as an edit, so it is not saved a second time. */
+/**
+ * Marks a change that the user did not make in this editor. It is not reported as an edit, so it is not saved a second
+ * time.
+ */
 const FROM_OUTSIDE = Annotation.define<true>();
 
 export interface EditorOptions {
@@ -44,7 +47,10 @@ export class Editor {
       javascript({ typescript: true }),
       typeSupport({ checker: () => this.types, path: () => this.path }),
       EditorState.tabSize.of(2),
-      EditorView.contentAttributes.of({ 'aria-label': 'Code', 'aria-description': 'To leave the editor, press Escape, then Tab.' }),
+      EditorView.contentAttributes.of({
+        'aria-label': 'Code',
+        'aria-description': 'To leave the editor, press Escape, then Tab.',
+      }),
       EditorView.updateListener.of(({ transactions, state }) => {
         const isEdit = transactions.some((each) => each.docChanged && each.annotation(FROM_OUTSIDE) === undefined);
         if (isEdit) edited(this.path, state.doc.toString());
@@ -68,7 +74,10 @@ export class Editor {
     else this.view.dispatch({ effects: scrolled });
   }
 
-  /** Changes a text from outside of the editor. The user can undo it. @param before the text, if the file was not open before */
+  /**
+   * Changes a text from outside of the editor. The user can undo it.
+   * @param before the text, if the file was not open before
+   */
   replace(path: string, before: string, after: string): void {
     this.change(path, { before, after, canUndo: true });
   }
@@ -81,7 +90,10 @@ export class Editor {
   private change(path: string, { before, after, canUndo }: OutsideChange): void {
     const state = path === this.path ? this.view.state : (this.states.get(path) ?? this.stateOf(before));
     const changes = textDifference(state.doc.toString(), after);
-    const transaction = state.update({ changes, annotations: [FROM_OUTSIDE.of(true), Transaction.addToHistory.of(canUndo)] });
+    const transaction = state.update({
+      changes,
+      annotations: [FROM_OUTSIDE.of(true), Transaction.addToHistory.of(canUndo)],
+    });
     if (path === this.path) this.view.dispatch(transaction);
     else this.states.set(path, transaction.state);
   }

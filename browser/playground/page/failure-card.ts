@@ -20,7 +20,11 @@ export interface FailureActions {
 }
 
 /** The result of one test. @param details `undefined` if the test passed, or if the grade still runs */
-export function failureCard(test: TestResult, details: FailureDetails | undefined, actions: FailureActions): HTMLElement {
+export function failureCard(
+  test: TestResult,
+  details: FailureDetails | undefined,
+  actions: FailureActions,
+): HTMLElement {
   const { id, verdict, failure } = test;
   const { report, run } = details ?? {};
   return element(
@@ -31,7 +35,10 @@ export function failureCard(test: TestResult, details: FailureDetails | undefine
     ...(failure === undefined ? [] : [message(failure.message, actions)]),
     ...(details === undefined ? [] : [help(details.help, actions)]),
     report && button('Show the run', { class: 'main' }, () => actions.showReport(report)),
-    run && button('Debug the run', { title: 'Go through it step by step, and decide what happens next' }, () => actions.debug(run)),
+    run &&
+      button('Debug the run', { title: 'Go through it step by step, and decide what happens next' }, () =>
+        actions.debug(run),
+      ),
     button('Run only this test', { title: id }, () => actions.run(id)),
   );
 }
@@ -65,6 +72,8 @@ function help({ docs, heading, beginning, hint, stub }: FailureHelp, { show }: F
     stub === undefined ? undefined : element('p', {}, 'Write ', ...linkedText(stub, show)),
     element('p', {}, 'Read: ', link),
     stub === undefined || beginning === '' ? undefined : element('p', { class: 'beginning' }, beginning),
-    hint === undefined ? undefined : element('details', { class: 'hint' }, element('summary', {}, 'Hint'), element('p', {}, hint)),
+    hint === undefined
+      ? undefined
+      : element('details', { class: 'hint' }, element('summary', {}, 'Hint'), element('p', {}, hint)),
   );
 }

@@ -56,7 +56,10 @@ export class Grading {
     byId('outdated').hidden = !this.isOutdated();
   }
 
-  /** Grades the code as it is now. A grade that is running is stopped. @param test its id, or `undefined` for all tests of the part */
+  /**
+   * Grades the code as it is now. A grade that is running is stopped.
+   * @param test its id, or `undefined` for all tests of the part
+   */
   start(test: string | undefined): void {
     const attempt: Attempt = { files: this.options.files(), assumes: this.options.assumed.isChosen };
     const isSameCode = this.attempt !== undefined && !this.isOutdated();
@@ -88,7 +91,13 @@ export class Grading {
   private async run(attempt: Attempt, part: Part, test: string | undefined): Promise<void> {
     const [grader, assumed] = await Promise.all([this.options.grader, this.options.assumed.of(part)]);
     if (this.attempt !== attempt) return;
-    const request = { part: part.name, test, solution: attempt.files, reference: assumed.files, assumed: assumed.parts };
+    const request = {
+      part: part.name,
+      test,
+      solution: attempt.files,
+      reference: assumed.files,
+      assumed: assumed.parts,
+    };
     attempt.running = grader.grade(request, this.eventsOf(attempt, part));
     byId('stop').hidden = false;
     const outcome = await attempt.running.outcome;

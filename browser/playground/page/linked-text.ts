@@ -1,6 +1,9 @@
 import { button } from '#harness/report/html/client/element';
 
-/** A place in the solution, as messages name it: `labs/lab1/raw-api.ts:33:5`, and in type errors `labs/lab1/raw-api.ts(33,5)`. */
+/**
+ * A place in the solution, as messages name it: `labs/lab1/raw-api.ts:33:5`, and in type errors
+ * `labs/lab1/raw-api.ts(33,5)`.
+ */
 const PLACE = /labs\/([\w./-]+\.ts)[:(](\d+)(?:[:,](\d+)\)?)?/g;
 
 export interface Place {

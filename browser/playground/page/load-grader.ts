@@ -2,7 +2,10 @@ import { loadScript } from '#browser/host/load-script';
 import type { Files, PlaygroundGrader } from '../program/interface';
 
 declare global {
-  /** Set by `grader.js`. A page that was opened from disk may run scripts, but not read them: so the program is a function with a text. */
+  /**
+   * Set by `grader.js`. A page that was opened from disk may run scripts, but not read them: so the program is a
+   * function with a text.
+   */
   var TYPEKV_GRADER: { readonly program: () => void; readonly given: Files; readonly pages: Files };
 }
 

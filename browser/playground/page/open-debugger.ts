@@ -8,7 +8,8 @@ import type { Assumed } from './assumed-parts';
 const HOME = '/typekv';
 
 /**
- * Opens the debugger at a failing run, with the code as it is now. Call it in the handler of a click: otherwise the browser opens no page.
+ * Opens the debugger at a failing run, with the code as it is now. Call it in the handler of a click: otherwise the
+ * browser opens no page.
  * @param assumed the parts that are taken from the reference
  */
 export async function openDebugger(failed: FailedRun, solution: Files, assumed: Promise<Assumed>): Promise<void> {
@@ -28,7 +29,8 @@ export async function openDebugger(failed: FailedRun, solution: Files, assumed: 
 }
 
 function debuggedRun(failed: FailedRun, solution: Files, { parts, files }: Assumed): DebuggedRun {
-  const isAssumed = (folder: string): boolean => PARTS.some((part) => part.folder === folder && parts.includes(part.name));
+  const isAssumed = (folder: string): boolean =>
+    PARTS.some((part) => part.folder === folder && parts.includes(part.name));
   const own = Object.entries(solution).filter(([path]) => !isAssumed(path.split('/')[0]!));
   const others = Object.entries(files).filter(([path]) => isAssumed(path.split('/')[0]!));
   return {

@@ -20,7 +20,8 @@ declare global {
 }
 
 const IN_OTHER_TAB = 'The playground is open in another tab, too. This tab shows the edits that you make there.';
-const MERGED = 'The lines that differ are between <<<<<<< and >>>>>>>. Keep the ones that you want, and delete these markers.';
+const MERGED =
+  'The lines that differ are between <<<<<<< and >>>>>>>. Keep the ones that you want, and delete these markers.';
 
 /** Connects the files, the editor and the grades. */
 export class Playground {
@@ -94,7 +95,9 @@ export class Playground {
 
   private async typeErrors(part: Part): Promise<readonly TypeError[]> {
     const types = await this.types;
-    return types === undefined ? [] : (await Promise.all(this.pathsOf(part).map((path) => types.ask('errors', path)))).flat();
+    return types === undefined
+      ? []
+      : (await Promise.all(this.pathsOf(part).map((path) => types.ask('errors', path)))).flat();
   }
 
   private pathsOf({ folder, files }: Part): readonly string[] {
@@ -106,7 +109,9 @@ export class Playground {
     this.editor.open(path, this.files.read(path));
     const paths = [...new Set([...this.pathsOf(this.part), path])];
     const tabs = paths.map((each) =>
-      button(each.split('/').at(-1)!, { role: 'tab', 'aria-selected': String(each === path), title: each }, () => this.openFile(each)),
+      button(each.split('/').at(-1)!, { role: 'tab', 'aria-selected': String(each === path), title: each }, () =>
+        this.openFile(each),
+      ),
     );
     const hadFocus = byId('files').contains(document.activeElement);
     byId('files').replaceChildren(...tabs);

@@ -38,7 +38,16 @@ export class ResultView {
     private readonly actions: FailureActions,
   ) {
     this.progress.hidden = true;
-    host.append(this.status, this.elsewhere, this.progress, this.loop, this.next, this.typeErrors, this.details, this.tests);
+    host.append(
+      this.status,
+      this.elsewhere,
+      this.progress,
+      this.loop,
+      this.next,
+      this.typeErrors,
+      this.details,
+      this.tests,
+    );
   }
 
   say(text: string): void {
@@ -58,12 +67,14 @@ export class ResultView {
     this.failures = {};
     this.results.clear();
     this.items.clear();
-    for (const shown of [this.elsewhere, this.loop, this.next, this.typeErrors, this.details, this.tests]) shown.replaceChildren();
+    for (const shown of [this.elsewhere, this.loop, this.next, this.typeErrors, this.details, this.tests])
+      shown.replaceChildren();
   }
 
   /**
    * @param test the id of the only test that runs; `undefined` for all
-   * @param isSameCode whether the shown results are about the code that runs now. Only then the other tests keep their results
+   * @param isSameCode whether the shown results are about the code that runs now. Only then the other tests keep their
+   *   results
    */
   begin(test: string | undefined, { isSameCode }: { readonly isSameCode: boolean }): void {
     this.say(test === undefined ? 'Running the tests …' : 'Running the test …');
@@ -86,10 +97,14 @@ export class ResultView {
 
   /** @param place `labs/lab1/raw-api.ts:33` */
   showLoop(place: string): void {
-    if (this.loop.childElementCount === 0 && !hasEndlessLoop(this.firstFailure)) this.loop.append(loopCard(place, this.actions));
+    if (this.loop.childElementCount === 0 && !hasEndlessLoop(this.firstFailure))
+      this.loop.append(loopCard(place, this.actions));
   }
 
-  /** A grade with an endless loop takes long. So the first failure is shown at once, and an endless loop takes its place. */
+  /**
+   * A grade with an endless loop takes long. So the first failure is shown at once, and an endless loop takes its
+   * place.
+   */
   finished(test: TestResult): void {
     this.list(test);
     if (test.failure === undefined || hasEndlessLoop(this.firstFailure)) return;
@@ -113,7 +128,8 @@ export class ResultView {
     this.progress.hidden = true;
     if (outcome !== undefined) this.loop.replaceChildren();
     if (outcome !== undefined && this.outcome === undefined && this.isAlone) return this.showAlone(outcome);
-    if (outcome !== undefined) this.outcome = this.outcome === undefined ? outcome : withNewResults(this.outcome, outcome);
+    if (outcome !== undefined)
+      this.outcome = this.outcome === undefined ? outcome : withNewResults(this.outcome, outcome);
     if (this.outcome !== undefined) this.show(this.outcome);
     if (outcome === undefined) this.say('Stopped.');
   }

@@ -9,7 +9,13 @@ function outcomeOf(earned: Readonly<Record<string, number>>): GradeOutcome {
   );
   const failed = tests.filter(({ verdict }) => verdict !== 'pass').map(({ id }) => [id, {} as FailureDetails]);
   return {
-    result: { part: 'lab1', earned: tests.reduce((sum, test) => sum + test.earned, 0), possible: 9, assumed: false, tests },
+    result: {
+      part: 'lab1',
+      earned: tests.reduce((sum, test) => sum + test.earned, 0),
+      possible: 9,
+      assumed: false,
+      tests,
+    },
     failures: Object.fromEntries(failed),
     order: ['put', 'delete', 'scan'],
     elsewhere: [],

@@ -4,7 +4,10 @@ export interface TextChange {
   readonly insert: string;
 }
 
-/** The one change that makes `after` of `before`. The text before and after it is not touched, so a cursor there stays in its place. */
+/**
+ * The one change that makes `after` of `before`. The text before and after it is not touched, so a cursor there stays
+ * in its place.
+ */
 export function textDifference(before: string, after: string): TextChange {
   const shorter = Math.min(before.length, after.length);
   let from = 0;

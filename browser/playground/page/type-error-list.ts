@@ -26,7 +26,9 @@ const TYPES = {
 export function typeErrorList(all: readonly TypeError[], { show }: FailureActions): HTMLElement {
   const ofSyntax = all.filter(({ isSyntax }) => isSyntax);
   const [errors, { name, label, style, effect }] = ofSyntax.length > 0 ? [ofSyntax, SYNTAX] : [all, TYPES];
-  const shown = errors.slice(0, SHOWN_MAX).map(({ path, line, column, message }) => `${path}:${line}:${column}: ${message}`);
+  const shown = errors
+    .slice(0, SHOWN_MAX)
+    .map(({ path, line, column, message }) => `${path}:${line}:${column}: ${message}`);
   const more = errors.length > SHOWN_MAX ? [`… and ${errors.length - SHOWN_MAX} more`] : [];
   return element(
     'section',

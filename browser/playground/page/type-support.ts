@@ -42,7 +42,8 @@ export function typeSupport({ checker, path }: TypeSource): Extension {
     autocompletion({ override: [complete] }),
     linter(errors, {
       delay: 400,
-      needsRefresh: ({ transactions }) => transactions.some(({ effects }) => effects.some((effect) => effect.is(CHECK_AGAIN))),
+      needsRefresh: ({ transactions }) =>
+        transactions.some(({ effects }) => effects.some((effect) => effect.is(CHECK_AGAIN))),
     }),
     hoverTooltip(async ({ state }, position) => {
       const word = state.wordAt(position);
@@ -53,7 +54,12 @@ export function typeSupport({ checker, path }: TypeSource): Extension {
     // They do not cover the results.
     tooltips({ tooltipSpace: ({ dom }) => ({ ...widthOf(dom), top: 0, bottom: innerHeight }) }),
     EditorView.baseTheme({
-      '.description': { padding: '0.3rem 0.6rem', maxWidth: 'min(36rem, 80vw)', whiteSpace: 'pre-wrap', overflowWrap: 'anywhere' },
+      '.description': {
+        padding: '0.3rem 0.6rem',
+        maxWidth: 'min(36rem, 80vw)',
+        whiteSpace: 'pre-wrap',
+        overflowWrap: 'anywhere',
+      },
     }),
   ];
 }

@@ -15,10 +15,22 @@ import { showPath } from '#harness/workers/loader/show-path';
 import { PARTS } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
 
-import type { ElsewhereTest, FailedRun, FailureDetails, FailureHelp, GradeEvents, GradeOutcome, GradeRequest } from './interface';
+import type {
+  ElsewhereTest,
+  FailedRun,
+  FailureDetails,
+  FailureHelp,
+  GradeEvents,
+  GradeOutcome,
+  GradeRequest,
+} from './interface';
 
 /** Grades a part as `npx typekv grade` does, without the tests that need a process. */
-export async function gradePart(pool: GradePool, { part, test: only, assumed }: GradeRequest, events: GradeEvents): Promise<GradeOutcome> {
+export async function gradePart(
+  pool: GradePool,
+  { part, test: only, assumed }: GradeRequest,
+  events: GradeEvents,
+): Promise<GradeOutcome> {
   const begun = performance.now();
   const selection = select({ parts: [part], assume: assumed.join(','), test: only });
   const simulated = { ...selection, tests: selection.tests.filter(({ test }) => test.kind === 'simulated') };
@@ -65,16 +77,25 @@ function progressOf({ tests }: Selection): (run: TestRun) => number {
   const done = new Map<string, number>();
   return (run) => {
     // A test that fails does not need its other seeds.
-    done.set(run.test.id, run.smallestFailure === undefined ? Math.min(run.seedsDone, run.seedsPlanned) : run.seedsPlanned);
+    done.set(
+      run.test.id,
+      run.smallestFailure === undefined ? Math.min(run.seedsDone, run.seedsPlanned) : run.seedsPlanned,
+    );
     return [...done.values()].reduce((sum, seeds) => sum + seeds, 0) / planned;
   };
 }
 
 function elsewhere({ tests }: Selection): readonly ElsewhereTest[] {
-  return tests.filter(({ test }) => test.kind === 'real').map(({ test: { id, title: name, points } }) => ({ id, name, points }));
+  return tests
+    .filter(({ test }) => test.kind === 'real')
+    .map(({ test: { id, title: name, points } }) => ({ id, name, points }));
 }
 
-function describeFailures(tests: readonly TestResult[], runs: readonly TestRun[], code: GradedCode): GradeOutcome['failures'] {
+function describeFailures(
+  tests: readonly TestResult[],
+  runs: readonly TestRun[],
+  code: GradedCode,
+): GradeOutcome['failures'] {
   const reasons = reasonsOf(tests.filter(({ failure }) => failure !== undefined));
   const details = reasons.flatMap((group) =>
     group.map((failed): readonly [string, FailureDetails] => {

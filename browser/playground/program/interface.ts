@@ -5,7 +5,10 @@ import type { FailureReport } from '#harness/report/report-data';
 /** Text files by path. */
 export type Files = Readonly<Record<string, string>>;
 
-/** What the playground's page asks of the grader, which is a program of its own: the page can be used before it is loaded. */
+/**
+ * What the playground's page asks of the grader, which is a program of its own: the page can be used before it is
+ * loaded.
+ */
 export interface PlaygroundGrader {
   /** Starts to grade the simulated tests of a part. */
   grade(request: GradeRequest, events: GradeEvents): RunningGrade;

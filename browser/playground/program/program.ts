@@ -1,4 +1,7 @@
-/** The grader of the playground, and the program of its workers. They share nearly all of their code, so they are one script. */
+/**
+ * The grader of the playground, and the program of its workers. They share nearly all of their code, so they are one
+ * script.
+ */
 import { describeDeath } from '#grader/run/explain/describe-death';
 import type { GradePool } from '#grader/run/make-pool';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
@@ -28,7 +31,10 @@ function below(folder: string, files: Files): Files {
   return Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]));
 }
 
-/** The first place that the failure would name: the beginning of the loop. `undefined` if the stack has no code of the student. */
+/**
+ * The first place that the failure would name: the beginning of the loop. `undefined` if the stack has no code of the
+ * student.
+ */
 function placeOfLoop(stack: readonly StackFrame[]): string | undefined {
   const isSolution = (file: string): boolean => file.startsWith(`${HOME}/labs/`);
   const { message } = describeDeath({ kind: 'spinning', stack }, { isSolution, spinCpuSeconds: SPIN_CPU_SECONDS });

@@ -2,13 +2,16 @@ import type { WorkerThread } from '#browser/grader/grading-thread';
 
 import { FRAME_SCRIPT } from './frame-script';
 
-/** The frame answers a message at once, however busy its workers are. After so many checks without an answer, its process has ended. */
+/**
+ * The frame answers a message at once, however busy its workers are. After so many checks without an answer, its
+ * process has ended.
+ */
 const UNANSWERED_MAX = 8;
 const CHECK_MS = 1_000;
 
 /**
- * A frame that has the workers. Browsers such as Chromium give it a process of its own, because of `sandbox`. If a worker fills its memory, this
- * process ends, and not that of the page.
+ * A frame that has the workers. Browsers such as Chromium give it a process of its own, because of `sandbox`. If a
+ * worker fills its memory, this process ends, and not that of the page.
  */
 export class WorkerFrame {
   private readonly frame = document.createElement('iframe');

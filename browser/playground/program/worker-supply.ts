@@ -45,12 +45,16 @@ export class WorkerSupply {
     return new WorkerFrame(this.program, () => this.lost());
   }
 
-  /** All workers have ended, because one of them used up the memory. If several had a task, each task runs again, alone in the end. */
+  /**
+   * All workers have ended, because one of them used up the memory. If several had a task, each task runs again, alone
+   * in the end.
+   */
   private lost(): void {
     const all = [...this.taken, ...this.ready];
     const busy = all.filter((worker) => worker.busy);
     this.ready = [];
     this.frame = this.makeFrame();
-    for (const worker of all) worker.die(busy.length === 1 ? { kind: 'memory' } : { kind: 'killed', how: 'no memory left' });
+    for (const worker of all)
+      worker.die(busy.length === 1 ? { kind: 'memory' } : { kind: 'killed', how: 'no memory left' });
   }
 }

@@ -62,7 +62,17 @@ export class TypeService implements TypeRequests {
       if (file === undefined) return [];
       const { line, character } = file.getLineAndCharacterOfPosition(start);
       const message = `error TS${code}: ${ts.flattenDiagnosticMessageText(messageText, '\n')}`;
-      return [{ path, from: start, to: start + length, line: line + 1, column: character + 1, message, isSyntax: i < ofSyntax.length }];
+      return [
+        {
+          path,
+          from: start,
+          to: start + length,
+          line: line + 1,
+          column: character + 1,
+          message,
+          isSyntax: i < ofSyntax.length,
+        },
+      ];
     });
   }
 
@@ -73,7 +83,9 @@ export class TypeService implements TypeRequests {
 
   describe(path: string, position: number): string {
     const info = this.service.getQuickInfoAtPosition(path, position);
-    return info === undefined ? '' : [info.displayParts, info.documentation].map(ts.displayPartsToString).filter(Boolean).join('\n\n');
+    return info === undefined
+      ? ''
+      : [info.displayParts, info.documentation].map(ts.displayPartsToString).filter(Boolean).join('\n\n');
   }
 
   private host(): ts.LanguageServiceHost {

@@ -55,12 +55,24 @@ export async function alternate(cases: readonly MeasuredCase[], options: Alterna
   });
 }
 
-function figureOf({ operation, clients, database, tally }: MeasuredCase & { readonly tally: Tally }, etcd?: Tally): ClusterFigure {
+function figureOf(
+  { operation, clients, database, tally }: MeasuredCase & { readonly tally: Tally },
+  etcd?: Tally,
+): ClusterFigure {
   const times = tally.times.sort((left, right) => left - right);
   const percentile = (share: number): number => times[Math.floor(share * (times.length - 1))] ?? NaN;
   const perSecond = perSecondOf(tally);
   const ratio = etcd && etcd !== tally ? perSecond / perSecondOf(etcd) : undefined;
-  return { operation, clients, database, perSecond, p50Ms: percentile(0.5), p99Ms: percentile(0.99), failures: tally.failures, ratio };
+  return {
+    operation,
+    clients,
+    database,
+    perSecond,
+    p50Ms: percentile(0.5),
+    p99Ms: percentile(0.99),
+    failures: tally.failures,
+    ratio,
+  };
 }
 
 function perSecondOf({ operations, measuredMs }: Tally): number {

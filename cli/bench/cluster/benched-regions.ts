@@ -20,10 +20,15 @@ export const RAW_KEYS: readonly Keys[] = keysOf(RAW_REGIONS);
 export const TRANSACTION_KEYS: readonly Keys[] = keysOf(TRANSACTION_REGIONS);
 
 /** What is in the database before the measurement. A scan from any of `RAW_KEYS` finds as many entries as it wants. */
-export const INITIAL_KEYS: Keys = [...RAW_KEYS.flat(), ...Array.from({ length: SCANNED_ENTRIES }, (_, i) => keyOf(RAW_REGIONS, i))];
+export const INITIAL_KEYS: Keys = [
+  ...RAW_KEYS.flat(),
+  ...Array.from({ length: SCANNED_ENTRIES }, (_, i) => keyOf(RAW_REGIONS, i)),
+];
 
 function keysOf(regions: number): Keys[] {
-  return Array.from({ length: regions }, (_, region) => Array.from({ length: KEYS_PER_REGION }, (_, i) => keyOf(region, i)));
+  return Array.from({ length: regions }, (_, region) =>
+    Array.from({ length: KEYS_PER_REGION }, (_, i) => keyOf(region, i)),
+  );
 }
 
 function keyOf(region: number, i: number): Uint8Array {

@@ -20,7 +20,8 @@ const LEAD_IN_SHARE = 0.2;
 const PAUSE_MS = 10;
 
 /**
- * Clients that each start an operation as soon as their last one has ended, for `durationMs`. Completes when the last operation has ended.
+ * Clients that each start an operation as soon as their last one has ended, for `durationMs`. Completes when the last
+ * operation has ended.
  *
  * @param operate the operation with this number of this client, both from 0 on
  */

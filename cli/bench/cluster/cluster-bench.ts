@@ -1,6 +1,7 @@
 /**
- * What users of a real cluster get: three stores as processes, on disk; every acknowledged write is synced by a majority. If etcd is installed, three
- * members of it run on the same disk. Short windows of all cases alternate, so a change of the machine's speed affects all of them.
+ * What users of a real cluster get: three stores as processes, on disk; every acknowledged write is synced by a
+ * majority. If etcd is installed, three members of it run on the same disk. Short windows of all cases alternate, so a
+ * change of the machine's speed affects all of them.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -60,7 +61,8 @@ export class ClusterBench {
   run(): Promise<ClusterFigures> {
     const figures = this.track(this.measure());
     const tooSlow = new Promise<never>((_, reject) => {
-      const fail = (): void => reject(new Error(`the measurement took more than ${TOTAL_MS / 1_000} s: the machine is too busy`));
+      const fail = (): void =>
+        reject(new Error(`the measurement took more than ${TOTAL_MS / 1_000} s: the machine is too busy`));
       const timer = setTimeout(fail, this.deadline + 5_000 - performance.now());
       this.ending.signal.addEventListener('abort', () => clearTimeout(timer));
     });
@@ -104,7 +106,12 @@ export class ClusterBench {
   private async startCluster(basePort: number): Promise<Candidate[]> {
     const { signal } = this.ending;
     const program = storeProgram('reference', { execArgv: this.options.execArgv });
-    const cluster = await makeDividedCluster({ directory: join(this.directory, 'typekv'), stores: STORES, basePort, program });
+    const cluster = await makeDividedCluster({
+      directory: join(this.directory, 'typekv'),
+      stores: STORES,
+      basePort,
+      program,
+    });
     signal.throwIfAborted();
     this.closers.push(() => cluster.stop());
     await cluster.start();

@@ -38,7 +38,9 @@ export class EtcdMembers {
     // Stores end with this process, etcd does not.
     process.on('exit', this.kill);
     // `error`: it could not be started, and has no other end.
-    this.ended = this.processes.map((member) => new Promise((resolve) => member.on('exit', resolve).on('error', resolve)));
+    this.ended = this.processes.map(
+      (member) => new Promise((resolve) => member.on('exit', resolve).on('error', resolve)),
+    );
     this.members = ids.map((id) => new EtcdDatabase(address(id, 0)));
   }
 

@@ -1,4 +1,7 @@
-/** The few messages of etcd's gRPC API that are measured, with the numbers of their fields in `rpc.proto` and `kv.proto` of etcd 3. */
+/**
+ * The few messages of etcd's gRPC API that are measured, with the numbers of their fields in `rpc.proto` and `kv.proto`
+ * of etcd 3.
+ */
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
 
 const LENGTH_DELIMITED = 2;

@@ -32,7 +32,11 @@ export function measuredCases(candidates: readonly Candidate[]): MeasuredCase[] 
           operation,
           clients,
           database: name === ETCD ? name : `${name}, ${regions} region${regions === 1 ? '' : 's'}`,
-          operate: operateOn(database, operation, operation === 'transactions' ? TRANSACTION_KEYS : RAW_KEYS.slice(0, regions)),
+          operate: operateOn(
+            database,
+            operation,
+            operation === 'transactions' ? TRANSACTION_KEYS : RAW_KEYS.slice(0, regions),
+          ),
         })),
       ),
     ),
@@ -45,7 +49,11 @@ function regionCounts(name: string, operation: Operation): number[] {
   return name === ETCD ? [RAW_KEYS.length] : [1, RAW_KEYS.length];
 }
 
-function operateOn(database: MeasuredDatabase, operation: Operation, regions: readonly Keys[]): MeasuredCase['operate'] {
+function operateOn(
+  database: MeasuredDatabase,
+  operation: Operation,
+  regions: readonly Keys[],
+): MeasuredCase['operate'] {
   if (operation === 'transactions') {
     // Each transaction writes one key in each region.
     return (client, i) => database.transaction(regions.map((keys) => keys[ownIndex(client, i, keys.length)]!));
@@ -55,7 +63,10 @@ function operateOn(database: MeasuredDatabase, operation: Operation, regions: re
   return (client, i) => database[method](keys[ownIndex(client, i, keys.length)]!);
 }
 
-/** One key of each region, then the next one of each, and so on: so clients that use neighbours in this order use all regions. */
+/**
+ * One key of each region, then the next one of each, and so on: so clients that use neighbours in this order use all
+ * regions.
+ */
 function interleave(regions: readonly Keys[]): Keys {
   return regions[0]!.flatMap((_, i) => regions.map((keys) => keys[i]!));
 }

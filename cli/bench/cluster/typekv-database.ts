@@ -46,7 +46,8 @@ export class TypeKVDatabase implements MeasuredDatabase {
     const transaction = await this.transactions.begin();
     for (const key of keys) transaction.put(key, VALUE);
     const outcome = await transaction.commit();
-    if (outcome.kind !== 'committed') throw new Error(outcome.kind === 'aborted' ? outcome.reason : 'no answer to a commit');
+    if (outcome.kind !== 'committed')
+      throw new Error(outcome.kind === 'aborted' ? outcome.reason : 'no answer to a commit');
   }
 }
 

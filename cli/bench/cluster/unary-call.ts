@@ -6,7 +6,12 @@ interface UnaryMethod<Response> {
 }
 
 /** Sends one request as a gRPC call of its own. @throws ServiceError */
-export function unaryCall<Response>(client: Client, method: UnaryMethod<Response>, request: Buffer, timeoutMs: number): Promise<Response> {
+export function unaryCall<Response>(
+  client: Client,
+  method: UnaryMethod<Response>,
+  request: Buffer,
+  timeoutMs: number,
+): Promise<Response> {
   const options = { deadline: Date.now() + timeoutMs };
   return new Promise((resolve, reject) => {
     client.makeUnaryRequest(

@@ -6,7 +6,10 @@ import type { StoreMethods } from '#cluster/services/store-methods';
 
 import { unaryCall } from './unary-call';
 
-/** Sends each request as a call of its own, as clients of etcd and generated gRPC clients do. TypeKV's own client sends many in one message. */
+/**
+ * Sends each request as a call of its own, as clients of etcd and generated gRPC clients do. TypeKV's own client sends
+ * many in one message.
+ */
 export class UnaryConnection implements StoreConnection {
   private readonly clients: ReadonlyMap<number, TinyKvClient>;
 
@@ -23,7 +26,10 @@ export class UnaryConnection implements StoreConnection {
     const { path, requestSerialize, responseDeserialize } = STORE_SERVICE[method]!;
     try {
       const call = { path, decode: responseDeserialize };
-      return { kind: 'answered', response: await unaryCall(this.clients.get(storeId)!, call, requestSerialize(request), timeoutMs) };
+      return {
+        kind: 'answered',
+        response: await unaryCall(this.clients.get(storeId)!, call, requestSerialize(request), timeoutMs),
+      };
     } catch {
       return { kind: 'unknown' };
     }

@@ -12,7 +12,19 @@ beforeEach(() => {
 
 function region(regionId: number, changes: Partial<PeerInspection> = {}): PeerInspection {
   const stores = [1, 2, 3];
-  return { regionId, startKey: '', endKey: '', version: 1, confVer: 1, term: 5, stores, leads: true, pending: [], lag: [], ...changes };
+  return {
+    regionId,
+    startKey: '',
+    endKey: '',
+    version: 1,
+    confVer: 1,
+    term: 5,
+    stores,
+    leads: true,
+    pending: [],
+    lag: [],
+    ...changes,
+  };
 }
 
 const texts = (): string[] => log.activities.map(({ text }) => text);

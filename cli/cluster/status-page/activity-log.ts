@@ -31,7 +31,10 @@ interface Entry extends Omit<Activity, 'text'> {
 
 const MAX_ENTRIES = 100;
 
-/** Regions to which the same happens within this time share one entry: the death of a store can cause a hundred elections. */
+/**
+ * Regions to which the same happens within this time share one entry: the death of a store can cause a hundred
+ * elections.
+ */
 const SAME_ENTRY_MS = 2_000;
 
 /** More regions are only counted. */
@@ -48,7 +51,12 @@ export class ActivityLog {
 
   /** Oldest first. */
   get activities(): Activity[] {
-    return this.entries.map(({ id, at, kind, storeId, regions }) => ({ id, at, kind, text: describe(kind, storeId, regions) }));
+    return this.entries.map(({ id, at, kind, storeId, regions }) => ({
+      id,
+      at,
+      kind,
+      text: describe(kind, storeId, regions),
+    }));
   }
 
   /** Something has happened to a store. */
@@ -72,7 +80,9 @@ export class ActivityLog {
 
   private add(kind: ActivityKind, storeId: number, regions: readonly number[]): void {
     const at = this.now();
-    const same = this.entries.findLast((entry) => entry.kind === kind && entry.storeId === storeId && at - entry.at <= SAME_ENTRY_MS);
+    const same = this.entries.findLast(
+      (entry) => entry.kind === kind && entry.storeId === storeId && at - entry.at <= SAME_ENTRY_MS,
+    );
     if (same !== undefined && regions.length > 0) {
       same.regions = [...new Set([...same.regions, ...regions])].sort((left, right) => left - right);
       return;

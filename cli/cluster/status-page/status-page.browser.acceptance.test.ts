@@ -1,6 +1,6 @@
 /**
- * Goal: the status page shows what happens in a real cluster, and its buttons work. Method: the commands as a user types them, and a headless
- * Chromium that kills and pauses stores.
+ * Goal: the status page shows what happens in a real cluster, and its buttons work. Method: the commands as a user
+ * types them, and a headless Chromium that kills and pauses stores.
  */
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,7 +23,8 @@ describeInBrowser('the status page', () => {
   /** Errors, and requests to other hosts: none is expected. */
   const complaints: string[] = [];
 
-  const cluster = async (...words: string[]): Promise<string> => (await runTypekv('cluster', ...words, '--directory', directory)).stdout;
+  const cluster = async (...words: string[]): Promise<string> =>
+    (await runTypekv('cluster', ...words, '--directory', directory)).stdout;
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'typekv-page-'));
@@ -32,7 +33,9 @@ describeInBrowser('the status page', () => {
     browser = await chromium.launchPersistentContext(join(directory, 'profile'), CHROMIUM);
     page = await browser.newPage();
     page.on('pageerror', ({ message }) => complaints.push(message));
-    page.on('request', (request) => complaints.push(...(request.url().startsWith(new URL(address).origin) ? [] : [request.url()])));
+    page.on('request', (request) =>
+      complaints.push(...(request.url().startsWith(new URL(address).origin) ? [] : [request.url()])),
+    );
     page.on('console', (message) => complaints.push(message.text()));
     await page.goto(address);
   });

@@ -15,13 +15,18 @@ const SCRIPT = {
   sources: ['cli/cluster/status-page', 'harness/report/html/client', 'kit'],
 };
 
-/** The page itself, and the metrics. They have no keys and no values, so everybody on this machine gets them without a token. */
+/**
+ * The page itself, and the metrics. They have no keys and no values, so everybody on this machine gets them without a
+ * token.
+ */
 export function publicFiles(cluster: LocalCluster): PublicFiles {
   return { ...PAGE_FILES, '/metrics': async () => ({ type: PROMETHEUS_TYPE, content: await metricsText(cluster) }) };
 }
 
 async function metricsText(cluster: LocalCluster): Promise<string> {
-  const known = await Promise.all(cluster.stores().map(async (store) => ({ ...store, inspection: await cluster.inspect(store.id) })));
+  const known = await Promise.all(
+    cluster.stores().map(async (store) => ({ ...store, inspection: await cluster.inspect(store.id) })),
+  );
   const present = cluster.statusFrom(known).stores.filter(({ state }) => state !== 'tombstone');
   const metricsOf = (id: number) => known.find((store) => store.id === id)!.inspection?.metrics;
   return prometheusText(present.map(({ id, regions, leaders }) => ({ id, regions, leaders, metrics: metricsOf(id) })));

@@ -3,7 +3,9 @@ import type { LocalCluster } from '#server/supervisor/local-cluster';
 
 export type Fault = 'killed' | 'paused' | 'resumed' | 'started';
 
-/** Kills, pauses, resumes and restarts the stores of a running cluster, for people who want to see what happens then. */
+/**
+ * Kills, pauses, resumes and restarts the stores of a running cluster, for people who want to see what happens then.
+ */
 export class StoreFaults {
   /** @param happened called after each of them */
   constructor(
@@ -32,7 +34,10 @@ export class StoreFaults {
     this.happened('resumed', storeId);
   }
 
-  /** Stops the store if it runs, then starts it on its data. @throws ClusterError if there is no such store, or if it cannot start */
+  /**
+   * Stops the store if it runs, then starts it on its data.
+   * @throws ClusterError if there is no such store, or if it cannot start
+   */
   async restart(storeId: number): Promise<void> {
     if (!this.cluster.addresses.has(storeId)) throw new ClusterError(`there is no store ${storeId}`);
     if (this.cluster.hasProcess(storeId)) await this.cluster.stopStore(storeId);

@@ -29,14 +29,17 @@ export class StoreWatch {
   async look(): Promise<WatchedStore[]> {
     const stores = this.cluster.stores();
     const start = performance.now();
-    const all = Promise.all(stores.map(({ id, process }) => (process === undefined ? Promise.resolve() : this.ask(id, process))));
+    const all = Promise.all(
+      stores.map(({ id, process }) => (process === undefined ? Promise.resolve() : this.ask(id, process))),
+    );
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([all, new Promise((resolve) => (timer = setTimeout(resolve, WAIT_MS)))]);
     clearTimeout(timer);
     return stores.map((store) => {
       const last = this.answers.get(store.id);
       // An answer of an earlier process says nothing about this one.
-      if (last === undefined || last.process !== store.process) return { ...store, inspection: undefined, answers: false };
+      if (last === undefined || last.process !== store.process)
+        return { ...store, inspection: undefined, answers: false };
       return { ...store, inspection: last.inspection, answers: start - last.atMs < SILENT_MS };
     });
   }

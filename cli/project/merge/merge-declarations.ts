@@ -69,8 +69,12 @@ class Merging {
   private mergeCode(own: Piece, base: Piece, given: Piece): string {
     const texts = { base: base.code, own: own.code, given: given.code };
     if (own.signature === undefined || own.code === base.code) return this.mergeText(own.name, texts);
-    // The student has written the function. A new message of the stub says nothing about it, and neither does a new format.
-    const isSame = isStub(base) && isStub(given) && [base, own].some(({ signature }) => squeezed(signature) === squeezed(given.signature));
+    // The student has written the function. A new message of the stub says nothing about it, and neither does a new
+    // format.
+    const isSame =
+      isStub(base) &&
+      isStub(given) &&
+      [base, own].some(({ signature }) => squeezed(signature) === squeezed(given.signature));
     if (!isSame && given.code !== base.code && given.code !== own.code)
       this.conflicts.push({ name: own.name, before: base.code, now: given.code });
     return own.code;
@@ -100,13 +104,17 @@ class Merging {
   }
 
   private mergeImports(code: string): string {
-    const [base = '', own = '', given = ''] = [this.base, this.own, this.given].map((pieces) => pieces.get(IMPORTS)?.code);
+    const [base = '', own = '', given = ''] = [this.base, this.own, this.given].map(
+      (pieces) => pieces.get(IMPORTS)?.code,
+    );
     return mergeImports({ base, own, given }, code);
   }
 
   /** Whether code that the student has changed uses a declaration. */
   private isUsed(name: string): boolean {
-    const changed = [...this.own.values()].filter((piece) => piece.code !== this.base.get(piece.name)?.code && piece.name !== IMPORTS);
+    const changed = [...this.own.values()].filter(
+      (piece) => piece.code !== this.base.get(piece.name)?.code && piece.name !== IMPORTS,
+    );
     return identifiersIn(textOf(changed)).has(name.split('.').at(-1)!);
   }
 }

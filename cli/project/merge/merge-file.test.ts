@@ -44,7 +44,9 @@ test('a comment that both have changed is the only conflict of its file, and the
   const given = edit('Returns a value.', 'Returns it.')(edit('Sets a value.', 'Sets it.')(STUB));
   const { text, conflicts } = merge(STUB, own, given);
   expect(text).toBe(edit('Returns a value.', 'Returns it.')(own));
-  expect(conflicts).toEqual([{ name: 'the comment above put', before: '\n\n/** Sets a value. */\n', now: '\n\n/** Sets it. */\n' }]);
+  expect(conflicts).toEqual([
+    { name: 'the comment above put', before: '\n\n/** Sets a value. */\n', now: '\n\n/** Sets it. */\n' },
+  ]);
 });
 
 test('a comment that the student has deleted stays deleted', () => {
@@ -59,7 +61,10 @@ test('a new signature of a written function is a conflict, and the function stay
   expect([text, conflicts.map(({ name }) => name)]).toEqual([WRITTEN, ['get']]);
   const inClass = 'class A {\n  /** One. */\n  one(): void {\n    stub();\n  }\n}\n';
   const own = inClass.replace('    stub();', '    // Mine.\n    work();');
-  expect(merge(inClass, own, inClass.replace('one()', 'one(x: number)'))).toMatchObject({ text: own, conflicts: [{ name: 'A.one' }] });
+  expect(merge(inClass, own, inClass.replace('one()', 'one(x: number)'))).toMatchObject({
+    text: own,
+    conflicts: [{ name: 'A.one' }],
+  });
 });
 
 test('a new declaration comes after the one that it follows in the given file, with the imports that it needs', () => {
@@ -67,20 +72,28 @@ test('a new declaration comes after the one that it follows in the given file, w
     "import { NotImplemented } from '#kit/errors';\n",
     '',
   )(WRITTEN).replace("throw new NotImplemented('lab1: put')", 'return');
-  const added = `\n/** Deletes. */\nexport function remove(key: Key): void {\n  throw new NotImplemented('lab1: remove');\n}\n`;
-  const given = edit('import type { Storage }', 'import type { Key, Storage }')(edit('\n/** Sets', `${added}\n/** Sets`)(STUB));
+  const added =
+    `\n/** Deletes. */\nexport function remove(key: Key): void {\n  throw new NotImplemented('lab1: ` +
+    `remove');\n}\n`;
+  const given = edit(
+    'import type { Storage }',
+    'import type { Key, Storage }',
+  )(edit('\n/** Sets', `${added}\n/** Sets`)(STUB));
   const expected = edit(
     "import type { Storage } from '#kit/storage';",
     "import type { Storage, Key } from '#kit/storage';\nimport { NotImplemented } from '#kit/errors';",
   );
-  expect(merge(STUB, own, given)).toEqual({ text: edit('\n/** Sets', `${added}\n/** Sets`)(expected(own)), conflicts: [] });
+  expect(merge(STUB, own, given)).toEqual({
+    text: edit('\n/** Sets', `${added}\n/** Sets`)(expected(own)),
+    conflicts: [],
+  });
 });
 
 test('an import stays as long as the student uses it, and follows a name that has moved', () => {
-  const given = STUB.replace("import { NotImplemented } from '#kit/errors';", "import { NotImplemented } from '#kit/stubs';").replaceAll(
-    'Storage',
-    'Store',
-  );
+  const given = STUB.replace(
+    "import { NotImplemented } from '#kit/errors';",
+    "import { NotImplemented } from '#kit/stubs';",
+  ).replaceAll('Storage', 'Store');
   const { text } = merge(STUB, edit('import type { Storage }', 'import type { Reader, Storage }')(WRITTEN), given);
   expect(text).toContain("import type { Reader, Storage, Store } from '#kit/storage';\n");
   expect(text).toContain("import { NotImplemented } from '#kit/stubs';\n");
@@ -89,16 +102,29 @@ test('an import stays as long as the student uses it, and follows a name that ha
 
 test('in other files, lines are merged', () => {
   const text = 'one\ntwo\nthree\nfour\n';
-  expect(mergeFile('README.md', { base: text, own: edit('one', 'ONE')(text), given: edit('two', 'TWO')(text) }).text).toBe(
-    'ONE\nTWO\nthree\nfour\n',
-  );
+  expect(
+    mergeFile('README.md', { base: text, own: edit('one', 'ONE')(text), given: edit('two', 'TWO')(text) }).text,
+  ).toBe('ONE\nTWO\nthree\nfour\n');
   const both = mergeFile('README.md', { base: text, own: edit('one', 'mine')(text), given: 'new\ntwo\nthree\nlast\n' });
-  expect(both).toEqual({ text: 'mine\ntwo\nthree\nlast\n', conflicts: [{ name: undefined, before: 'one\n', now: 'new\n' }] });
+  expect(both).toEqual({
+    text: 'mine\ntwo\nthree\nlast\n',
+    conflicts: [{ name: undefined, before: 'one\n', now: 'new\n' }],
+  });
 });
 
-test('a file without changes of the student becomes the new one, a deleted file stays deleted, and a new file is added', () => {
-  expect(merge(STUB, STUB, 'new')).toEqual({ text: 'new', conflicts: [] });
-  expect(mergeFile('a.ts', { base: STUB, own: undefined, given: 'new' })).toEqual({ text: undefined, conflicts: [] });
-  expect(mergeFile('a.ts', { base: undefined, own: undefined, given: 'new' })).toEqual({ text: 'new', conflicts: [] });
-  expect(mergeFile('a.ts', { base: undefined, own: 'mine', given: 'new' })).toMatchObject({ text: 'mine', conflicts: [{ now: 'new' }] });
-});
+test(
+  'a file without changes of the student becomes the new one, a deleted file stays deleted, and a new ' +
+    'file is added',
+  () => {
+    expect(merge(STUB, STUB, 'new')).toEqual({ text: 'new', conflicts: [] });
+    expect(mergeFile('a.ts', { base: STUB, own: undefined, given: 'new' })).toEqual({ text: undefined, conflicts: [] });
+    expect(mergeFile('a.ts', { base: undefined, own: undefined, given: 'new' })).toEqual({
+      text: 'new',
+      conflicts: [],
+    });
+    expect(mergeFile('a.ts', { base: undefined, own: 'mine', given: 'new' })).toMatchObject({
+      text: 'mine',
+      conflicts: [{ now: 'new' }],
+    });
+  },
+);

@@ -14,8 +14,8 @@ export interface FileVersions {
 }
 
 /**
- * Brings the changes of a newer TypeKV into a file that the student may have changed or deleted. What only one side has changed is taken. A
- * function that the student has written is never changed.
+ * Brings the changes of a newer TypeKV into a file that the student may have changed or deleted. What only one side has
+ * changed is taken. A function that the student has written is never changed.
  */
 export function mergeFile(path: string, { base, own, given }: FileVersions): Merge {
   if (own === given || base === given) return { text: own, conflicts: [] };

@@ -23,8 +23,8 @@ export interface ImportVersions {
 const COLUMNS_MAX = 140;
 
 /**
- * Merges imports name by name. The student's imports stay, except those that TypeKV gave and that moved to another module. What the merged code
- * uses and the student does not import is added.
+ * Merges imports name by name. The student's imports stay, except those that TypeKV gave and that moved to another
+ * module. What the merged code uses and the student does not import is added.
  *
  * @param code the merged file without its imports
  */
@@ -56,7 +56,9 @@ function addUsed(imports: readonly Import[], given: Import, used: ReadonlySet<st
     return used.has(name) && !names.has(name);
   });
   if (missing.length === 0) return imports;
-  const same = imports.findIndex((each) => each.module === given.module && each.isType === given.isType && each.elements !== undefined);
+  const same = imports.findIndex(
+    (each) => each.module === given.module && each.isType === given.isType && each.elements !== undefined,
+  );
   if (same < 0 || given.elements === undefined)
     return [...imports, { ...(given.elements === undefined ? given : withElements(given, missing)), before: '\n' }];
   return imports.map((each, i) => (i === same ? withElements(each, [...each.elements!, ...missing]) : each));
@@ -81,7 +83,8 @@ function withElements(each: Import, elements: readonly string[]): Import {
   if (elements.join() === each.elements?.join()) return each;
   const [first, last] = [`import ${each.isType ? 'type ' : ''}{`, `} from '${each.module}';`];
   const line = `${first} ${elements.join(', ')} ${last}`;
-  const text = line.length <= COLUMNS_MAX ? line : `${first}\n${elements.map((element) => `  ${element},\n`).join('')}${last}`;
+  const text =
+    line.length <= COLUMNS_MAX ? line : `${first}\n${elements.map((element) => `  ${element},\n`).join('')}${last}`;
   return { ...each, elements, text };
 }
 

@@ -6,7 +6,11 @@ const given = text({ name: 'kv', scripts: { grade: 'typekv grade', test: 'jest' 
 
 test('new scripts join those of the student, wherever these are in the file', () => {
   const own = text({ name: 'kv', dependencies: { a: '1', b: '1' }, scripts: { lint: 'eslint' } }, 4);
-  const merged = { name: 'kv', dependencies: { a: '2', b: '1' }, scripts: { lint: 'eslint', grade: 'typekv grade', test: 'jest' } };
+  const merged = {
+    name: 'kv',
+    dependencies: { a: '2', b: '1' },
+    scripts: { lint: 'eslint', grade: 'typekv grade', test: 'jest' },
+  };
   expect(mergeFile('package.json', { base, own, given })).toEqual({ text: text(merged, 4), conflicts: [] });
 });
 

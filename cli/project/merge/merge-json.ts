@@ -11,7 +11,8 @@ interface Versions<Value> {
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Merges a JSON file field by field. A merge of lines could add a second field `scripts` to a `package.json`, and only one of them would count.
+ * Merges a JSON file field by field. A merge of lines could add a second field `scripts` to a `package.json`, and only
+ * one of them would count.
  *
  * @returns `undefined` if a version is no plain JSON, for example a `tsconfig.json` with comments
  */
@@ -38,7 +39,8 @@ function mergeFields({ base, own, given }: Versions<Fields>, path: readonly stri
 function mergeValue({ base, own, given }: Versions<unknown>, path: readonly string[], conflicts: Conflict[]): unknown {
   if (isDeepStrictEqual(base, given) || isDeepStrictEqual(own, given)) return own;
   if (isDeepStrictEqual(base, own)) return given;
-  if (isObject(own) && isObject(given)) return mergeFields({ base: isObject(base) ? base : {}, own, given }, path, conflicts);
+  if (isObject(own) && isObject(given))
+    return mergeFields({ base: isObject(base) ? base : {}, own, given }, path, conflicts);
   if (own !== undefined) conflicts.push({ name: path.join('.'), before: textOf(base), now: textOf(given) });
   return own;
 }

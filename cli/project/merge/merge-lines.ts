@@ -21,7 +21,10 @@ interface Change {
   readonly lines: readonly string[];
 }
 
-/** Takes the changes of both sides (as `diff3` does). Changes conflict if they have a line of the base in common, or add at the same place. */
+/**
+ * Takes the changes of both sides (as `diff3` does). Changes conflict if they have a line of the base in common, or add
+ * at the same place.
+ */
 export function mergeLines(base: string, own: string, given: string): MergedLines {
   const [before, after, newer] = [base, own, given].map(linesOf) as [string[], string[], string[]];
   const groups = inGroups(changesBetween(before, after), changesBetween(before, newer));
@@ -30,7 +33,10 @@ export function mergeLines(base: string, own: string, given: string): MergedLine
   let at = 0;
   for (const { begin, end, ownChanges, givenChanges } of groups) {
     merged.push(...before.slice(at, begin));
-    const [mine, theirs] = [ownChanges, givenChanges].map((changes) => applied(before, { begin, end }, changes)) as [string, string];
+    const [mine, theirs] = [ownChanges, givenChanges].map((changes) => applied(before, { begin, end }, changes)) as [
+      string,
+      string,
+    ];
     // What the student has deleted stays deleted, without a question.
     const isConflict = ownChanges.length > 0 && givenChanges.length > 0 && mine !== theirs && mine !== '';
     if (isConflict) conflicts.push({ before: before.slice(begin, end).join(''), now: theirs });
@@ -72,9 +78,12 @@ interface Group {
 function inGroups(own: readonly Change[], given: readonly Change[]): readonly Group[] {
   const all = [...own.map((change) => ({ change, isOwn: true })), ...given.map((change) => ({ change, isOwn: false }))];
   const groups: Group[] = [];
-  for (const { change, isOwn } of all.sort((left, right) => left.change.begin - right.change.begin || left.change.end - right.change.end)) {
+  for (const { change, isOwn } of all.sort(
+    (left, right) => left.change.begin - right.change.begin || left.change.end - right.change.end,
+  )) {
     const last = groups.at(-1);
-    const overlaps = last !== undefined && (change.begin < last.end || (change.begin === last.begin && change.end === last.end));
+    const overlaps =
+      last !== undefined && (change.begin < last.end || (change.begin === last.begin && change.end === last.end));
     const group = overlaps ? last : { begin: change.begin, end: change.end, ownChanges: [], givenChanges: [] };
     if (!overlaps) groups.push(group);
     group.end = Math.max(group.end, change.end);
@@ -84,7 +93,11 @@ function inGroups(own: readonly Change[], given: readonly Change[]): readonly Gr
 }
 
 /** The lines of the base from `begin` to `end`, with the changes of one side. */
-function applied(base: readonly string[], { begin, end }: Pick<Change, 'begin' | 'end'>, changes: readonly Change[]): string {
+function applied(
+  base: readonly string[],
+  { begin, end }: Pick<Change, 'begin' | 'end'>,
+  changes: readonly Change[],
+): string {
   const lines: string[] = [];
   let at = begin;
   for (const change of changes) {

@@ -1,6 +1,8 @@
 import * as ts from 'typescript';
 
-/** A declaration of a file, or what is between declarations. The comments and codes of all pieces together are the file. */
+/**
+ * A declaration of a file, or what is between declarations. The comments and codes of all pieces together are the file.
+ */
 export interface Piece {
   /** `rawGet`, `StandaloneStorage.write`, `imports` */
   readonly name: string;
@@ -25,8 +27,12 @@ export function piecesOf(source: string): readonly Piece[] | undefined {
   const begin = imports[0]?.getStart(file) ?? 0;
   const end = imports.at(-1)?.end ?? 0;
   const pieces = [
-    ...(imports.length === 0 ? [] : [{ name: IMPORTS, comment: source.slice(0, begin), code: source.slice(begin, end) }]),
-    ...others.flatMap((statement) => (ts.isClassDeclaration(statement) ? piecesOfClass(statement, file) : [pieceOf(statement, '', file)])),
+    ...(imports.length === 0
+      ? []
+      : [{ name: IMPORTS, comment: source.slice(0, begin), code: source.slice(begin, end) }]),
+    ...others.flatMap((statement) =>
+      ts.isClassDeclaration(statement) ? piecesOfClass(statement, file) : [pieceOf(statement, '', file)],
+    ),
     { name: 'the end of the file', comment: source.slice(file.statements.at(-1)?.end ?? 0), code: '' },
   ];
   return withUniqueNames(pieces);

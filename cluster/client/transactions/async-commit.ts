@@ -10,8 +10,8 @@ import { inBackground } from './in-background';
 export const ASYNC_COMMIT_KEYS_MAX = 256;
 
 /**
- * Async commit: the transaction has committed as soon as all of its keys are locked. So its client waits for one phase only. The stores decide on the
- * commit timestamp: see `kvPrewriteEarly`.
+ * Async commit: the transaction has committed as soon as all of its keys are locked. So its client waits for one phase
+ * only. The stores decide on the commit timestamp: see `kvPrewriteEarly`.
  *
  * If the client crashes, others read from the lock of the primary key which locks there must be (`LockResolver`).
  */
@@ -22,10 +22,14 @@ export class AsyncCommit {
   async run(): Promise<CommitOutcome | undefined> {
     const { all, secondaries } = this.requests;
     try {
-      const responses = await this.requests.prewrite(all, { useAsyncCommit: true, secondaries: secondaries.map(({ key }) => key) });
+      const responses = await this.requests.prewrite(all, {
+        useAsyncCommit: true,
+        secondaries: secondaries.map(({ key }) => key),
+      });
       return this.commitAt(commitTimestampOf(responses.map(({ minCommitTs }) => minCommitTs)));
     } catch (error) {
-      if (error instanceof Aborted || error instanceof Unavailable || error instanceof RequestRefused) return this.settle(error);
+      if (error instanceof Aborted || error instanceof Unavailable || error instanceof RequestRefused)
+        return this.settle(error);
       throw error;
     }
   }
@@ -38,8 +42,9 @@ export class AsyncCommit {
   }
 
   /**
-   * A prewrite failed, or had no answer. Without an answer it may have locked the last key, and others may already have found that the transaction has
-   * committed. So the client must not roll back what is locked. It decides as they do: by the locks.
+   * A prewrite failed, or had no answer. Without an answer it may have locked the last key, and others may already have
+   * found that the transaction has committed. So the client must not roll back what is locked. It decides as they do:
+   * by the locks.
    */
   private async settle(error: Error): Promise<CommitOutcome | undefined> {
     const checked = await this.requests.checkLocks(this.requests.all);

@@ -11,7 +11,8 @@ export interface CheckedLocks {
 }
 
 /**
- * Finds out which of the keys a transaction has locked or committed. A key with neither is rolled back: see `kvCheckSecondaryLocks`.
+ * Finds out which of the keys a transaction has locked or committed. A key with neither is rolled back: see
+ * `kvCheckSecondaryLocks`.
  * @returns `undefined` if a region does not answer, and the others do not decide without it
  */
 export async function checkLocks(

@@ -10,7 +10,13 @@ import { CommitRequests } from './commit-requests';
 import { commitTransaction } from './commit-transaction';
 import { KeySpace } from '#cluster/keys/key-space';
 import type { LockResolver } from './lock-resolver';
-import { type BoundedRange, type ComputedPart, SnapshotReads, type StoreComputation, type StoredEntries } from './snapshot-reads';
+import {
+  type BoundedRange,
+  type ComputedPart,
+  SnapshotReads,
+  type StoreComputation,
+  type StoredEntries,
+} from './snapshot-reads';
 import { TOO_OLD, type TransactionOptions, isTooOld } from './transaction-options';
 import { checkSize } from './transaction-size';
 import { WriteBuffer } from './write-buffer';
@@ -31,11 +37,11 @@ export interface TransactionPage {
 }
 
 /**
- * A transaction with snapshot isolation. All reads see the data as of the start timestamp, and the transaction's own writes. Writes stay in the
- * client until `commit`. The transaction must end with `commit` or `rollback`.
+ * A transaction with snapshot isolation. All reads see the data as of the start timestamp, and the transaction's own
+ * writes. Writes stay in the client until `commit`. The transaction must end with `commit` or `rollback`.
  *
- * Reads reject with `Unavailable` if a store does not answer, if another transaction keeps a lock for too long, or if this transaction has taken
- * longer than its lifetime. A key that is too long throws the TypeKVError `KeyTooLarge`.
+ * Reads reject with `Unavailable` if a store does not answer, if another transaction keeps a lock for too long, or if
+ * this transaction has taken longer than its lifetime. A key that is too long throws the TypeKVError `KeyTooLarge`.
  */
 export class ClientTransaction {
   protected readonly writes = new WriteBuffer();
@@ -80,7 +86,10 @@ export class ClientTransaction {
     return found.slice(0, range.limit);
   }
 
-  /** The first entries of the range: as many as one store returns at once. There may be none, and the transaction's own writes are not limited. */
+  /**
+   * The first entries of the range: as many as one store returns at once. There may be none, and the transaction's own
+   * writes are not limited.
+   */
   async scanPage({ start, end: userEnd, limit }: TransactionScan): Promise<TransactionPage> {
     this.checkOpen();
     const next = this.keys.position(start);
@@ -97,12 +106,16 @@ export class ClientTransaction {
   }
 
   /**
-   * Computes something at the store that has the first key of the ranges, without the transaction's own writes: see `hasWritten`.
+   * Computes something at the store that has the first key of the ranges, without the transaction's own writes: see
+   * `hasWritten`.
    * @throws NotOffered if the store cannot do it
    */
   async compute({ ranges, ...computation }: StoreComputation): Promise<ComputedPart> {
     this.checkOpen();
-    const { data, rest } = await this.reads.compute({ ...computation, ranges: ranges.map((range) => this.stored(range)) });
+    const { data, rest } = await this.reads.compute({
+      ...computation,
+      ranges: ranges.map((range) => this.stored(range)),
+    });
     return { data, rest: rest.map((range) => this.own(range)) };
   }
 
@@ -126,14 +139,20 @@ export class ClientTransaction {
   }
 
   /**
-   * The last entries of a range, the last one first. There may be none, and the transaction's own writes are not limited.
+   * The last entries of a range, the last one first. There may be none, and the transaction's own writes are not
+   * limited.
    * @returns `next`: the end of the next page
    */
   async scanPageBack({ start, end, limit }: BoundedRange & { readonly limit: number }): Promise<TransactionPage> {
     this.checkOpen();
     const whole = this.stored({ start, end });
     try {
-      const { data, rest } = await this.reads.compute({ data: EMPTY_BYTES, ranges: [whole], maxRows: limit, isDescending: true });
+      const { data, rest } = await this.reads.compute({
+        data: EMPTY_BYTES,
+        ranges: [whole],
+        maxRows: limit,
+        isDescending: true,
+      });
       const next = rest.at(-1)?.end;
       const range = { ...whole, ...(next && { start: next }) };
       const stored = ScanResponse.decode(data).pairs.map(({ key, value }) => ({ key: this.keys.position(key), value }));
@@ -155,8 +174,9 @@ export class ClientTransaction {
   }
 
   /**
-   * Makes this transaction conflict with others that write or lock the key, without changing it. Snapshot isolation allows write skew: two transactions
-   * that each read what the other one writes. If they lock what they read, only one of them commits.
+   * Makes this transaction conflict with others that write or lock the key, without changing it. Snapshot isolation
+   * allows write skew: two transactions that each read what the other one writes. If they lock what they read, only one
+   * of them commits.
    */
   lock(key: Uint8Array): void {
     if (!this.writes.has(this.keys.position(key))) this.write({ op: Op.Lock, key, value: EMPTY_BYTES });

@@ -41,7 +41,10 @@ export class CommitRequests {
    * @returns the responses of the last attempt, without errors
    * @throws Aborted if another transaction has written a key; Unavailable
    */
-  async prewrite(mutations: readonly Mutation[], fields: Partial<PrewriteRequest> = {}): Promise<readonly PrewriteResponse[]> {
+  async prewrite(
+    mutations: readonly Mutation[],
+    fields: Partial<PrewriteRequest> = {},
+  ): Promise<readonly PrewriteResponse[]> {
     let responses: PrewriteResponse[] = [];
     // A prewrite is repeatable, so it does no harm that an earlier attempt has locked some of the keys.
     await this.untilUnlocked(async () => {
@@ -69,17 +72,22 @@ export class CommitRequests {
   }
 
   /**
-   * Only waits for transactions that started before this one. A later one will commit after the start of this one, which is a conflict. And if
-   * transactions never wait for later ones, no two of them wait for each other.
+   * Only waits for transactions that started before this one. A later one will commit after the start of this one,
+   * which is a conflict. And if transactions never wait for later ones, no two of them wait for each other.
    */
   private checkOlder(locks: readonly LockInfo[]): void {
     const { startVersion } = this.writes;
     const later = locks.find(({ lockVersion }) => lockVersion > startVersion);
     if (later !== undefined)
-      throw new Aborted(`transaction ${later.lockVersion} has locked a key, after this one had started at ${startVersion}`);
+      throw new Aborted(
+        `transaction ${later.lockVersion} has locked a key, after this one had started at ${startVersion}`,
+      );
   }
 
-  private async prewriteOnce(mutations: readonly Mutation[], fields: Partial<PrewriteRequest>): Promise<PrewriteResponse[]> {
+  private async prewriteOnce(
+    mutations: readonly Mutation[],
+    fields: Partial<PrewriteRequest>,
+  ): Promise<PrewriteResponse[]> {
     const replies = await sendByRegion(this.options.requests, mutations, {
       method: 'kvPrewrite',
       request: (context, inRegion) => this.prewriteRequest({ context, mutations: [...inRegion], ...fields }),
@@ -94,7 +102,13 @@ export class CommitRequests {
     const { startVersion } = this.writes;
     const { origin } = this.options;
     const marks = { ...(origin > 0 && { origin }) };
-    return PrewriteRequest.create({ primaryLock: this.primary.key, startVersion, lockTtl: this.ttlMs(), ...marks, ...fields });
+    return PrewriteRequest.create({
+      primaryLock: this.primary.key,
+      startVersion,
+      lockTtl: this.ttlMs(),
+      ...marks,
+      ...fields,
+    });
   }
 
   /** The TTL counts from the start timestamp, so a transaction that began long ago needs a longer one. */
@@ -137,7 +151,10 @@ export class CommitRequests {
     }
   }
 
-  /** Only if nobody can have committed the transaction. Otherwise some keys would be rolled back, and the others committed. */
+  /**
+   * Only if nobody can have committed the transaction. Otherwise some keys would be rolled back, and the others
+   * committed.
+   */
   rollback() {
     const { startVersion, mutations } = this.writes;
     return sendByRegion(this.options.requests, mutations, {
@@ -149,5 +166,8 @@ export class CommitRequests {
 
 export function describeError({ conflict, abort, retryable }: KeyError): string {
   if (conflict === undefined) return abort || retryable;
-  return `another transaction wrote a key at ${printTimestamp(conflict.conflictTs)}, after this one had started at ${printTimestamp(conflict.startTs)}`;
+  return (
+    `another transaction wrote a key at ${printTimestamp(conflict.conflictTs)}, after this one had started at ` +
+    `${printTimestamp(conflict.startTs)}`
+  );
 }

@@ -1,4 +1,7 @@
-/** Goal: how a transaction ends. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
+/**
+ * Goal: how a transaction ends. Method: clients, the store's service and the reference of lab4 in memory, in virtual
+ * time.
+ */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { bytesOf } from '#kit/bytes';
 import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
@@ -27,7 +30,10 @@ test('of two transactions that write a key, the second one is aborted, and leave
     put(first, 'fz', 'first');
     put(second, 'afn', 'second');
     expect((await first.commit()).kind).toBe('committed');
-    expect(await second.commit()).toMatchObject({ kind: 'aborted', reason: expect.stringContaining('another transaction wrote a key') });
+    expect(await second.commit()).toMatchObject({
+      kind: 'aborted',
+      reason: expect.stringContaining('another transaction wrote a key'),
+    });
   };
   await cluster.clock.run(run());
   await cluster.clock.finish();
@@ -56,28 +62,32 @@ test('transactions that lock each other’s keys do not wait for each other', as
   expect(cluster.clock.now() - before).toBeLessThan(1_000);
 });
 
-test('a transaction of more than 256 keys is sent in several requests per region, and none is lost if a region is split between them', async () => {
-  const { cluster, client } = await started();
-  const keys = Array.from({ length: 2_000 }, (_, i) => `${'afn'[i % 3]!}${i}`);
-  cluster.fault = ({ method }) => {
-    if (method === 'kvPrewrite' && cluster.calls.length === 5) cluster.store.split('f5');
-    if (method === 'kvCommit' && cluster.store.regions.length === 4) cluster.store.split('n5');
-    return undefined;
-  };
-  const run = async () => {
-    const transaction = await client.begin();
-    for (const key of keys) transaction.put(bytesOf(key), bytesOf('v'));
-    return transaction.commit();
-  };
-  expect((await cluster.clock.run(run())).kind).toBe('committed');
-  await cluster.clock.finish();
-  const sizes = cluster.calls.flatMap(({ method, request }) =>
-    method === 'kvPrewrite' ? (request as PrewriteRequest).mutations.length : [],
-  );
-  expect(Math.max(...sizes)).toBe(256);
-  expect(await cluster.store.records('lock')).toEqual([]);
-  expect(await cluster.store.records('write')).toHaveLength(2_000);
-});
+test(
+  'a transaction of more than 256 keys is sent in several requests per region, and none is lost if a region is ' +
+    'split between them',
+  async () => {
+    const { cluster, client } = await started();
+    const keys = Array.from({ length: 2_000 }, (_, i) => `${'afn'[i % 3]!}${i}`);
+    cluster.fault = ({ method }) => {
+      if (method === 'kvPrewrite' && cluster.calls.length === 5) cluster.store.split('f5');
+      if (method === 'kvCommit' && cluster.store.regions.length === 4) cluster.store.split('n5');
+      return undefined;
+    };
+    const run = async () => {
+      const transaction = await client.begin();
+      for (const key of keys) transaction.put(bytesOf(key), bytesOf('v'));
+      return transaction.commit();
+    };
+    expect((await cluster.clock.run(run())).kind).toBe('committed');
+    await cluster.clock.finish();
+    const sizes = cluster.calls.flatMap(({ method, request }) =>
+      method === 'kvPrewrite' ? (request as PrewriteRequest).mutations.length : [],
+    );
+    expect(Math.max(...sizes)).toBe(256);
+    expect(await cluster.store.records('lock')).toEqual([]);
+    expect(await cluster.store.records('write')).toHaveLength(2_000);
+  },
+);
 
 test('large values are sent in several requests, so that each fits into a message', async () => {
   const { cluster, client } = await started();
@@ -104,7 +114,8 @@ test('if a store refuses a request, the commit is rejected, and no lock stays', 
     const transaction = await client.begin();
     put(transaction, 'afn');
     cluster.fault = ({ method, request }) => {
-      if (method === 'kvPrewrite' && decoder.decode((request as PrewriteRequest).mutations[0]!.key) === 'n') throw new RequestRefused('no');
+      if (method === 'kvPrewrite' && decoder.decode((request as PrewriteRequest).mutations[0]!.key) === 'n')
+        throw new RequestRefused('no');
       return undefined;
     };
     return transaction.commit();
@@ -114,22 +125,26 @@ test('if a store refuses a request, the commit is rejected, and no lock stays', 
   expect(await cluster.store.records('lock')).toEqual([]);
 });
 
-test('if the answer to the commit of the primary key is lost, the commit is repeated; if there is none at all, the outcome is unknown', async () => {
-  const { cluster, client } = await started();
-  const commit = async () => {
-    const transaction = await client.begin();
-    put(transaction, 'an');
-    return transaction.commit();
-  };
-  let lost = 0;
-  cluster.fault = ({ method }) => (method === 'kvCommit' && lost++ === 0 ? 'answer lost' : undefined);
-  expect((await cluster.clock.run(commit())).kind).toBe('committed');
-  cluster.fault = ({ method }) => (method === 'kvCommit' ? 'answer lost' : undefined);
-  expect((await cluster.clock.run(commit())).kind).toBe('unknown');
-  cluster.fault = () => undefined;
-  const read = async () => (await client.begin()).scan({ limit: 9 });
-  expect(textOf(await cluster.clock.run(read()))).toBe('a=new n=new');
-});
+test(
+  'if the answer to the commit of the primary key is lost, the commit is repeated; ' +
+    'if there is none at all, the outcome is unknown',
+  async () => {
+    const { cluster, client } = await started();
+    const commit = async () => {
+      const transaction = await client.begin();
+      put(transaction, 'an');
+      return transaction.commit();
+    };
+    let lost = 0;
+    cluster.fault = ({ method }) => (method === 'kvCommit' && lost++ === 0 ? 'answer lost' : undefined);
+    expect((await cluster.clock.run(commit())).kind).toBe('committed');
+    cluster.fault = ({ method }) => (method === 'kvCommit' ? 'answer lost' : undefined);
+    expect((await cluster.clock.run(commit())).kind).toBe('unknown');
+    cluster.fault = () => undefined;
+    const read = async () => (await client.begin()).scan({ limit: 9 });
+    expect(textOf(await cluster.clock.run(read()))).toBe('a=new n=new');
+  },
+);
 
 test('a lock of a key that was only read prevents write skew; without it, both transactions commit', async () => {
   const { cluster, client } = await started();

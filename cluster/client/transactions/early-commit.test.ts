@@ -1,4 +1,7 @@
-/** Goal: async commit and one-phase commit have the same outcomes as two-phase commit. Method: a cluster in memory whose messages can be lost or late. */
+/**
+ * Goal: async commit and one-phase commit have the same outcomes as two-phase commit. Method: a cluster in memory whose
+ * messages can be lost or late.
+ */
 import { bytesOf } from '#kit/bytes';
 
 import type { ClientTransaction } from './client-transaction';
@@ -30,17 +33,20 @@ function isPrewrite({ method }: SentCall): boolean {
   return method === 'kvPrewrite';
 }
 
-test.each(Object.entries(PROTOCOLS))('%s: later transactions see the writes, earlier ones do not', async (_, options) => {
-  const { begin, write, valueOf, run } = await begun(options);
-  const earlier = await begin();
-  const outcome = await write('a', 'b');
-  const later = await begin();
-  expect(outcome).toMatchObject({ kind: 'committed' });
-  const { commitTimestamp } = outcome as { commitTimestamp: bigint };
-  expect(commitTimestamp > earlier.startTimestamp && commitTimestamp < later.startTimestamp).toBe(true);
-  expect(await valueOf('b')).toEqual(bytesOf('1'));
-  expect(await run(() => earlier.get(bytesOf('b')))).toBeUndefined();
-});
+test.each(Object.entries(PROTOCOLS))(
+  '%s: later transactions see the writes, earlier ones do not',
+  async (_, options) => {
+    const { begin, write, valueOf, run } = await begun(options);
+    const earlier = await begin();
+    const outcome = await write('a', 'b');
+    const later = await begin();
+    expect(outcome).toMatchObject({ kind: 'committed' });
+    const { commitTimestamp } = outcome as { commitTimestamp: bigint };
+    expect(commitTimestamp > earlier.startTimestamp && commitTimestamp < later.startTimestamp).toBe(true);
+    expect(await valueOf('b')).toEqual(bytesOf('1'));
+    expect(await run(() => earlier.get(bytesOf('b')))).toBeUndefined();
+  },
+);
 
 test.each(Object.entries(PROTOCOLS))(
   '%s: a read that begins while the store waits for its timestamp sees the write',
@@ -78,13 +84,16 @@ test.each(Object.entries(PROTOCOLS))(
   },
 );
 
-test.each(Object.entries(PROTOCOLS))('%s: of two transactions that write one key at the same time, one is aborted', async (_, options) => {
-  const { begin, run } = await begun(options);
-  const transactions = [await begin(), await begin()];
-  for (const transaction of transactions) transaction.put(bytesOf('a'), bytesOf('1'));
-  const outcomes = await run(() => Promise.all(transactions.map((transaction) => transaction.commit())));
-  expect(outcomes.map(({ kind }) => kind).sort()).toEqual(['aborted', 'committed']);
-});
+test.each(Object.entries(PROTOCOLS))(
+  '%s: of two transactions that write one key at the same time, one is aborted',
+  async (_, options) => {
+    const { begin, run } = await begun(options);
+    const transactions = [await begin(), await begin()];
+    for (const transaction of transactions) transaction.put(bytesOf('a'), bytesOf('1'));
+    const outcomes = await run(() => Promise.all(transactions.map((transaction) => transaction.commit())));
+    expect(outcomes.map(({ kind }) => kind).sort()).toEqual(['aborted', 'committed']);
+  },
+);
 
 test.each(Object.entries(PROTOCOLS))(
   '%s: a transaction that waits for a lock until its lifetime is over does not commit',

@@ -4,7 +4,11 @@ import type { TransactionOptions } from './transaction-options';
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Timestamps that count up, and a clock that stands still. */
-function source(): { readonly early: EarlyTimestamps; readonly clock: { now: number }; readonly asked: (() => void)[] } {
+function source(): {
+  readonly early: EarlyTimestamps;
+  readonly clock: { now: number };
+  readonly asked: (() => void)[];
+} {
   const clock = { now: 0 };
   const asked: (() => void)[] = [];
   let last = 0n;

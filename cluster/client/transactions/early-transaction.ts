@@ -10,11 +10,12 @@ export class TimestampTooEarly extends Error {
 }
 
 /**
- * A transaction whose start timestamp is older than the transaction. So it could miss what others have committed before it began. But if it writes every key that
- * it has read, and commits, then nobody has changed them since the timestamp: a new timestamp would have given the same result.
+ * A transaction whose start timestamp is older than the transaction. So it could miss what others have committed before
+ * it began. But if it writes every key that it has read, and commits, then nobody has changed them since the timestamp:
+ * a new timestamp would have given the same result.
  *
- * It reads single keys only. If anything else happens, its work must be repeated in another transaction: after `TimestampTooEarly`, after a conflict, and also
- * after an error of the work, which may come from old data.
+ * It reads single keys only. If anything else happens, its work must be repeated in another transaction: after
+ * `TimestampTooEarly`, after a conflict, and also after an error of the work, which may come from old data.
  */
 export class EarlyTransaction extends ClientTransaction {
   private readonly read: Uint8Array[] = [];

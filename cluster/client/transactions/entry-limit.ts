@@ -1,6 +1,8 @@
 import { ResponseTooLarge } from '#cluster/client/request-refused';
 
-/** How many entries to request at once. If a response is too large for a message, later requests ask for half as many. */
+/**
+ * How many entries to request at once. If a response is too large for a message, later requests ask for half as many.
+ */
 export class EntryLimit {
   constructor(private limit: number) {}
 

@@ -30,12 +30,17 @@ async function read({ client }: Started): Promise<string> {
   return found.map(({ key, value }) => `${new TextDecoder().decode(key)}=${new TextDecoder().decode(value)}`).join(' ');
 }
 
-/** Three versions of each key, and a transaction whose client crashed after the commit of its primary key, a. The others are still locked. */
+/**
+ * Three versions of each key, and a transaction whose client crashed after the commit of its primary key, a. The others
+ * are still locked.
+ */
 async function leaveGarbage(all: Started): Promise<void> {
   const { cluster } = all;
   for (const value of ['1', '2']) await put(all, 'abfnz', value);
   cluster.fault = ({ method, request }) =>
-    method === 'kvCommit' && new TextDecoder().decode((request as CommitRequest).keys[0]) !== 'a' ? 'request lost' : undefined;
+    method === 'kvCommit' && new TextDecoder().decode((request as CommitRequest).keys[0]) !== 'a'
+      ? 'request lost'
+      : undefined;
   await put(all, 'afn', '3');
   cluster.fault = () => undefined;
   // Now only the locks know that it has written f and n.
@@ -56,52 +61,60 @@ test('transactions of crashed clients are ended before the record of their prima
   expect(await all.cluster.store.records('write')).toHaveLength(5);
 });
 
-test('a collection waits until all transactions that are older than the safe point are over, also if the clock of the scheduler jumps', async () => {
-  const all = await started();
-  const run = async (): Promise<void> => {
-    await put(all, 'a', '1');
-    const reader = await all.client.begin();
-    await put(all, 'a', '2');
-    // All later timestamps are one hour ahead.
-    const { cluster } = all;
-    const timestamp = cluster.timestamp.bind(cluster);
-    jest.spyOn(cluster, 'timestamp').mockImplementation(async () => (await timestamp()) + (3_600_000n << 18n));
-    const collected = all.collector.collect();
-    await cluster.clock.sleep(LIFETIME_MS / 2);
-    expect(await reader.get(bytesOf('a'))).toEqual(bytesOf('1'));
-    await collected;
-    await expect(reader.get(bytesOf('a'))).rejects.toThrow(Unavailable);
-  };
-  await all.cluster.clock.run(run());
-});
-
-test('if a collection is interrupted at some request, no write is lost, and the next one deletes the rest', async () => {
-  for (let lastCall = 1; ; lastCall += 3) {
+test(
+  'a collection waits until all transactions that are older than the safe point are over, also if the clock of the ' +
+    'scheduler jumps',
+  async () => {
     const all = await started();
-    const run = async (): Promise<boolean> => {
-      await leaveGarbage(all);
-      let calls = 0;
-      all.cluster.fault = () => (++calls >= lastCall ? (lastCall % 2 === 0 ? 'answer lost' : 'request lost') : undefined);
-      const isComplete = await all.collector.collect().then(
-        () => true,
-        (error: unknown) => {
-          expect(error).toBeInstanceOf(Unavailable);
-          return false;
-        },
-      );
-      all.cluster.fault = () => undefined;
-      expect(await read(all)).toBe(CONTENT);
-      await all.collector.collect();
-      expect(await read(all)).toBe(CONTENT);
-      expect(await all.cluster.store.records('write')).toHaveLength(5);
-      return isComplete;
+    const run = async (): Promise<void> => {
+      await put(all, 'a', '1');
+      const reader = await all.client.begin();
+      await put(all, 'a', '2');
+      // All later timestamps are one hour ahead.
+      const { cluster } = all;
+      const timestamp = cluster.timestamp.bind(cluster);
+      jest.spyOn(cluster, 'timestamp').mockImplementation(async () => (await timestamp()) + (3_600_000n << 18n));
+      const collected = all.collector.collect();
+      await cluster.clock.sleep(LIFETIME_MS / 2);
+      expect(await reader.get(bytesOf('a'))).toEqual(bytesOf('1'));
+      await collected;
+      await expect(reader.get(bytesOf('a'))).rejects.toThrow(Unavailable);
     };
-    if (await all.cluster.clock.run(run())) {
-      expect(lastCall).toBeGreaterThan(6);
-      return;
+    await all.cluster.clock.run(run());
+  },
+);
+
+test(
+  'if a collection is interrupted at some request, no write is lost, and the next one ' + 'deletes the rest',
+  async () => {
+    for (let lastCall = 1; ; lastCall += 3) {
+      const all = await started();
+      const run = async (): Promise<boolean> => {
+        await leaveGarbage(all);
+        let calls = 0;
+        all.cluster.fault = () =>
+          ++calls >= lastCall ? (lastCall % 2 === 0 ? 'answer lost' : 'request lost') : undefined;
+        const isComplete = await all.collector.collect().then(
+          () => true,
+          (error: unknown) => {
+            expect(error).toBeInstanceOf(Unavailable);
+            return false;
+          },
+        );
+        all.cluster.fault = () => undefined;
+        expect(await read(all)).toBe(CONTENT);
+        await all.collector.collect();
+        expect(await read(all)).toBe(CONTENT);
+        expect(await all.cluster.store.records('write')).toHaveLength(5);
+        return isComplete;
+      };
+      if (await all.cluster.clock.run(run())) {
+        expect(lastCall).toBeGreaterThan(6);
+        return;
+      }
     }
-  }
-});
+  },
+);
 
 test('a second collection writes nothing, and a region that is split in between is collected too', async () => {
   const all = await started();
@@ -117,6 +130,8 @@ test('a second collection writes nothing, and a region that is split in between 
     await all.collector.collect();
   };
   await all.cluster.clock.run(run());
-  const writes = all.cluster.store.commands.flatMap(({ requests }) => requests.filter(({ snap }) => snap === undefined));
+  const writes = all.cluster.store.commands.flatMap(({ requests }) =>
+    requests.filter(({ snap }) => snap === undefined),
+  );
   expect(writes).toEqual([]);
 });

@@ -20,9 +20,9 @@ const LOCKS_PER_REQUEST_MAX = 256;
 /**
  * Deletes old versions in the whole cluster. At most one collector should run; more of them do no harm.
  *
- * The **safe point** is a timestamp in the past: all transactions that started before it are over, because their clients give up earlier
- * (`lifetimeMs`). The collector first ends the transactions up to the safe point whose locks are still there. Then the versions that only they could
- * read can be deleted.
+ * The **safe point** is a timestamp in the past: all transactions that started before it are over, because their
+ * clients give up earlier (`lifetimeMs`). The collector first ends the transactions up to the safe point whose locks
+ * are still there. Then the versions that only they could read can be deleted.
  */
 export class GarbageCollector {
   private readonly options: Required<TransactionOptions>;
@@ -38,15 +38,16 @@ export class GarbageCollector {
   }
 
   /**
-   * Collects once. This takes more than twice the lifetime of transactions: the safe point is the present, and the collector waits until it is
-   * old enough.
+   * Collects once. This takes more than twice the lifetime of transactions: the safe point is the present, and the
+   * collector waits until it is old enough.
    * @returns the safe point
-   * @throws Unavailable if a store or the scheduler does not answer. Some versions may be deleted by then; the next collection deletes the rest
+   * @throws Unavailable if a store or the scheduler does not answer. Some versions may be deleted by then; the next
+   *   collection deletes the rest
    */
   async collect(): Promise<bigint> {
     const present = await this.options.timestamp();
-    // Waits instead of subtracting, because the clock of the scheduler can jump. Twice the lifetime: requests of a transaction that was just given up
-    // may still be in flight, and clocks do not run at the same speed.
+    // Waits instead of subtracting, because the clock of the scheduler can jump. Twice the lifetime: requests of a
+    // transaction that was just given up may still be in flight, and clocks do not run at the same speed.
     await this.options.runtime.sleep(2 * this.options.lifetimeMs);
     const safePoint = await this.scheduler.updateGcSafePoint(present);
     await this.inEachRegion((startKey) => this.endTransactions(startKey, safePoint));
@@ -63,7 +64,8 @@ export class GarbageCollector {
         try {
           await this.collect();
         } catch (error) {
-          if (!(error instanceof Unavailable) && !isStopped) log(`old versions cannot be deleted now: ${(error as Error).message}`);
+          if (!(error instanceof Unavailable) && !isStopped)
+            log(`old versions cannot be deleted now: ${(error as Error).message}`);
           await this.options.runtime.sleep(RETRY_MS);
         }
       }
@@ -72,7 +74,10 @@ export class GarbageCollector {
     return () => (isStopped = true);
   }
 
-  /** @param work does something from a key on, in the region that contains it. Returns where to continue; an empty key at the end */
+  /**
+   * @param work does something from a key on, in the region that contains it. Returns where to continue; an empty key
+   *   at the end
+   */
   private async inEachRegion(work: (startKey: Uint8Array) => Promise<Uint8Array>): Promise<void> {
     const { keyPrefix } = this.options;
     // Before the keys of transactions there are raw data, which are no versions.

@@ -1,4 +1,7 @@
-/** Goal: an old transaction does nothing, because its versions may be deleted. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
+/**
+ * Goal: an old transaction does nothing, because its versions may be deleted. Method: clients, the store's service and
+ * the reference of lab4 in memory, in virtual time.
+ */
 import { bytesOf } from '#kit/bytes';
 
 import { put, started } from './testing/sample-transactions';
@@ -21,27 +24,30 @@ test('an older transaction neither reads nor commits, also if the answer came to
   expect(await cluster.store.records()).toEqual([]);
 });
 
-test('if a commit is refused after the lifetime, an earlier attempt may have succeeded: the outcome is unknown', async () => {
-  const { cluster } = await started();
-  const client = cluster.client({ lifetimeMs: 500 });
-  let commits = 0;
-  cluster.fault = ({ method }) => {
-    if (method !== 'kvCommit' || ++commits > 1) return undefined;
-    // The first attempt commits. Then the garbage collector deletes the record, because there is a newer one.
-    void cluster.clock.sleep(900).then(async () => {
-      const reader = cluster.store.engine.snapshot();
-      const record = await reader.iterator('write').next();
-      await cluster.store.engine.write([{ type: 'delete', cf: 'write', key: record!.key }], { sync: true });
-    });
-    return 'answer lost';
-  };
-  const run = async () => {
-    const transaction = await client.begin();
-    put(transaction, 'a');
-    return transaction.commit();
-  };
-  expect((await cluster.clock.run(run())).kind).toBe('unknown');
-});
+test(
+  'if a commit is refused after the lifetime, an earlier attempt may have succeeded: ' + 'the outcome is unknown',
+  async () => {
+    const { cluster } = await started();
+    const client = cluster.client({ lifetimeMs: 500 });
+    let commits = 0;
+    cluster.fault = ({ method }) => {
+      if (method !== 'kvCommit' || ++commits > 1) return undefined;
+      // The first attempt commits. Then the garbage collector deletes the record, because there is a newer one.
+      void cluster.clock.sleep(900).then(async () => {
+        const reader = cluster.store.engine.snapshot();
+        const record = await reader.iterator('write').next();
+        await cluster.store.engine.write([{ type: 'delete', cf: 'write', key: record!.key }], { sync: true });
+      });
+      return 'answer lost';
+    };
+    const run = async () => {
+      const transaction = await client.begin();
+      put(transaction, 'a');
+      return transaction.commit();
+    };
+    expect((await cluster.clock.run(run())).kind).toBe('unknown');
+  },
+);
 
 test.each([{ lockTtlMs: 0 }, { lifetimeMs: NaN }, { lockWaitMs: -1 }, { lockTtlMs: 0.5 }])(
   'times that make no sense are refused: %j',

@@ -13,19 +13,21 @@ import type { TransactionOptions } from './transaction-options';
 type Status = Pick<CheckTxnStatusResponse, 'lockTtl' | 'commitVersion'>;
 
 /**
- * Resolves locks that other transactions have left: reads the status of the transaction from its primary key, and then commits or
- * rolls back its other locks (Percolator, section 2.2). A transaction whose locks have not expired is left alone.
+ * Resolves locks that other transactions have left: reads the status of the transaction from its primary key, and then
+ * commits or rolls back its other locks (Percolator, section 2.2). A transaction whose locks have not expired is left
+ * alone.
  */
 export class LockResolver {
   constructor(private readonly options: Required<TransactionOptions>) {}
 
   /**
-   * Repeats `attempt` until it meets no lock of another transaction. Between the attempts it resolves the locks, and waits for those of
-   * transactions in progress.
+   * Repeats `attempt` until it meets no lock of another transaction. Between the attempts it resolves the locks, and
+   * waits for those of transactions in progress.
    *
    * @param attempt returns the locks that it met; an empty array ends the repetition
    * @param beforeWaiting is called with the locks of transactions in progress. If it throws, this call ends
-   * @throws Unavailable if a transaction still has locks after `lockWaitMs`, or if a store or the scheduler does not answer
+   * @throws Unavailable if a transaction still has locks after `lockWaitMs`, or if a store or the scheduler does not
+   *   answer
    */
   async untilUnlocked(
     attempt: () => Promise<readonly LockInfo[]>,
@@ -40,7 +42,9 @@ export class LockResolver {
       if (!locks.some(({ lockVersion }) => met.has(lockVersion))) deadline = runtime.now() + lockWaitMs;
       for (const { lockVersion } of locks) met.add(lockVersion);
       if (runtime.now() >= deadline)
-        throw new Unavailable(`the lock of transaction ${printTimestamp(locks[0]!.lockVersion)} did not end in ${lockWaitMs} ms`);
+        throw new Unavailable(
+          `the lock of transaction ${printTimestamp(locks[0]!.lockVersion)} did not end in ${lockWaitMs} ms`,
+        );
       const remaining = await this.resolveAll(locks, await this.options.timestamp());
       if (remaining.length === 0) continue;
       beforeWaiting(remaining);
@@ -83,7 +87,9 @@ export class LockResolver {
    */
   private async resolve(locks: readonly LockInfo[], now: bigint): Promise<boolean> {
     const { primaryLock, lockVersion: startVersion, useAsyncCommit } = locks[0]!;
-    const status = useAsyncCommit ? this.statusOfAsyncCommit(locks[0]!, now) : this.statusOf(primaryLock, startVersion, now);
+    const status = useAsyncCommit
+      ? this.statusOfAsyncCommit(locks[0]!, now)
+      : this.statusOf(primaryLock, startVersion, now);
     const { lockTtl, commitVersion } = await status;
     if (lockTtl > 0) return false;
     const replies = await sendByRegion(this.options.requests, locks, {
@@ -94,8 +100,8 @@ export class LockResolver {
   }
 
   /**
-   * With async commit, a transaction has committed if all of its keys are locked. The lock of the primary key says which keys these are. If one of
-   * them is missing, it is rolled back, so that nobody finds another answer later.
+   * With async commit, a transaction has committed if all of its keys are locked. The lock of the primary key says
+   * which keys these are. If one of them is missing, it is rolled back, so that nobody finds another answer later.
    */
   private async statusOfAsyncCommit(lock: LockInfo, now: bigint): Promise<Status> {
     const { primaryLock: primaryKey, lockVersion: startVersion, lockTtl } = lock;
@@ -114,16 +120,22 @@ export class LockResolver {
   private async locksOf(startVersion: bigint, keys: readonly Uint8Array[]): Promise<CheckedLocks> {
     const checked = await checkLocks(this.options.requests, startVersion, keys);
     if (checked === undefined)
-      throw new Unavailable(`the locks of transaction ${printTimestamp(startVersion)} cannot be read: a region does not answer`);
+      throw new Unavailable(
+        `the locks of transaction ${printTimestamp(startVersion)} cannot be read: a region does not answer`,
+      );
     return checked;
   }
 
   private async statusOf(primaryKey: Uint8Array, lockTs: bigint, currentTs: bigint): Promise<Status> {
     const request = { primaryKey, lockTs, currentTs };
-    const reply = await this.options.requests.send('kvCheckTxnStatus', lockKey(primaryKey), (context) => ({ context, ...request }));
+    const reply = await this.options.requests.send('kvCheckTxnStatus', lockKey(primaryKey), (context) => ({
+      context,
+      ...request,
+    }));
     if (reply.kind === 'answered') return reply.response;
     throw new Unavailable(
-      `the status of transaction ${printTimestamp(lockTs)} cannot be read: the region of its primary key does not answer`,
+      `the status of transaction ${printTimestamp(lockTs)} cannot be read: ` +
+        'the region of its primary key does not answer',
     );
   }
 }

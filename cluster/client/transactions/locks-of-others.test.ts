@@ -1,4 +1,7 @@
-/** Goal: what happens at a lock of another transaction. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
+/**
+ * Goal: what happens at a lock of another transaction. Method: clients, the store's service and the reference of lab4
+ * in memory, in virtual time.
+ */
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { composeTimestamp } from '#kit/timestamp';
@@ -24,7 +27,9 @@ async function crashedAt(
   void transaction.commit();
   await cluster.clock.sleep(50);
   cluster.fault = ({ method, request }) =>
-    (request as CommitRequest).startVersion === transaction.startTimestamp && method !== 'kvResolveLock' ? 'request lost' : undefined;
+    (request as CommitRequest).startVersion === transaction.startTimestamp && method !== 'kvResolveLock'
+      ? 'request lost'
+      : undefined;
 }
 
 test('a reader commits the keys of a transaction whose primary key was committed, without waiting', async () => {

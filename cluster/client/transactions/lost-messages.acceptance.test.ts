@@ -1,6 +1,7 @@
 /**
- * Goal: with any lost messages, a transaction takes effect completely or not at all, and its client learns which. Method: every protocol; from some
- * request of the client on, regions lose its messages for a while, and the stores do not always get a timestamp. Others read during and after the loss.
+ * Goal: with any lost messages, a transaction takes effect completely or not at all, and its client learns which.
+ * Method: every protocol; from some request of the client on, regions lose its messages for a while, and the stores do
+ * not always get a timestamp. Others read during and after the loss.
  */
 import fc from 'fast-check';
 import { RegionRequests } from '#cluster/client/region-requests';
@@ -50,17 +51,29 @@ function lossyClient(
       const isLost = ++calls >= from && regions.includes(request.context!.regionId) && cluster.clock.now() < endsAt;
       if (!isLost) return cluster.call(storeId, method, request, timeoutMs);
       const arrivesAfterMs = what === 'answer' ? 0 : 15_000;
-      if (what !== 'request') void cluster.clock.sleep(arrivesAfterMs).then(() => cluster.call(storeId, method, request, timeoutMs));
+      if (what !== 'request')
+        void cluster.clock.sleep(arrivesAfterMs).then(() => cluster.call(storeId, method, request, timeoutMs));
       await cluster.clock.sleep(timeoutMs);
       return { kind: 'unknown' };
     },
   };
-  const requests = new RegionRequests({ connection, regions: async (key) => cluster.store.regionWith(key), runtime: cluster.clock });
+  const requests = new RegionRequests({
+    connection,
+    regions: async (key) => cluster.store.regionWith(key),
+    runtime: cluster.clock,
+  });
   return new TransactionClient({ ...cluster.options(options), requests });
 }
 
-/** The outcome, and how many of the keys are written: of the first key during the loss, and of both after the answer, and much later. */
-async function run(cluster: MemoryCluster, client: TransactionClient, keys: string): Promise<[CommitOutcome['kind'], ...number[]]> {
+/**
+ * The outcome, and how many of the keys are written: of the first key during the loss, and of both after the answer,
+ * and much later.
+ */
+async function run(
+  cluster: MemoryCluster,
+  client: TransactionClient,
+  keys: string,
+): Promise<[CommitOutcome['kind'], ...number[]]> {
   const countWritten = async (some = keys): Promise<number> => {
     const reader = await cluster.client().begin();
     const values = await Promise.all([...some].map((key) => get(reader, key)));
@@ -93,7 +106,9 @@ test.each(PROTOCOLS)('%s: all writes stay or none, and the outcome is true', asy
     const cluster = await MemoryCluster.started(['m']);
     let n = 0;
     cluster.storeTimestamp = () =>
-      getsTimestamp[n++ % getsTimestamp.length]! ? cluster.timestamp() : Promise.reject(new Unavailable('no timestamp'));
+      getsTimestamp[n++ % getsTimestamp.length]!
+        ? cluster.timestamp()
+        : Promise.reject(new Unavailable('no timestamp'));
     const found = await cluster.clock.run(run(cluster, lossyClient(cluster, options, loss), keys));
     expect(POSSIBLE).toContain(found.join(' '));
     outcomes.add(found[0]);

@@ -9,7 +9,8 @@ import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 
 /**
- * One-phase commit, for a transaction whose keys are all in one region: the region writes the commits at once, without locks. See `kvPrewriteEarly`.
+ * One-phase commit, for a transaction whose keys are all in one region: the region writes the commits at once, without
+ * locks. See `kvPrewriteEarly`.
  */
 export class OnePhaseCommit {
   /** Whether the keys are in one region, as far as the client knows. */
@@ -22,7 +23,10 @@ export class OnePhaseCommit {
     private readonly requests: CommitRequests,
   ) {}
 
-  /** @returns `undefined` if the transaction must commit in another way: its keys are in several regions, or the store could not decide on a timestamp */
+  /**
+   * @returns `undefined` if the transaction must commit in another way: its keys are in several regions, or the store
+   *   could not decide on a timestamp
+   */
   async run(): Promise<CommitOutcome | undefined> {
     let last: RegionReply<PrewriteResponse> | undefined;
     try {
@@ -44,7 +48,9 @@ export class OnePhaseCommit {
     const { primary, all } = this.requests;
     const reply = await this.regions.send('kvPrewrite', lockKey(primary.key), (context, region) => {
       this.isOneRegion = all.every(({ key }) => contains(rangeOf(region), lockKey(key)));
-      return this.isOneRegion ? this.requests.prewriteRequest({ context, mutations: [...all], tryOnePc: true }) : undefined;
+      return this.isOneRegion
+        ? this.requests.prewriteRequest({ context, mutations: [...all], tryOnePc: true })
+        : undefined;
     });
     this.hasLostRequest ||= reply.kind === 'unknown' || (reply.kind === 'answered' && reply.hasLostAttempt);
     return reply;

@@ -26,12 +26,12 @@ export interface ItemsRequest<Method extends keyof StoreMethods, Item> {
 type Replies<Method extends keyof StoreMethods> = RegionReply<StoreMethods[Method]['response']>[];
 
 /**
- * Sends items with user keys to their regions, all regions at the same time. A region with many items gets several requests, one after the other. If a
- * region was split or moved, its items go to the new regions.
+ * Sends items with user keys to their regions, all regions at the same time. A region with many items gets several
+ * requests, one after the other. If a region was split or moved, its items go to the new regions.
  *
  * @param items in ascending order of keys; otherwise a region can get more requests than necessary
- * @returns the replies. If all are answers, each item was in exactly one of the answered requests. If a region does not answer, its
- *   remaining items are not sent
+ * @returns the replies. If all are answers, each item was in exactly one of the answered requests. If a region does not
+ *   answer, its remaining items are not sent
  */
 export async function sendByRegion<Method extends keyof StoreMethods, Item extends WithKey>(
   requests: RegionRequests,
@@ -43,8 +43,13 @@ export async function sendByRegion<Method extends keyof StoreMethods, Item exten
   return replies.flat();
 }
 
-/** Only a guess: the client may know old regions. If it cannot look up a region, all items from there on are one group. */
-async function groupByRegion<Item extends WithKey>(requests: RegionRequests, items: readonly Item[]): Promise<Item[][]> {
+/**
+ * Only a guess: the client may know old regions. If it cannot look up a region, all items from there on are one group.
+ */
+async function groupByRegion<Item extends WithKey>(
+  requests: RegionRequests,
+  items: readonly Item[],
+): Promise<Item[][]> {
   const groups: Item[][] = [];
   for (let next = 0; next < items.length; next += groups.at(-1)!.length) {
     const region = await requests.regionOf(lockKey(items[next]!.key));
@@ -83,6 +88,8 @@ async function sendGroup<Method extends keyof StoreMethods, Item extends WithKey
 /** The first items that fit into a request: at least one. */
 function withinSize<Item extends WithKey>(items: readonly Item[]): readonly Item[] {
   let bytes = 0;
-  const end = items.findIndex(({ key, value }, i) => (bytes += key.length + (value?.length ?? 0)) > REQUEST_BYTES_MAX && i > 0);
+  const end = items.findIndex(
+    ({ key, value }, i) => (bytes += key.length + (value?.length ?? 0)) > REQUEST_BYTES_MAX && i > 0,
+  );
   return end < 0 ? items : items.slice(0, end);
 }

@@ -1,4 +1,7 @@
-/** Goal: a read returns what is stored, or fails: no error is taken for a value. Method: a cluster in memory, some of whose answers are replaced. */
+/**
+ * Goal: a read returns what is stored, or fails: no error is taken for a value. Method: a cluster in memory, some of
+ * whose answers are replaced.
+ */
 import * as fc from 'fast-check';
 
 import { RegionRequests } from '#cluster/client/region-requests';
@@ -16,14 +19,23 @@ import { TransactionClient } from './transaction-client';
 type Started = Awaited<ReturnType<typeof started>>;
 
 /** @param replaced the answer to a request; `undefined`: that of the store */
-async function begin({ cluster }: Started, replaced: (method: string, request: object) => object | undefined): Promise<ClientTransaction> {
+async function begin(
+  { cluster }: Started,
+  replaced: (method: string, request: object) => object | undefined,
+): Promise<ClientTransaction> {
   const connection: StoreConnection = {
     async call(storeId, method, request, timeoutMs) {
       const response = replaced(method, request);
-      return response === undefined ? cluster.call(storeId, method, request, timeoutMs) : { kind: 'answered', response: response as never };
+      return response === undefined
+        ? cluster.call(storeId, method, request, timeoutMs)
+        : { kind: 'answered', response: response as never };
     },
   };
-  const requests = new RegionRequests({ connection, regions: async (key) => cluster.store.regionWith(key), runtime: cluster.clock });
+  const requests = new RegionRequests({
+    connection,
+    regions: async (key) => cluster.store.regionWith(key),
+    runtime: cluster.clock,
+  });
   return new TransactionClient({ ...cluster.options(), requests }).begin();
 }
 
@@ -31,20 +43,27 @@ test.each([
   [aborted('the disk is full'), 'the disk is full'],
   [KeyError.create({ retryable: 'try again' }), 'try again'],
   [writeConflict({ startTs: 5n, conflictTs: 7n, key: EMPTY_BYTES, primary: EMPTY_BYTES }), 'another transaction'],
-])('a read that a store answers with an error is neither an empty value nor a missing key: %j', async (error, message) => {
-  const all = await started();
-  await write(all, 'ab');
-  const run = async (): Promise<void> => {
-    const pairs = [{ key: bytesOf('a'), value: EMPTY_BYTES, error }];
-    const reader = await begin(all, (method) =>
-      method === 'kvGet' ? GetResponse.create({ error }) : method === 'kvScan' ? ScanResponse.create({ pairs }) : undefined,
-    );
-    await expect(get(reader, 'a')).rejects.toThrow(Unavailable);
-    await expect(get(reader, 'a')).rejects.toThrow(message);
-    await expect(reader.scan({ limit: 9 })).rejects.toThrow(message);
-  };
-  await all.cluster.clock.run(run());
-});
+])(
+  'a read that a store answers with an error is neither an empty value nor a missing key: %j',
+  async (error, message) => {
+    const all = await started();
+    await write(all, 'ab');
+    const run = async (): Promise<void> => {
+      const pairs = [{ key: bytesOf('a'), value: EMPTY_BYTES, error }];
+      const reader = await begin(all, (method) =>
+        method === 'kvGet'
+          ? GetResponse.create({ error })
+          : method === 'kvScan'
+            ? ScanResponse.create({ pairs })
+            : undefined,
+      );
+      await expect(get(reader, 'a')).rejects.toThrow(Unavailable);
+      await expect(get(reader, 'a')).rejects.toThrow(message);
+      await expect(reader.scan({ limit: 9 })).rejects.toThrow(message);
+    };
+    await all.cluster.clock.run(run());
+  },
+);
 
 test('a scan whose responses do not fit into a message finds all entries in smaller ones', async () => {
   const all = await started();
@@ -66,14 +85,18 @@ test('a scan whose responses do not fit into a message finds all entries in smal
 
 test('a scan finds each entry once, whatever the bytes are at which the regions end', async () => {
   // Some are no encoded keys: raw data decide where a region is split.
-  const bounds = fc.uniqueArray(fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 12 }), fc.constantFrom('ab', 'b', 'cd').map(bytesOf)), {
-    selector: toHex,
-    maxLength: 4,
-  });
+  const bounds = fc.uniqueArray(
+    fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 12 }), fc.constantFrom('ab', 'b', 'cd').map(bytesOf)),
+    {
+      selector: toHex,
+      maxLength: 4,
+    },
+  );
   const property = fc.asyncProperty(bounds, fc.integer({ min: 1, max: 5 }), async (keys, limit) => {
     const all = await started();
     await write(all, 'abcdexyz');
-    for (const key of keys) if (toHex(all.cluster.store.regionWith(key).startKey) !== toHex(key)) all.cluster.store.split(key);
+    for (const key of keys)
+      if (toHex(all.cluster.store.regionWith(key).startKey) !== toHex(key)) all.cluster.store.split(key);
     const run = async (): Promise<string[]> => {
       const reader = await all.cluster.client().begin();
       return [textOf(await reader.scan({ limit: 99 })), textOf(await reader.scan({ start: bytesOf('b'), limit }))];

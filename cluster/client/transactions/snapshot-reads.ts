@@ -91,7 +91,8 @@ export class SnapshotReads {
   }
 
   /**
-   * Computes something at the store that has the first key of the ranges, or the last one, from as many entries as it reads at once.
+   * Computes something at the store that has the first key of the ranges, or the last one, from as many entries as it
+   * reads at once.
    * @throws NotOffered
    */
   async compute({ data, ranges, maxRows = 0, isDescending = false }: StoreComputation): Promise<ComputedPart> {
@@ -145,7 +146,9 @@ function rangesFrom(key: Uint8Array | undefined, ranges: readonly BoundedRange[]
 }
 
 function rangesBefore(key: Uint8Array, ranges: readonly BoundedRange[]): BoundedRange[] {
-  return ranges.flatMap(({ start, end }) => (compareBytes(start, key) < 0 ? [{ start, end: compareBytes(key, end) < 0 ? key : end }] : []));
+  return ranges.flatMap(({ start, end }) =>
+    compareBytes(start, key) < 0 ? [{ start, end: compareBytes(key, end) < 0 ? key : end }] : [],
+  );
 }
 
 /** Reads a key once. If there are locks of other transactions, the response has no value. */
@@ -159,7 +162,10 @@ export async function readKey(
   return { response: reply.response, locks: locksAmong([reply.response.error]) };
 }
 
-/** @throws Unavailable for every other error. A response with an error has no value: to take it as empty or "not found" would be wrong */
+/**
+ * @throws Unavailable for every other error. A response with an error has no value: to take it as empty or "not found"
+ *   would be wrong
+ */
 function locksAmong(errors: readonly (KeyError | undefined)[]): LockInfo[] {
   return errors.flatMap((error) => {
     if (error?.locked !== undefined) return error.locked;

@@ -44,18 +44,20 @@ export class TransactionClient {
   }
 
   /**
-   * Reads the data as of an earlier start timestamp of the same cluster. The transaction counts as old as the timestamp is.
+   * Reads the data as of an earlier start timestamp of the same cluster. The transaction counts as old as the timestamp
+   * is.
    * @throws Unavailable if the scheduler does not answer
    */
   async beginAt(startTimestamp: bigint): Promise<ClientTransaction> {
     const now = this.options.runtime.now();
-    const ageMs = decomposeTimestamp(await this.options.timestamp()).physicalMs - decomposeTimestamp(startTimestamp).physicalMs;
+    const ageMs =
+      decomposeTimestamp(await this.options.timestamp()).physicalMs - decomposeTimestamp(startTimestamp).physicalMs;
     return new ClientTransaction(this.options, this.resolver, startTimestamp, now - ageMs);
   }
 
   /**
-   * The newest value of one key; `undefined` if the key does not exist. It needs no timestamp, so it is one request instead of two. Several such reads
-   * are no snapshot. For the errors, see `ClientTransaction`.
+   * The newest value of one key; `undefined` if the key does not exist. It needs no timestamp, so it is one request
+   * instead of two. Several such reads are no snapshot. For the errors, see `ClientTransaction`.
    */
   async getNewest(key: Uint8Array): Promise<Uint8Array | undefined> {
     const stored = new KeySpace(this.options.keyPrefix).stored(key);
@@ -66,8 +68,9 @@ export class TransactionClient {
   }
 
   /**
-   * Calls `work` with a new transaction, and commits it. If it cannot commit, for example because of a conflict, `work` is called again with another
-   * transaction. So `work` should have no effect besides the transaction. If it throws, or rolls the transaction back, nothing is written.
+   * Calls `work` with a new transaction, and commits it. If it cannot commit, for example because of a conflict, `work`
+   * is called again with another transaction. So `work` should have no effect besides the transaction. If it throws, or
+   * rolls the transaction back, nothing is written.
    *
    * @param timeoutMs after this time it is not repeated again
    * @returns the result of `work`
@@ -93,7 +96,10 @@ export class TransactionClient {
     try {
       transaction = await this.begin();
       const result = await work(transaction);
-      return { result, outcome: transaction.hasEnded ? { kind: 'committed', commitTimestamp: undefined } : await transaction.commit() };
+      return {
+        result,
+        outcome: transaction.hasEnded ? { kind: 'committed', commitTimestamp: undefined } : await transaction.commit(),
+      };
     } catch (error) {
       transaction?.rollback();
       // Only reads throw it: nothing was written.

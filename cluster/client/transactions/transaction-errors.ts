@@ -1,4 +1,7 @@
-/** The transaction could not commit in time, for example because others write the same keys again and again. It has no effect. */
+/**
+ * The transaction could not commit in time, for example because others write the same keys again and again. It has no
+ * effect.
+ */
 export class NotCommitted extends Error {
   override readonly name = 'NotCommitted';
 }

@@ -11,16 +11,18 @@ export interface TransactionOptions {
   readonly timestamp: () => Promise<bigint>;
   readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
   /**
-   * How long the locks of a transaction last without news from its client, in milliseconds. If the client crashes, others wait this
-   * long. Default 3,000, as in TiKV.
+   * How long the locks of a transaction last without news from its client, in milliseconds. If the client crashes,
+   * others wait this long. Default 3,000, as in TiKV.
    */
   readonly lockTtlMs?: number;
-  /** How long a request waits for the lock of another transaction, with all retries, in milliseconds. Default 10,000. */
+  /**
+   * How long a request waits for the lock of another transaction, with all retries, in milliseconds. Default 10,000.
+   */
   readonly lockWaitMs?: number;
   /**
-   * After this time a transaction is given up, in milliseconds. Versions that only older transactions read may be deleted
-   * (`GarbageCollector`); so all clients of a cluster must use the same value, and no message may be in flight for longer. Default 10 minutes, as in
-   * TiDB.
+   * After this time a transaction is given up, in milliseconds. Versions that only older transactions read may be
+   * deleted (`GarbageCollector`); so all clients of a cluster must use the same value, and no message may be in flight
+   * for longer. Default 10 minutes, as in TiDB.
    */
   readonly lifetimeMs?: number;
   /**
@@ -34,7 +36,9 @@ export interface TransactionOptions {
   readonly usesOnePhaseCommit?: boolean;
   /** Whether `beginEarly` has timestamps. Default: false. */
   readonly usesEarlyTimestamps?: boolean;
-  /** The number of a copier, from 1 to 255: its writes are marked as copies of another cluster. Default 0: no copier. */
+  /**
+   * The number of a copier, from 1 to 255: its writes are marked as copies of another cluster. Default 0: no copier.
+   */
   readonly origin?: number;
 }
 
@@ -50,7 +54,8 @@ const DEFAULTS = {
 };
 
 /**
- * Fills in the defaults. A call for a timestamp without an answer is repeated: a timestamp that nobody uses does no harm.
+ * Fills in the defaults. A call for a timestamp without an answer is repeated: a timestamp that nobody uses does no
+ * harm.
  * @throws TypeKVError `InvalidArgument`
  */
 export function transactionOptions(options: TransactionOptions): Required<TransactionOptions> {
@@ -62,7 +67,10 @@ export function transactionOptions(options: TransactionOptions): Required<Transa
 
 function checkMilliseconds(name: string, value: number, min: number): void {
   if (Number.isSafeInteger(value) && value >= min) return;
-  throw new TypeKVError('InvalidArgument', `${name} must be a whole number of milliseconds from ${min} on, not ${value}`);
+  throw new TypeKVError(
+    'InvalidArgument',
+    `${name} must be a whole number of milliseconds from ${min} on, not ${value}`,
+  );
 }
 
 export const TOO_OLD = 'the transaction has taken longer than its lifetime';

@@ -13,10 +13,11 @@ export interface HeartbeatSubject {
 }
 
 /**
- * Extends the TTL of a transaction's primary lock while its client commits it. Large transactions take longer than one TTL.
+ * Extends the TTL of a transaction's primary lock while its client commits it. Large transactions take longer than one
+ * TTL.
  *
- * At most one heartbeat is in flight. All of them need the latch of the primary key, as the commit does: on a slow store, they would
- * queue up in front of it.
+ * At most one heartbeat is in flight. All of them need the latch of the primary key, as the commit does: on a slow
+ * store, they would queue up in front of it.
  */
 export class TtlHeartbeat {
   private timer: Timer | undefined;
@@ -40,7 +41,12 @@ export class TtlHeartbeat {
   private async beat(): Promise<void> {
     const { startVersion, primaryLock, ttlMs } = this.subject;
     while (!this.isStopped) {
-      const request = (context: Context): TxnHeartBeatRequest => ({ context, primaryLock, startVersion, adviseLockTtl: ttlMs() });
+      const request = (context: Context): TxnHeartBeatRequest => ({
+        context,
+        primaryLock,
+        startVersion,
+        adviseLockTtl: ttlMs(),
+      });
       const reply = await this.options.requests.send('kvTxnHeartBeat', lockKey(primaryLock), request, this.intervalMs);
       if (reply.kind !== 'answered') continue;
       if (reply.response.error === undefined && !this.isStopped) this.start();

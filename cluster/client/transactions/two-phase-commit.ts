@@ -9,9 +9,10 @@ import type { TtlHeartbeat } from './ttl-heartbeat';
 /**
  * Two-phase commit (Percolator, figure 6). The transaction has committed as soon as its primary key has.
  *
- * 1. Prewrite the primary key, then all other keys in parallel. A reader that meets one of their locks looks for the lock of the primary
- *    key, so that one must exist first.
- * 2. Get the commit timestamp, after the last prewrite. A reader with a later timestamp then meets a lock or the commit.
+ * 1. Prewrite the primary key, then all other keys in parallel. A reader that meets one of their locks looks for the
+ *    lock of the primary key, so that one must exist first.
+ * 2. Get the commit timestamp, after the last prewrite. A reader with a later timestamp then meets a lock or the
+ *    commit.
  * 3. Commit the primary key. This decides.
  * 4. Commit the other keys in the background. If the client crashes, readers do it.
  */
@@ -21,7 +22,10 @@ export class TwoPhaseCommit {
     private readonly requests: CommitRequests,
   ) {}
 
-  /** @throws RequestRefused if a store cannot execute the request in any state, for example because a value is too large. Then nothing takes effect */
+  /**
+   * @throws RequestRefused if a store cannot execute the request in any state, for example because a value is too
+   *   large. Then nothing takes effect
+   */
   async run(): Promise<CommitOutcome> {
     const heartbeat = this.requests.heartbeat();
     try {
@@ -63,7 +67,8 @@ export class TwoPhaseCommit {
     if (reply?.kind === 'answered' && this.requests.isTooOld()) return { kind: 'unknown' };
     inBackground(this.requests.rollback());
     const error = reply?.kind === 'answered' ? reply.response.error : undefined;
-    const reason = error === undefined ? 'the region of the primary key does not answer the commit' : describeError(error);
+    const reason =
+      error === undefined ? 'the region of the primary key does not answer the commit' : describeError(error);
     return { kind: 'aborted', reason };
   }
 }

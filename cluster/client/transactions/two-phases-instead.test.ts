@@ -1,4 +1,7 @@
-/** Goal: a transaction that cannot commit early loses nothing: it commits in two phases, or its client says truly that it does not. */
+/**
+ * Goal: a transaction that cannot commit early loses nothing: it commits in two phases, or its client says truly that
+ * it does not.
+ */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
 
@@ -38,32 +41,41 @@ describe.each(Object.entries(PROTOCOLS))('%s', (_, options) => {
     async (bounds) => {
       const cluster = await MemoryCluster.started(bounds);
       let calls = 0;
-      cluster.storeTimestamp = () => (++calls % 2 === 0 ? cluster.timestamp() : Promise.reject(new Unavailable('no answer')));
+      cluster.storeTimestamp = () =>
+        ++calls % 2 === 0 ? cluster.timestamp() : Promise.reject(new Unavailable('no answer'));
       await cluster.clock.run(commitTwice(cluster));
     },
   );
 
-  test('an aborted transaction never takes effect, also if its first request arrives after the end of the lock that it waited for', async () => {
-    const cluster = await MemoryCluster.started();
-    const run = async (): Promise<void> => {
-      const [crashed, writer] = [await cluster.client({ lockTtlMs: 20_000 }).begin(), await cluster.client(options).begin()];
-      put(crashed, 'a', 'crashed');
-      put(writer, 'a', 'aborted');
-      let prewrites = 0;
-      cluster.fault = ({ method }) => {
-        if (method === 'kvCommit' || method === 'kvTxnHeartBeat' || method === 'kvBatchRollback') return 'request lost';
-        return method === 'kvPrewrite' && ++prewrites === 2 ? { delayMs: 40_000 } : undefined;
+  test(
+    'an aborted transaction never takes effect, also if its first request arrives after the end of the lock that ' +
+      'it waited for',
+    async () => {
+      const cluster = await MemoryCluster.started();
+      const run = async (): Promise<void> => {
+        const [crashed, writer] = [
+          await cluster.client({ lockTtlMs: 20_000 }).begin(),
+          await cluster.client(options).begin(),
+        ];
+        put(crashed, 'a', 'crashed');
+        put(writer, 'a', 'aborted');
+        let prewrites = 0;
+        cluster.fault = ({ method }) => {
+          if (method === 'kvCommit' || method === 'kvTxnHeartBeat' || method === 'kvBatchRollback')
+            return 'request lost';
+          return method === 'kvPrewrite' && ++prewrites === 2 ? { delayMs: 40_000 } : undefined;
+        };
+        void crashed.commit();
+        await cluster.clock.sleep(10);
+        expect((await writer.commit()).kind).toBe('aborted');
+        for (let i = 0; i < 3; i++) {
+          await cluster.clock.sleep(20_000);
+          expect(await get(await cluster.client().begin(), 'a')).not.toBe('aborted');
+        }
       };
-      void crashed.commit();
-      await cluster.clock.sleep(10);
-      expect((await writer.commit()).kind).toBe('aborted');
-      for (let i = 0; i < 3; i++) {
-        await cluster.clock.sleep(20_000);
-        expect(await get(await cluster.client().begin(), 'a')).not.toBe('aborted');
-      }
-    };
-    await cluster.clock.run(run());
-  });
+      await cluster.clock.run(run());
+    },
+  );
 
   test('if a store refuses a request, the commit is rejected, and no lock stays', async () => {
     const cluster = await MemoryCluster.started(['m']);

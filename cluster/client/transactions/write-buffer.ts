@@ -35,7 +35,10 @@ export class WriteBuffer {
     this.replaced = undefined;
   }
 
-  /** Whether the transaction has written `key`, and what. A key that was only locked has not been written. The bytes must not be changed. */
+  /**
+   * Whether the transaction has written `key`, and what. A key that was only locked has not been written. The bytes
+   * must not be changed.
+   */
   get(key: Uint8Array): Mutation | undefined {
     const mutation = this.mutations.get(toHex(key));
     return mutation?.op === Op.Lock ? undefined : mutation;
@@ -63,7 +66,9 @@ export class WriteBuffer {
   overlay(stored: readonly KeyValue[], range: KeyRange): KeyValue[] {
     const own = [...this.mutations.values()].filter(({ op, key }) => op !== Op.Lock && contains(range, key));
     const others = stored.filter(({ key }) => this.get(key) === undefined);
-    const written = own.filter(({ op }) => op === Op.Put).map(({ key, value }) => ({ key: copyBytes(key), value: copyBytes(value) }));
+    const written = own
+      .filter(({ op }) => op === Op.Put)
+      .map(({ key, value }) => ({ key: copyBytes(key), value: copyBytes(value) }));
     return [...others, ...written].sort((left, right) => compareBytes(left.key, right.key));
   }
 }

@@ -1,4 +1,7 @@
-/** Goal: a peer learns before it votes, and is exchanged for another one in one change. Method: real stores, whose network and time the test controls. */
+/**
+ * Goal: a peer learns before it votes, and is exchanged for another one in one change. Method: real stores, whose
+ * network and time the test controls.
+ */
 import { confStateOf, isJoint, isLearner } from '#kit/store/roles';
 import { type Peer as PeerId, PeerRole } from '#kit/wire/meta';
 import { ConfChangeType, type Entry, EntryType, MessageType } from '#kit/wire/raft';
@@ -96,7 +99,11 @@ test('one change makes the learner a voter and the old peer a learner, which is 
   await cluster.until(() => [1, 2, 3, 4].every((storeId) => !isJoint(cluster.peer(storeId, 7)!.region)));
   for (const storeId of [1, 2, 3, 4]) {
     expect(rolesOn(cluster, storeId)).toEqual(REPLACED);
-    expect(cluster.peer(storeId, 7)!.inspect().confState).toMatchObject({ voters: [11, 12, 14], learners: [13], votersOutgoing: [] });
+    expect(cluster.peer(storeId, 7)!.inspect().confState).toMatchObject({
+      voters: [11, 12, 14],
+      learners: [13],
+      votersOutgoing: [],
+    });
   }
   await cluster.remove(7, OLD);
   await cluster.until(() => cluster.peer(3, 7) === undefined);
@@ -104,15 +111,20 @@ test('one change makes the learner a voter and the old peer a learner, which is 
   expect(cluster.leader(7)!.region.regionEpoch).toEqual({ version: 1, confVer: 5 });
 });
 
-test.each([1, 2, 3, 4])('if store %i is lost in the joint configuration, the others leave it and continue', async (lost) => {
-  const cluster = await inJoint();
-  const others = [1, 2, 3, 4].filter((storeId) => storeId !== lost);
-  cluster.passes = without(lost);
-  await cluster.until(() => others.every((storeId) => !isJoint(cluster.peer(storeId, 7)!.region)));
-  for (const storeId of others) expect(rolesOn(cluster, storeId)).toEqual(REPLACED);
-  await cluster.until(() => others.includes(cluster.leader(7)?.self.storeId ?? 0) && cluster.leader(7)!.status().term > 0);
-  expect((await cluster.put(7, 'b', '1')).header?.error).toBeUndefined();
-});
+test.each([1, 2, 3, 4])(
+  'if store %i is lost in the joint configuration, the others leave it and continue',
+  async (lost) => {
+    const cluster = await inJoint();
+    const others = [1, 2, 3, 4].filter((storeId) => storeId !== lost);
+    cluster.passes = without(lost);
+    await cluster.until(() => others.every((storeId) => !isJoint(cluster.peer(storeId, 7)!.region)));
+    for (const storeId of others) expect(rolesOn(cluster, storeId)).toEqual(REPLACED);
+    await cluster.until(
+      () => others.includes(cluster.leader(7)?.self.storeId ?? 0) && cluster.leader(7)!.status().term > 0,
+    );
+    expect((await cluster.put(7, 'b', '1')).header?.error).toBeUndefined();
+  },
+);
 
 test('stores that restart in the joint configuration still need both majorities, and leave it', async () => {
   const cluster = await inJoint();
@@ -153,32 +165,38 @@ test('a region keeps the role of a learner while another peer is removed', async
   ]);
 });
 
-test('stores get learners after a restart with lab5c, and apply the changes of one peer that are in their logs', async () => {
-  const cluster = await StoreCluster.started(4, { jointConsensus: false });
-  await cluster.elect(1);
-  await cluster.put(7, 'a', '1');
-  cluster.passes = without(3);
-  await cluster.remove(7, { id: 12, storeId: 2 });
-  cluster.configure(JOINT);
-  for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
-  cluster.passes = ALL;
-  await cluster.elect(1);
-  await cluster.until(() => cluster.peer(3, 7)!.region.peers.length === 2);
-  expect(cluster.peer(3, 7)!.inspect().confState.voters).toEqual([11, 13]);
-  expect((await cluster.admin(7, changeRoles(learner(NEW)))).header?.error).toBeUndefined();
-});
+test(
+  'stores get learners after a restart with lab5c, and apply the changes of one peer that are ' + 'in their logs',
+  async () => {
+    const cluster = await StoreCluster.started(4, { jointConsensus: false });
+    await cluster.elect(1);
+    await cluster.put(7, 'a', '1');
+    cluster.passes = without(3);
+    await cluster.remove(7, { id: 12, storeId: 2 });
+    cluster.configure(JOINT);
+    for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
+    cluster.passes = ALL;
+    await cluster.elect(1);
+    await cluster.until(() => cluster.peer(3, 7)!.region.peers.length === 2);
+    expect(cluster.peer(3, 7)!.inspect().confState.voters).toEqual([11, 13]);
+    expect((await cluster.admin(7, changeRoles(learner(NEW)))).header?.error).toBeUndefined();
+  },
+);
 
-test('a region of a released cluster, whose log starts with the first entry, gets a learner with all data', async () => {
-  const cluster = await StoreCluster.started(4, { changesRegions: false });
-  await cluster.elect(1);
-  await cluster.put(7, 'a', '1');
-  cluster.configure({ ...JOINT, changesRegions: true });
-  for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
-  const leader = await cluster.elect(1);
-  await cluster.admin(7, changeRoles(learner(NEW)));
-  await cluster.until(() => !leader.isPending({ ...NEW, role: PeerRole.Learner }));
-  expect(await cluster.data(4)).toEqual(['default/a=1']);
-});
+test(
+  'a region of a released cluster, whose log starts with the first entry, gets a learner ' + 'with all data',
+  async () => {
+    const cluster = await StoreCluster.started(4, { changesRegions: false });
+    await cluster.elect(1);
+    await cluster.put(7, 'a', '1');
+    cluster.configure({ ...JOINT, changesRegions: true });
+    for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
+    const leader = await cluster.elect(1);
+    await cluster.admin(7, changeRoles(learner(NEW)));
+    await cluster.until(() => !leader.isPending({ ...NEW, role: PeerRole.Learner }));
+    expect(await cluster.data(4)).toEqual(['default/a=1']);
+  },
+);
 
 test('without lab5c, a store with a learner does not start, and says why; nothing is changed', async () => {
   const cluster = await withLearner();

@@ -1,4 +1,7 @@
-/** The command that changes the roles of several peers at once (`ChangePeerV2`), through a joint configuration of the region's Raft group (part 5c). */
+/**
+ * The command that changes the roles of several peers at once (`ChangePeerV2`), through a joint configuration of the
+ * region's Raft group (part 5c).
+ */
 import type { RaftNode } from '#cluster/raft-node';
 import type { WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
@@ -11,7 +14,12 @@ import { isJoint, isLearner, withChangedRoles } from '#kit/store/roles';
 import type { AppliedAdmin, StorePeer } from '#kit/store/store-peer';
 import type { Peer, Region } from '#kit/wire/meta';
 import { ConfChangeTransition, ConfChangeType, type ConfChangeV2 } from '#kit/wire/raft';
-import { AdminCmdType, type ChangePeerRequest, type ChangePeerV2Request, type RaftCmdRequest } from '#kit/wire/raft-command';
+import {
+  AdminCmdType,
+  type ChangePeerRequest,
+  type ChangePeerV2Request,
+  type RaftCmdRequest,
+} from '#kit/wire/raft-command';
 
 export interface ChangingPeer extends StorePeer {
   readonly raft: RaftNode;
@@ -19,10 +27,14 @@ export interface ChangingPeer extends StorePeer {
   isPending(peer: Peer): boolean;
 }
 
-/** Proposes the command. The host calls this on a leader whose region has the epoch of the command. A change that is not possible is answered at once. */
+/**
+ * Proposes the command. The host calls this on a leader whose region has the epoch of the command. A change that is not
+ * possible is answered at once.
+ */
 export function proposeChangeRoles(peer: ChangingPeer, command: RaftCmdRequest, callback: Callback): void {
   const request = command.adminRequest!.changePeerV2!;
-  const refuse = (error: ReturnType<typeof adminRefused>): void => callback.answer(refusal(peer.raft.status().term, error));
+  const refuse = (error: ReturnType<typeof adminRefused>): void =>
+    callback.answer(refusal(peer.raft.status().term, error));
   const why = whyImpossible(peer, request);
   if (why !== undefined) return refuse(adminRefused(why));
   try {
@@ -37,14 +49,16 @@ export function proposeChangeRoles(peer: ChangingPeer, command: RaftCmdRequest, 
 function whyImpossible(peer: ChangingPeer, { changes }: ChangePeerV2Request): string | undefined {
   const { region } = peer;
   if (changes.length === 0) return `region ${region.id} leaves a joint configuration by itself`;
-  if (new Set(changes.map((change) => change.peer?.id)).size < changes.length) return 'each peer can have only one change at a time';
+  if (new Set(changes.map((change) => change.peer?.id)).size < changes.length)
+    return 'each peer can have only one change at a time';
   const why = changes.map((change) => whyNoChange(peer, region, change)).find((reason) => reason !== undefined);
   if (why !== undefined || changes.length === 1 || isJoint(withChangedRoles(region, { changes }))) return why;
   return 'learners are added one at a time';
 }
 
 function whyNoChange(host: ChangingPeer, region: Region, { changeType, peer }: ChangePeerRequest): string | undefined {
-  if (peer === undefined || changeType === ConfChangeType.RemoveNode) return 'a peer is removed with the command ChangePeer';
+  if (peer === undefined || changeType === ConfChangeType.RemoveNode)
+    return 'a peer is removed with the command ChangePeer';
   const { id, storeId } = peer;
   const known = peerOnStore(region, storeId);
   if (known !== undefined && known.id !== id)
@@ -56,8 +70,15 @@ function whyNoChange(host: ChangingPeer, region: Region, { changeType, peer }: C
   return host.isPending(known) ? `peer ${id} does not have the data of region ${region.id} yet` : undefined;
 }
 
-/** Applies the command: the region and the configuration of its Raft group change together, as in part 3b. The record of the region has both. */
-export function applyChangeRoles(peer: ChangingPeer, request: ChangePeerV2Request, batch: WriteOperation[]): AppliedAdmin {
+/**
+ * Applies the command: the region and the configuration of its Raft group change together, as in part 3b. The record of
+ * the region has both.
+ */
+export function applyChangeRoles(
+  peer: ChangingPeer,
+  request: ChangePeerV2Request,
+  batch: WriteOperation[],
+): AppliedAdmin {
   peer.region = withChangedRoles(peer.region, request);
   peer.raft.applyConfChangeV2(confChangeOf(request, new Uint8Array(0)));
   batch.push(putRegion(peer.region));

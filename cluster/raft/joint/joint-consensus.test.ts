@@ -2,7 +2,14 @@ import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import type { RaftConfig } from '#kit/raft/config';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
-import { ConfChangeTransition, ConfChangeType, ConfChangeV2, EntryType, type Message, MessageType } from '#kit/wire/raft';
+import {
+  ConfChangeTransition,
+  ConfChangeType,
+  ConfChangeV2,
+  EntryType,
+  type Message,
+  MessageType,
+} from '#kit/wire/raft';
 
 import { RaftNode } from '#cluster/raft-node';
 
@@ -45,7 +52,8 @@ function settle(node: RaftNode): Message[] {
 
 /** Nodes have the leader's whole log. */
 function acknowledge(node: RaftNode, ...followers: readonly number[]): void {
-  for (const follower of followers) answer(node, MessageType.MsgAppendResponse, follower, { index: node.status().lastIndex });
+  for (const follower of followers)
+    answer(node, MessageType.MsgAppendResponse, follower, { index: node.status().lastIndex });
 }
 
 /** Node 1 leads, and the learners are members. */
@@ -122,7 +130,10 @@ test('a learner does not campaign, and gets no transfer', () => {
 });
 
 test('the quorum check counts voters only', () => {
-  const [hearsLearners, hearsVoter] = [0, 1].map(() => makeLeader([4, 5, 6], { checkQuorum: true })) as [RaftNode, RaftNode];
+  const [hearsLearners, hearsVoter] = [0, 1].map(() => makeLeader([4, 5, 6], { checkQuorum: true })) as [
+    RaftNode,
+    RaftNode,
+  ];
   for (let i = 0; i < 30; i++) {
     for (const learner of [4, 5, 6])
       if (hearsLearners.status().role === 'leader') answer(hearsLearners, MessageType.MsgHeartbeatResponse, learner);
@@ -183,7 +194,13 @@ test('a snapshot has the configuration, and restores it; one without it makes al
   const sent = settle(leader).find(({ msgType }) => msgType === MessageType.MsgSnapshot)!;
   const learner = makeNode({ id: 4, members: [] });
   learner.step(sent);
-  expect(learner.inspect().confState).toEqual({ voters: [1, 2, 3], votersOutgoing: [], learners: [4], learnersNext: [], autoLeave: false });
+  expect(learner.inspect().confState).toEqual({
+    voters: [1, 2, 3],
+    votersOutgoing: [],
+    learners: [4],
+    learnersNext: [],
+    autoLeave: false,
+  });
   expect(learner.status().members).toEqual([1, 2, 3, 4]);
   const { data, metadata } = sent.snapshot!;
   const follower = makeNode({ id: 4, members: [] });

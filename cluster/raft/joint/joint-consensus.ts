@@ -1,6 +1,6 @@
 /**
- * Lets part 5c decide what a majority is. The earlier parts count one majority of all members, and act on it at once. So this host lets them
- * record what they have learned, and prevents or undoes their decision.
+ * Lets part 5c decide what a majority is. The earlier parts count one majority of all members, and act on it at once.
+ * So this host lets them record what they have learned, and prevents or undoes their decision.
  */
 import { becomeFollower, campaign } from '#labs/lab2a/election';
 import { termAt } from '#labs/lab2a/log';
@@ -20,8 +20,8 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { learnCommitted } from '#cluster/raft/learn-committed';
 
 /**
- * An earlier part handles an answer: a vote, a pre-vote, or the response to a heartbeat. It may count a majority of all members itself. We add phantom
- * members so that its count never succeeds, and the joint quorum decides instead.
+ * An earlier part handles an answer: a vote, a pre-vote, or the response to a heartbeat. It may count a majority of all
+ * members itself. We add phantom members so that its count never succeeds, and the joint quorum decides instead.
  */
 export function recordAnswer(state: RaftState, record: () => void): void {
   const { members } = state;
@@ -31,10 +31,12 @@ export function recordAnswer(state: RaftState, record: () => void): void {
 }
 
 /**
- * The node handles a message. If it does not vote any more, its refusals of votes name its last applied entry, and their receivers commit up to there.
+ * The node handles a message. If it does not vote any more, its refusals of votes name its last applied entry, and
+ * their receivers commit up to there.
  *
- * Otherwise a group can stop forever. A leader applies the change that removes it, and its last heartbeats are lost. The others still need its vote. It
- * refuses, because its log is longer, and it never campaigns. (In raft-rs, votes carry the commit index for the same reason.)
+ * Otherwise a group can stop forever. A leader applies the change that removes it, and its last heartbeats are lost.
+ * The others still need its vote. It refuses, because its log is longer, and it never campaigns. (In raft-rs, votes
+ * carry the commit index for the same reason.)
  */
 export function tellingCommitted(state: RaftState, message: Message, handle: () => void): void {
   const { config, log, messages } = state;
@@ -68,7 +70,10 @@ function countPreVotes(state: RaftState): void {
   if (hasMajority(state.confState, (node) => state.preVotes.has(node)) && mayCampaignJoint(state)) campaign(state);
 }
 
-/** The node handles an event. If it leads afterwards, only part 5c has moved its commit index, and the messages have that index. */
+/**
+ * The node handles an event. If it leads afterwards, only part 5c has moved its commit index, and the messages have
+ * that index.
+ */
 export function committing<Result>(state: RaftState, act: () => Result): Result {
   const { committed } = state.log;
   const { length } = state.messages;
@@ -77,11 +82,13 @@ export function committing<Result>(state: RaftState, act: () => Result): Result 
   const hasMoved = state.log.committed > committed;
   state.log.committed = committed;
   maybeCommitJoint(state);
-  // lab2a may announce its new commit index at once. If we have undone the move, each response would cause the same move and announcement again.
+  // lab2a may announce its new commit index at once. If we have undone the move, each response would cause the same
+  // move and announcement again.
   if (hasMoved && state.log.committed === committed)
     state.messages.push(...state.messages.splice(length).filter((message) => !isEmptyAppend(message)));
   for (const message of state.messages.slice(length))
-    message.commit = message.msgType === MessageType.MsgAppend ? state.log.committed : Math.min(message.commit, state.log.committed);
+    message.commit =
+      message.msgType === MessageType.MsgAppend ? state.log.committed : Math.min(message.commit, state.log.committed);
   return result;
 }
 
@@ -89,7 +96,9 @@ function isEmptyAppend({ msgType, entries }: Message): boolean {
   return msgType === MessageType.MsgAppend && entries.length === 0;
 }
 
-/** The next tick of a leader may check its quorum. It counts all members as active if a majority is, and otherwise none. */
+/**
+ * The next tick of a leader may check its quorum. It counts all members as active if a majority is, and otherwise none.
+ */
 export function prepareQuorumCheck({ config, electionElapsed, progress, confState }: RaftState): void {
   if (electionElapsed + 1 < config.electionTicks) return;
   const isActive = hasMajority(confState, (node) => node === config.id || progress.get(node)?.active === true);
@@ -97,13 +106,15 @@ export function prepareQuorumCheck({ config, electionElapsed, progress, confStat
 }
 
 /**
- * Confirms reads without the log. lab5b counts one majority of all members. So while a round is in flight, we show it the answers of all members if
- * the voters have a majority, and otherwise none. A new round is recognized by its number: lab5b may replace the set of answers, or clear it.
+ * Confirms reads without the log. lab5b counts one majority of all members. So while a round is in flight, we show it
+ * the answers of all members if the voters have a majority, and otherwise none. A new round is recognized by its
+ * number: lab5b may replace the set of answers, or clear it.
  */
 export function confirming(state: RaftState, act: () => void): void {
   const { reads, confState, members } = state;
   const { answered, round } = reads;
-  const isConfirmed = (): boolean => reads.confirming.length > 0 && hasMajority(confState, (node) => reads.answered.has(node));
+  const isConfirmed = (): boolean =>
+    reads.confirming.length > 0 && hasMajority(confState, (node) => reads.answered.has(node));
   if (reads.confirming.length > 0) reads.answered = new Set(isConfirmed() ? members : []);
   act();
   if (reads.round === round) {
@@ -119,7 +130,8 @@ export function receiveConfState(state: RaftState, handle: () => void): void {
   const { pendingSnapshot: before } = state;
   handle();
   const { pendingSnapshot } = state;
-  if (pendingSnapshot !== undefined && pendingSnapshot !== before) restoreConfState(state, pendingSnapshot.metadata!.confState!);
+  if (pendingSnapshot !== undefined && pendingSnapshot !== before)
+    restoreConfState(state, pendingSnapshot.metadata!.confState!);
 }
 
 /** Sends snapshots as part 2c does. They have the configuration, too. */

@@ -1,4 +1,7 @@
-/** Part 3b changes the peers of a region, and knows no roles. So the host adds them again to the regions that part 3b has made. */
+/**
+ * Part 3b changes the peers of a region, and knows no roles. So the host adds them again to the regions that part 3b
+ * has made.
+ */
 import type { WriteOperation } from '#kit/engine';
 import type { InitialPeer } from '#kit/store/initial-peer';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
@@ -17,8 +20,15 @@ export class RoleKeeper {
 
   constructor(private readonly peer: Pick<StorePeer, 'region'>) {}
 
-  /** @param apply changes the region, and adds its record to `batch` @param rolesAfter of the peers afterwards, from those before */
-  keep(rolesAfter: (peers: readonly Peer[]) => Roles, batch: WriteOperation[], apply: () => AppliedAdmin): AppliedAdmin {
+  /**
+   * @param apply changes the region, and adds its record to `batch`
+   * @param rolesAfter of the peers afterwards, from those before
+   */
+  keep(
+    rolesAfter: (peers: readonly Peer[]) => Roles,
+    batch: WriteOperation[],
+    apply: () => AppliedAdmin,
+  ): AppliedAdmin {
     const { peers } = this.peer.region;
     if (areVoters(peers)) return apply();
     const roles = rolesAfter(peers);
@@ -53,11 +63,19 @@ function withRoles(region: Region, roles: Roles): Region {
   return { ...region, peers: region.peers.map((peer) => withRole(peer, roles.get(peer.id) ?? roleOf(peer))) };
 }
 
-/** Adds the roles to the records of regions in a batch. @param from the position of the first operation that can be without roles */
+/**
+ * Adds the roles to the records of regions in a batch.
+ * @param from the position of the first operation that can be without roles
+ */
 function addRoles(batch: WriteOperation[], from: number, roles: Roles): void {
   for (let i = from; i < batch.length; i++) {
     const operation = batch[i]!;
-    if (operation.type !== 'put' || operation.cf !== RAFT_COLUMN_FAMILY || parseRecordKey(operation.key)?.kind !== 'region') continue;
+    if (
+      operation.type !== 'put' ||
+      operation.cf !== RAFT_COLUMN_FAMILY ||
+      parseRecordKey(operation.key)?.kind !== 'region'
+    )
+      continue;
     const { region, isTombstone } = decodeRegionState(operation.value);
     if (!isTombstone) batch[i] = putRegion(withRoles(region, roles));
   }

@@ -1,4 +1,7 @@
-/** Goal: the roles of a region's peers and the configuration of its Raft group say the same. Method: random changes, compared with part 5c. */
+/**
+ * Goal: the roles of a region's peers and the configuration of its Raft group say the same. Method: random changes,
+ * compared with part 5c.
+ */
 import fc from 'fast-check';
 
 import { changeConfiguration } from '#labs/lab5c/configuration';
@@ -27,7 +30,11 @@ const changes = fc.uniqueArray(change, { minLength: 1, maxLength: 3, selector: (
 function expectedAfter(region: Region, request: readonly ChangePeerRequest[]): ConfStateV2 | undefined {
   const singles = request.map(({ changeType, peer }) => ({ changeType, nodeId: peer!.id }));
   try {
-    return changeConfiguration(v2Of(region), { transition: ConfChangeTransition.Auto, changes: singles, context: new Uint8Array(0) });
+    return changeConfiguration(v2Of(region), {
+      transition: ConfChangeTransition.Auto,
+      changes: singles,
+      context: new Uint8Array(0),
+    });
   } catch {
     return undefined;
   }

@@ -16,7 +16,10 @@ export class CrashingEngine implements Engine {
     return new CrashingEngine(disk, { atWrite: Infinity, isWritten: false });
   }
 
-  /** The same disk after a restart. @param crash the number of the write at which it crashes next, from 1, and whether the disk has it */
+  /**
+   * The same disk after a restart.
+   * @param crash the number of the write at which it crashes next, from 1, and whether the disk has it
+   */
   restarted(crash = { atWrite: Infinity, isWritten: false }): CrashingEngine {
     return new CrashingEngine(this.disk, crash);
   }

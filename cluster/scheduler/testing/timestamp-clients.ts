@@ -6,7 +6,11 @@ export function expectAscending(timestamps: readonly bigint[]): void {
 }
 
 /** Clients of one process that each request one timestamp after the other. @returns the timestamps of each client */
-export function requestAll(client: Pick<SchedulerClient, 'timestamp'>, clients: number, each: number): Promise<bigint[][]> {
+export function requestAll(
+  client: Pick<SchedulerClient, 'timestamp'>,
+  clients: number,
+  each: number,
+): Promise<bigint[][]> {
   let greatestSeen = 0n;
   const run = async (): Promise<bigint[]> => {
     const found: bigint[] = [];

@@ -12,7 +12,9 @@ test('a new store has a peer, at the beginning, of each region that names it; th
   await bootstrap(engine, CONFIG);
   const peers = await loadPeers(engine);
   expect(peers.map(({ region }) => region)).toEqual(OURS);
-  expect(peers.map(({ storage }) => [storage.hardState().term, storage.entries().length, storage.appliedIndex()])).toEqual([
+  expect(
+    peers.map(({ storage }) => [storage.hardState().term, storage.entries().length, storage.appliedIndex()]),
+  ).toEqual([
     [0, 0, 0],
     [0, 0, 0],
   ]);
@@ -40,11 +42,15 @@ test.each([
   expect(engine.openSnapshots).toBe(0);
 });
 
-test('a store that existed before does not start on an empty disk, because it has lost its votes and its log; nothing is written', async () => {
-  const engine = await WatchedEngine.opened();
-  await expect(bootstrap(engine, { ...CONFIG, wasInitialized: true })).rejects.toMatchObject({ name: 'DiskLost' });
-  expect(engine.writes.length).toBe(0);
-  await bootstrap(engine, CONFIG);
-  await bootstrap(engine, { ...CONFIG, wasInitialized: true });
-  expect(engine.openSnapshots).toBe(0);
-});
+test(
+  'a store that existed before does not start on an empty disk, because it has lost its votes and its log; ' +
+    'nothing is written',
+  async () => {
+    const engine = await WatchedEngine.opened();
+    await expect(bootstrap(engine, { ...CONFIG, wasInitialized: true })).rejects.toMatchObject({ name: 'DiskLost' });
+    expect(engine.writes.length).toBe(0);
+    await bootstrap(engine, CONFIG);
+    await bootstrap(engine, { ...CONFIG, wasInitialized: true });
+    expect(engine.openSnapshots).toBe(0);
+  },
+);

@@ -14,9 +14,9 @@ export class DiskLost extends Error {
 }
 
 /**
- * Initializes the disk of a new store: writes the store's identity, and the regions that have a peer on the store. A disk that
- * already belongs to this store is not changed. If regions can change, the logs start like those of a region that a split
- * creates (`initialLog`): a peer that is added later needs a snapshot.
+ * Initializes the disk of a new store: writes the store's identity, and the regions that have a peer on the store. A
+ * disk that already belongs to this store is not changed. If regions can change, the logs start like those of a region
+ * that a split creates (`initialLog`): a peer that is added later needs a snapshot.
  *
  * @throws TypeKVError `InvalidArgument` if the disk belongs to another store or cluster
  * @throws DiskLost if the disk is empty, but was initialized before
@@ -27,7 +27,8 @@ export async function bootstrap(
 ): Promise<void> {
   const found = await identOf(engine);
   if (found === undefined) {
-    if (wasInitialized === true) throw new DiskLost(`the disk of store ${storeId} is empty, but the store existed before`);
+    if (wasInitialized === true)
+      throw new DiskLost(`the disk of store ${storeId} is empty, but the store existed before`);
     const own = regions.filter(({ peers }) => peers.some((peer) => peer.storeId === storeId));
     const ident = {
       type: 'put',
@@ -35,10 +36,14 @@ export async function bootstrap(
       key: storeIdentKey(),
       value: StoreIdent.encode({ clusterId, storeId }).finish(),
     } as const;
-    return engine.write([ident, ...own.flatMap((region) => recordsOf(region, changesRegions === true))], { sync: true });
+    return engine.write([ident, ...own.flatMap((region) => recordsOf(region, changesRegions === true))], {
+      sync: true,
+    });
   }
   if (found.clusterId === clusterId && found.storeId === storeId) return;
-  const message = `the disk belongs to store ${found.storeId} of cluster ${found.clusterId}, but it was opened for store ${storeId} of cluster ${clusterId}: use another directory`;
+  const message =
+    `the disk belongs to store ${found.storeId} of cluster ${found.clusterId}, but it was opened for store ` +
+    `${storeId} of cluster ${clusterId}: use another directory`;
   throw new TypeKVError('InvalidArgument', message);
 }
 

@@ -14,13 +14,16 @@ export interface Removal {
   readonly removed: Peer;
   /** The keys to delete. */
   readonly range: KeyRange;
-  /** The records of the log: `'keep'` if they belong to a newer peer. Otherwise the hard state that remains; `undefined` for none. */
+  /**
+   * The records of the log: `'keep'` if they belong to a newer peer. Otherwise the hard state that remains; `undefined`
+   * for none.
+   */
   readonly log: 'keep' | { readonly hardState: HardState | undefined };
 }
 
 /**
- * Deletes the keys and the log of a removed peer. The tombstone stays, with an empty range: nothing remains to be deleted. All of it is
- * one batch.
+ * Deletes the keys and the log of a removed peer. The tombstone stays, with an empty range: nothing remains to be
+ * deleted. All of it is one batch.
  */
 export async function deleteRegion(engine: Engine, { tombstone, removed, range, log }: Removal): Promise<void> {
   const batch: WriteOperation[] = [];
@@ -37,7 +40,12 @@ export async function deleteRegion(engine: Engine, { tombstone, removed, range, 
   await engine.write(batch, { sync: false });
 }
 
-async function deleteRange(reader: EngineSnapshot, cf: string, range: KeyRange, batch: WriteOperation[]): Promise<void> {
+async function deleteRange(
+  reader: EngineSnapshot,
+  cf: string,
+  range: KeyRange,
+  batch: WriteOperation[],
+): Promise<void> {
   const iterator = reader.iterator(cf, range);
   for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next())
     batch.push({ type: 'delete', cf, key: entry.key });

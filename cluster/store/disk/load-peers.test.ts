@@ -1,7 +1,14 @@
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { makeEntry } from '#kit/raft/message';
-import { type DurableApplyState, type DurableRaftState, putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/records';
+import {
+  type DurableApplyState,
+  type DurableRaftState,
+  putApplyState,
+  putEntry,
+  putRaftState,
+  putRegion,
+} from '#kit/store/records';
 
 import { loadPeers } from './load-peers';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
@@ -18,7 +25,11 @@ interface Disk {
 }
 
 function peerOnDisk(id: number, { raft, apply, entries = [5, 6, 7] }: Disk = {}): WriteOperation[] {
-  const states = [putRegion(sampleRegion({ id })), putRaftState(id, { ...RAFT, ...raft }), putApplyState(id, { ...APPLY, ...apply })];
+  const states = [
+    putRegion(sampleRegion({ id })),
+    putRaftState(id, { ...RAFT, ...raft }),
+    putApplyState(id, { ...APPLY, ...apply }),
+  ];
   return [...states, ...entries.map((index) => putEntry(id, makeEntry(3, index, bytesOf(`${id}.${index}`))))];
 }
 

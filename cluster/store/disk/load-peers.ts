@@ -39,8 +39,8 @@ export function withStorage(persisted: InitialPeer, entries: readonly Entry[]): 
 /**
  * Loads all peers of a store, without tombstones, in ascending order of region ids.
  *
- * The log on disk must match its recorded state: it starts after the truncated entry, has no gaps, and ends at the last index
- * with the last term. Otherwise a part has persisted it wrongly, and the assertion says how.
+ * The log on disk must match its recorded state: it starts after the truncated entry, has no gaps, and ends at the last
+ * index with the last term. Otherwise a part has persisted it wrongly, and the assertion says how.
  */
 export async function loadPeers(engine: Engine): Promise<LoadedPeer[]> {
   const reader = engine.snapshot();
@@ -55,12 +55,16 @@ export async function loadPeers(engine: Engine): Promise<LoadedPeer[]> {
 
 /**
  * Without part lab5c, all peers of a region vote. So a region with learners would decide wrongly.
- * @throws TypeKVError `InvalidArgument` if the region has peers that do not vote, or will have them after an entry of its log
+ * @throws TypeKVError `InvalidArgument` if the region has peers that do not vote, or will have them after an entry of
+ *   its log
  */
 export function checkNoRoles({ region, applyState, storage }: LoadedPeer): void {
-  const isNext = ({ index, entryType }: Entry): boolean => index > applyState.appliedIndex && entryType === EntryType.EntryConfChangeV2;
+  const isNext = ({ index, entryType }: Entry): boolean =>
+    index > applyState.appliedIndex && entryType === EntryType.EntryConfChangeV2;
   if (areVoters(region.peers) && !storage.entries().some(isNext)) return;
-  const message = `region ${region.id} has a learner, or is changing several peers at once: this needs the code of lab5c. Start the cluster with a solution that has it, until the region has moved`;
+  const message =
+    `region ${region.id} has a learner, or is changing several peers at once: this needs the code of lab5c. ` +
+    'Start the cluster with a solution that has it, until the region has moved';
   throw new TypeKVError('InvalidArgument', message);
 }
 
@@ -85,7 +89,8 @@ async function loadPeer(reader: EngineSnapshot, region: Region): Promise<LoadedP
 async function loadEntries(reader: EngineSnapshot, regionId: number): Promise<Entry[]> {
   const iterator = reader.iterator(RAFT_COLUMN_FAMILY, entryRange(regionId));
   const entries: Entry[] = [];
-  for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next()) entries.push(decodeEntry(entry.value));
+  for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next())
+    entries.push(decodeEntry(entry.value));
   return entries;
 }
 

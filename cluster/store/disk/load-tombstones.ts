@@ -25,7 +25,8 @@ export async function loadRemains(engine: Engine): Promise<Remains> {
     for (let entry = await regions.next(); entry !== undefined; entry = await regions.next()) {
       const { region, isTombstone, committed } = decodeRegionState(entry.value);
       // A crash came before the log was deleted.
-      if (isTombstone && hasKeys(region)) tombstones.push({ ...region, committed: await lastApplied(reader, region.id) });
+      if (isTombstone && hasKeys(region))
+        tombstones.push({ ...region, committed: await lastApplied(reader, region.id) });
       else if (isTombstone) tombstones.push({ ...region, committed });
       else initialized.add(region.id);
     }
@@ -35,7 +36,10 @@ export async function loadRemains(engine: Engine): Promise<Remains> {
   }
 }
 
-async function loadHardStates(reader: EngineSnapshot, initialized: ReadonlySet<number>): Promise<Map<number, HardState>> {
+async function loadHardStates(
+  reader: EngineSnapshot,
+  initialized: ReadonlySet<number>,
+): Promise<Map<number, HardState>> {
   const hardStates = new Map<number, HardState>();
   const records = reader.iterator(RAFT_COLUMN_FAMILY, allRaftRange());
   for (let entry = await records.next(); entry !== undefined; entry = await records.next()) {

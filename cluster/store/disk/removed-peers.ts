@@ -9,8 +9,8 @@ import type { Remains } from './load-tombstones';
 import { type Tombstone, hasKeys } from '#cluster/store/region-host';
 
 /**
- * What a store still has of regions without a peer: tombstones, hard states, and data to delete. The data are deleted between two rounds of the store's loop.
- * No snapshot and no new peer can use their keys before.
+ * What a store still has of regions without a peer: tombstones, hard states, and data to delete. The data are deleted
+ * between two rounds of the store's loop. No snapshot and no new peer can use their keys before.
  */
 export class RemovedPeers {
   /** Keyed by region id. */
@@ -27,8 +27,9 @@ export class RemovedPeers {
   }
 
   /**
-   * A peer was removed, and has stopped. One batch deletes all of a region, and ends with a tombstone without keys. So a removal that is not finished yet becomes
-   * one with the keys of the later one: two of them would leave keys behind in a crash between them.
+   * A peer was removed, and has stopped. One batch deletes all of a region, and ends with a tombstone without keys. So
+   * a removal that is not finished yet becomes one with the keys of the later one: two of them would leave keys behind
+   * in a crash between them.
    */
   add(removal: Removal): void {
     this.tombstones.set(removal.tombstone.id, removal.tombstone);
@@ -64,8 +65,15 @@ export class RemovedPeers {
   }
 }
 
-/** The tombstones on a disk whose keys a crash has left. Hard states stay: they may belong to a newer, uninitialized peer. */
-function unfinishedRemovals(storeId: number, tombstones: readonly Tombstone[], hardStates: ReadonlyMap<number, HardState>): Removal[] {
+/**
+ * The tombstones on a disk whose keys a crash has left. Hard states stay: they may belong to a newer, uninitialized
+ * peer.
+ */
+function unfinishedRemovals(
+  storeId: number,
+  tombstones: readonly Tombstone[],
+  hardStates: ReadonlyMap<number, HardState>,
+): Removal[] {
   return tombstones.filter(hasKeys).map((tombstone) => ({
     tombstone,
     removed: peerOnStore(tombstone, storeId)!,

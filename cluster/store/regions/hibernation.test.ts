@@ -6,8 +6,12 @@ import { ALL, StoreCluster, without } from '#cluster/store/testing/store-cluster
 const REGION = 7;
 const IDLE_TICKS = 6;
 
-/** Three stores; the leader of the region is on store 1, and the region hibernates. Counts the messages from then on. */
-async function hibernating(config: { hibernateTicksMax?: number } = {}): Promise<{ cluster: StoreCluster; sent: RaftMessage[] }> {
+/**
+ * Three stores; the leader of the region is on store 1, and the region hibernates. Counts the messages from then on.
+ */
+async function hibernating(
+  config: { hibernateTicksMax?: number } = {},
+): Promise<{ cluster: StoreCluster; sent: RaftMessage[] }> {
   const cluster = await StoreCluster.started(3, { hibernateTicks: IDLE_TICKS, ...config });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
@@ -21,7 +25,8 @@ async function ticks(cluster: StoreCluster, count: number, ...stores: readonly n
   for (let i = 0; i < count; i++) await cluster.tick(...stores);
 }
 
-const raftMessages = (sent: readonly RaftMessage[]): RaftMessage[] => sent.filter(({ message }) => message !== undefined);
+const raftMessages = (sent: readonly RaftMessage[]): RaftMessage[] =>
+  sent.filter(({ message }) => message !== undefined);
 
 function termOf(cluster: StoreCluster): number {
   return cluster.leader(REGION)!.status().term;
@@ -106,7 +111,13 @@ test('a follower that slept through its removal asks after hibernateTicksMax', a
   cluster.passes = ALL;
   // Store 1 leads other regions that hibernate.
   const keys = { startKey: new Uint8Array(0), endKey: new Uint8Array(0) };
-  const alive = { regionId: 0, fromPeer: { id: 0, storeId: 1 }, toPeer: { id: 0, storeId: 3 }, isTombstone: false, ...keys };
+  const alive = {
+    regionId: 0,
+    fromPeer: { id: 0, storeId: 1 },
+    toPeer: { id: 0, storeId: 3 },
+    isTombstone: false,
+    ...keys,
+  };
   const tick = async (): Promise<void> => {
     await cluster.tick();
     cluster.store(3).receive([alive]);

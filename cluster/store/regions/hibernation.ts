@@ -31,12 +31,14 @@ interface Hibernating {
 /**
  * The peers of a store that hibernate: they do not tick, so that an idle region costs nothing.
  *
- * - The leader of an idle region marks its heartbeats. A follower that has everything the leader has hibernates, and says so in its
- *   response. The leader hibernates once all members do. So a lost message, or a follower that does not hibernate, only delays it.
+ * - The leader of an idle region marks its heartbeats. A follower that has everything the leader has hibernates, and
+ *   says so in its response. The leader hibernates once all members do. So a lost message, or a follower that does not
+ *   hibernate, only delays it.
  * - Each message wakes a peer, and a request wakes a leader. The heartbeats of an awake leader wake its followers.
- * - A follower that is awake and hears from no leader wakes the other members before it campaigns: the leader may hibernate.
- * - Stores with leaders that hibernate tell the stores of their followers that they are alive. If a store is silent for an election
- *   timeout, the followers of its leaders wake.
+ * - A follower that is awake and hears from no leader wakes the other members before it campaigns: the leader may
+ *   hibernate.
+ * - Stores with leaders that hibernate tell the stores of their followers that they are alive. If a store is silent for
+ *   an election timeout, the followers of its leaders wake.
  * - A follower wakes after a long time. It could have missed the messages with which its removal was replicated.
  */
 export class Hibernation implements PeerHibernation {
@@ -120,7 +122,8 @@ export class Hibernation implements PeerHibernation {
   /** The peer has handled a message. */
   received(peer: Peer, { message, hibernates = false }: RaftMessage): void {
     if (message?.msgType === MessageType.MsgHeartbeatResponse) return this.receivedResponse(peer, message, hibernates);
-    if (hibernates && message?.msgType === MessageType.MsgHeartbeat && hasFollowed(peer, message)) return this.hibernate(peer);
+    if (hibernates && message?.msgType === MessageType.MsgHeartbeat && hasFollowed(peer, message))
+      return this.hibernate(peer);
     this.activate(peer);
   }
 
@@ -153,7 +156,9 @@ export class Hibernation implements PeerHibernation {
     cover('a region hibernated');
     this.awakePeers.delete(peer);
     const { hibernateTicksMax } = this.config;
-    const until = this.hibernatingPeers.get(peer)?.until ?? this.ticks + hibernateTicksMax + this.environment.random(hibernateTicksMax);
+    const until =
+      this.hibernatingPeers.get(peer)?.until ??
+      this.ticks + hibernateTicksMax + this.environment.random(hibernateTicksMax);
     this.hibernatingPeers.set(peer, { since: this.ticks, until });
   }
 
@@ -176,7 +181,14 @@ export class Hibernation implements PeerHibernation {
       { id: 0, storeId: this.config.storeId },
       { id: 0, storeId },
     ];
-    this.environment.transport.send({ regionId: 0, fromPeer, toPeer, isTombstone: false, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES });
+    this.environment.transport.send({
+      regionId: 0,
+      fromPeer,
+      toPeer,
+      isTombstone: false,
+      startKey: EMPTY_BYTES,
+      endKey: EMPTY_BYTES,
+    });
   }
 }
 

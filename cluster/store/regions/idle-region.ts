@@ -4,7 +4,10 @@ import type { Message } from '#kit/wire/raft';
 
 import type { Peer } from '#cluster/store/peer';
 
-/** Whether a leader has nothing left to do: everything is applied here, every member has the whole log, and nothing is in progress. */
+/**
+ * Whether a leader has nothing left to do: everything is applied here, every member has the whole log, and nothing is
+ * in progress.
+ */
 export function isReplicated(peer: Peer): boolean {
   const { role, progress, transferTarget } = peer.inspect();
   const { lastIndex } = peer.status();
@@ -13,12 +16,18 @@ export function isReplicated(peer: Peer): boolean {
 }
 
 /**
- * Whether a follower has everything that its leader has. The commit index in a heartbeat of an idle leader is its last index: every member
- * has the whole log, and everything is committed.
+ * Whether a follower has everything that its leader has. The commit index in a heartbeat of an idle leader is its last
+ * index: every member has the whole log, and everything is committed.
  */
 export function hasFollowed(peer: Peer, { from, term, commit }: Message): boolean {
   const state = peer.inspect();
-  return state.role === 'follower' && state.leader === from && state.term === term && peer.status().lastIndex === commit && isQuiet(peer);
+  return (
+    state.role === 'follower' &&
+    state.leader === from &&
+    state.term === term &&
+    peer.status().lastIndex === commit &&
+    isQuiet(peer)
+  );
 }
 
 function isQuiet(peer: Peer): boolean {

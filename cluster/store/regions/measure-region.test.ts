@@ -8,8 +8,13 @@ import { WatchedEngine } from '#cluster/store/testing/watched-engine';
 const MAX = 100;
 
 /** The size and the middle of a region with these keys. Each entry has 10 bytes more than its key. */
-async function measure(keys: readonly Uint8Array[], startKey = bytesOf('')): Promise<readonly [number, Uint8Array | undefined]> {
-  const engine = await WatchedEngine.opened(keys.map((key) => ({ type: 'put', cf: 'write', key, value: new Uint8Array(10) })));
+async function measure(
+  keys: readonly Uint8Array[],
+  startKey = bytesOf(''),
+): Promise<readonly [number, Uint8Array | undefined]> {
+  const engine = await WatchedEngine.opened(
+    keys.map((key) => ({ type: 'put', cf: 'write', key, value: new Uint8Array(10) })),
+  );
   const reader = engine.snapshot();
   const { bytes, middle } = await measureRegion(reader, sampleRegion({ startKey, endKey: bytesOf('') }), MAX);
   reader.close();
@@ -23,12 +28,17 @@ test('the size of a region that stays whole is exact', async () => {
   expect((await measure(letters('abcde')))[0]).toBe(55);
 });
 
-test('of a region that is too large, only as much is read as a region may have, and the middle is that of these data', async () => {
-  expect(await measure(letters('abcdefghijklmnopqrstuvwxyz'))).toEqual([110, bytesOf('f')]);
-});
+test(
+  'of a region that is too large, only as much is read as a region may have, and the middle is that ' + 'of these data',
+  async () => {
+    expect(await measure(letters('abcdefghijklmnopqrstuvwxyz'))).toEqual([110, bytesOf('f')]);
+  },
+);
 
 test('a key with more versions than a region may have is not split, but the region is split after it', async () => {
   const versions = Array.from({ length: 20 }, (_, i) => versionKey(bytesOf('b'), BigInt(99 - i)));
-  expect((await measure([...versions, versionKey(bytesOf('c'), 9n)], lockKey(bytesOf('b'))))[1]).toEqual(lockKey(bytesOf('c')));
+  expect((await measure([...versions, versionKey(bytesOf('c'), 9n)], lockKey(bytesOf('b'))))[1]).toEqual(
+    lockKey(bytesOf('c')),
+  );
   expect((await measure(versions, lockKey(bytesOf('b'))))[1]).toBeUndefined();
 });

@@ -22,8 +22,9 @@ interface FamilySize {
 }
 
 /**
- * Like `regionSize`, but reads the data once, and only until it is known that the region must be split. Then `bytes` is what was read, and the middle is that of
- * these data: a region that grows faster than it can be read is split all the same.
+ * Like `regionSize`, but reads the data once, and only until it is known that the region must be split. Then `bytes` is
+ * what was read, and the middle is that of these data: a region that grows faster than it can be read is split all the
+ * same.
  */
 export async function measureRegion(reader: EngineSnapshot, region: Region, maxBytes: number): Promise<RegionSize> {
   const families: FamilySize[] = [];

@@ -8,7 +8,10 @@ import type { Region } from '#kit/wire/meta';
 export interface RegionSize {
   /** The bytes of all keys and values in all column families. */
   readonly bytes: number;
-  /** The key at which the region can be split in two halves of about the same size; `undefined` if no such key is inside of it. */
+  /**
+   * The key at which the region can be split in two halves of about the same size; `undefined` if no such key is inside
+   * of it.
+   */
   readonly middle: Uint8Array | undefined;
 }
 

@@ -28,7 +28,12 @@ test('a region whose new peer waits for its snapshot for long reports how much o
 });
 
 test('a store that the scheduler does not know any more registers again, and says why it was refused', async () => {
-  const errors = [undefined, new Unavailable('no answer'), new TypeKVError('InvalidArgument', 'store 1 has not registered'), undefined];
+  const errors = [
+    undefined,
+    new Unavailable('no answer'),
+    new TypeKVError('InvalidArgument', 'store 1 has not registered'),
+    undefined,
+  ];
   const calls: string[] = [];
   const scheduler = {
     onRegionOrder: () => undefined,

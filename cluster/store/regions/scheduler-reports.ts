@@ -27,12 +27,16 @@ interface Report {
   readonly pendingSince: number | undefined;
 }
 
-/** How long a region has pending peers before its reports say how much of their snapshots was sent, in ticks. Most peers need less. */
+/**
+ * How long a region has pending peers before its reports say how much of their snapshots was sent, in ticks. Most peers
+ * need less.
+ */
 const SLOW_SNAPSHOT_TICKS = 600;
 
 /**
- * Reports the regions that this store leads to the scheduler, and executes its orders. A region reports in regular intervals, and at once
- * when it has changed or has a new leader. An order is a command like any other: it is refused if the region has changed since.
+ * Reports the regions that this store leads to the scheduler, and executes its orders. A region reports in regular
+ * intervals, and at once when it has changed or has a new leader. An order is a command like any other: it is refused
+ * if the region has changed since.
  */
 export class SchedulerReports {
   /** The last report of each peer that leads. */
@@ -57,11 +61,14 @@ export class SchedulerReports {
     this.reportStore().catch((error: unknown) => this.failed(error));
   }
 
-  /** A scheduler that refuses the store may not know it: its disk can be an older copy. So the store registers again. */
+  /**
+   * A scheduler that refuses the store may not know it: its disk can be an older copy. So the store registers again.
+   */
   private failed(error: unknown): void {
     if (!(error instanceof TypeKVError && error.code === 'InvalidArgument')) return;
     this.isRegistered = false;
-    if (error.message !== this.lastRefusal) this.environment.log(`store ${this.config.storeId} is refused: ${error.message}`);
+    if (error.message !== this.lastRefusal)
+      this.environment.log(`store ${this.config.storeId} is refused: ${error.message}`);
     this.lastRefusal = error.message;
   }
 
@@ -96,7 +103,8 @@ export class SchedulerReports {
     const { role, term } = peer.raft.inspect();
     if (role !== 'leader' || !isInitialized(region)) return void this.reported.delete(peer);
     const last = this.reported.get(peer);
-    const isDue = last === undefined || last.region !== region || last.term !== term || this.ticks - last.tick >= interval;
+    const isDue =
+      last === undefined || last.region !== region || last.term !== term || this.ticks - last.tick >= interval;
     if (!isDue) return;
     const pending = pendingPeers(peer);
     const pendingSince = pending.length === 0 ? undefined : (last?.pendingSince ?? this.ticks);

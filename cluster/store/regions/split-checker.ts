@@ -20,9 +20,9 @@ export interface SplitEnvironment {
 }
 
 /**
- * Splits the regions that this store leads, when they become too large. Each peer counts the bytes that were written since the last
- * check. Only if they are an eighth of the maximum, or not known, the checker reads all data of the region for its exact size. A region cannot have
- * more than it had then and what was written since.
+ * Splits the regions that this store leads, when they become too large. Each peer counts the bytes that were written
+ * since the last check. Only if they are an eighth of the maximum, or not known, the checker reads all data of the
+ * region for its exact size. A region cannot have more than it had then and what was written since.
  */
 export class SplitChecker {
   /** The regions that are checked now. */
@@ -46,7 +46,10 @@ export class SplitChecker {
       .finally(() => this.checking.delete(peer.regionId));
   }
 
-  /** Measuring scans the region. The production profile waits until the writes since the last scan can have exceeded the maximum. */
+  /**
+   * Measuring scans the region. The production profile waits until the writes since the last scan can have exceeded the
+   * maximum.
+   */
   private isDue({ bytesWritten, approximateSize }: Peer): boolean {
     const { regionMaxBytes: maxBytes, profile } = this.config;
     return bytesWritten >= maxBytes / 8 && (profile === 'course' || approximateSize + bytesWritten > maxBytes);
@@ -63,20 +66,30 @@ export class SplitChecker {
     peer.approximateSize = bytes;
     if (bytes <= maxBytes || middle === undefined) return;
     const { newRegionId, newPeerIds } = await scheduler.askSplit(region);
-    // The size of both halves is not known. If the split is refused, for example because the epoch has changed, it is checked again.
+    // The size of both halves is not known. If the split is refused, for example because the epoch has changed, it is
+    // checked again.
     peer.bytesWritten = Infinity;
     await execute(splitCommand(region, middle, newRegionId, newPeerIds));
   }
 }
 
-function splitCommand(region: Region, splitKey: Uint8Array, newRegionId: number, newPeerIds: readonly number[]): RaftCmdRequest {
+function splitCommand(
+  region: Region,
+  splitKey: Uint8Array,
+  newRegionId: number,
+  newPeerIds: readonly number[],
+): RaftCmdRequest {
   const header = { regionId: region.id, peer: undefined, regionEpoch: region.regionEpoch, term: 0 };
-  return adminCommand(header, { cmdType: AdminCmdType.Split, split: { splitKey, newRegionId, newPeerIds: [...newPeerIds] } });
+  return adminCommand(header, {
+    cmdType: AdminCmdType.Split,
+    split: { splitKey, newRegionId, newPeerIds: [...newPeerIds] },
+  });
 }
 
 /** The scheduler is away, or knows another epoch; or the store has stopped. */
 function isTransient(error: unknown): boolean {
   return (
-    error instanceof Unavailable || (error instanceof TypeKVError && ['InvalidArgument', 'Stopped', 'ReaderClosed'].includes(error.code))
+    error instanceof Unavailable ||
+    (error instanceof TypeKVError && ['InvalidArgument', 'Stopped', 'ReaderClosed'].includes(error.code))
   );
 }

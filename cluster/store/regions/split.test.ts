@@ -1,4 +1,6 @@
-/** Goal: a split loses no key, and serves no key twice. Method: real stores, whose network and time the test controls. */
+/**
+ * Goal: a split loses no key, and serves no key twice. Method: real stores, whose network and time the test controls.
+ */
 import { bytesOf, equalBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { adminCommand } from '#kit/store/command';
@@ -59,7 +61,12 @@ test('both halves serve at once, under the next version, and each only its own k
   await applied(cluster, RIGHT);
   for (const storeId of [1, 2, 3]) {
     expect(await cluster.data(storeId)).toEqual(['default/a=1', 'default/b=3', 'default/x=2', 'default/y=4']);
-    expect(['', 'lz', 'm', 'z'].map((key) => cluster.store(storeId).regionOf(bytesOf(key)))).toEqual([7, 7, RIGHT, RIGHT]);
+    expect(['', 'lz', 'm', 'z'].map((key) => cluster.store(storeId).regionOf(bytesOf(key)))).toEqual([
+      7,
+      7,
+      RIGHT,
+      RIGHT,
+    ]);
   }
 });
 
@@ -75,21 +82,37 @@ test.each([
 test('a region is not split with ids for fewer peers than it has', async () => {
   const cluster = await started();
   const split = { splitKey: bytesOf('m'), newRegionId: RIGHT, newPeerIds: [81, 82] };
-  const { header } = await cluster.execute(7, (region) => adminCommand(headerOf(region), { cmdType: AdminCmdType.Split, split }));
+  const { header } = await cluster.execute(7, (region) =>
+    adminCommand(headerOf(region), { cmdType: AdminCmdType.Split, split }),
+  );
   expect(header?.error?.message).toBe('region 7 has 3 peers, but the split has ids for 2 new peers');
 });
 
-test('a command that was valid when it was proposed, and is applied after a split, is refused with the region as it is then', async () => {
-  const cluster = await started();
-  const { region } = cluster.leader(7)!;
-  const commands = [splitOf(region, 'm', RIGHT), putOf(region, 'x', 'late'), putOf(region, 'b', 'late'), splitOf(region, 'c', 9)];
-  const answers = commands.map((command) => cluster.store(1).execute(command));
-  await cluster.settle();
-  const errors = (await Promise.all(answers)).map(({ response }) => response.header?.error);
-  expect(errors.map((error) => error?.epochNotMatch?.currentRegions.map(rangeText))).toEqual([undefined, ['[ m)'], ['[ m)'], ['[ m)']]);
-  await applied(cluster, 7);
-  for (const storeId of [1, 2, 3]) expect(await cluster.data(storeId)).toEqual(EVERYTHING);
-});
+test(
+  'a command that was valid when it was proposed, and is applied after a split, is refused with the region ' +
+    'as it is then',
+  async () => {
+    const cluster = await started();
+    const { region } = cluster.leader(7)!;
+    const commands = [
+      splitOf(region, 'm', RIGHT),
+      putOf(region, 'x', 'late'),
+      putOf(region, 'b', 'late'),
+      splitOf(region, 'c', 9),
+    ];
+    const answers = commands.map((command) => cluster.store(1).execute(command));
+    await cluster.settle();
+    const errors = (await Promise.all(answers)).map(({ response }) => response.header?.error);
+    expect(errors.map((error) => error?.epochNotMatch?.currentRegions.map(rangeText))).toEqual([
+      undefined,
+      ['[ m)'],
+      ['[ m)'],
+      ['[ m)'],
+    ]);
+    await applied(cluster, 7);
+    for (const storeId of [1, 2, 3]) expect(await cluster.data(storeId)).toEqual(EVERYTHING);
+  },
+);
 
 test('after a crash at any point of a split, a store has the region or both halves, and all keys', async () => {
   const cluster = await started();
@@ -124,14 +147,17 @@ describe('on a store that has not applied the split', () => {
     return cluster;
   }
 
-  test('messages create the peer of the right half, but its snapshot is refused: the keys still belong to the region', async () => {
-    const cluster = await splitWithoutStore3();
-    await cluster.until(() => cluster.peer(3, RIGHT) !== undefined);
-    for (let i = 0; i < 10; i++) await cluster.tick();
-    expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
-    expect(await cluster.data(3)).toEqual(EVERYTHING);
-    expect(cluster.store(3).regionOf(bytesOf('x'))).toBe(7);
-  });
+  test(
+    'messages create the peer of the right half, but its snapshot is refused: ' + 'the keys still belong to the region',
+    async () => {
+      const cluster = await splitWithoutStore3();
+      await cluster.until(() => cluster.peer(3, RIGHT) !== undefined);
+      for (let i = 0; i < 10; i++) await cluster.tick();
+      expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
+      expect(await cluster.data(3)).toEqual(EVERYTHING);
+      expect(cluster.store(3).regionOf(bytesOf('x'))).toBe(7);
+    },
+  );
 
   test('that peer is initialized by the split, and its vote is not lost', async () => {
     const cluster = await splitWithoutStore3();
@@ -166,7 +192,9 @@ describe('on a store that has not applied the split', () => {
   test('both halves can also come as snapshots: the left one first, then the right one fits', async () => {
     const cluster = await splitWithoutStore3({ logEntriesLimit: 4, logEntriesThreshold: 2 });
     for (let i = 0; i < 6; i++) await cluster.put(7, 'b', String(i));
-    await cluster.until(() => cluster.leader(7)!.applyState.truncatedIndex > cluster.peer(3, 7)!.applyState.appliedIndex);
+    await cluster.until(
+      () => cluster.leader(7)!.applyState.truncatedIndex > cluster.peer(3, 7)!.applyState.appliedIndex,
+    );
     cluster.passes = () => true;
     await cluster.until(() => cluster.peer(3, RIGHT)?.region.peers.length === 3);
     await applied(cluster, RIGHT);
@@ -182,96 +210,115 @@ describe('on a store that has not applied the split', () => {
     const { regionEpoch } = cluster.leader(RIGHT)!.region;
     const [fromPeer, toPeer] = [{ id: 81, storeId: 1 }, cluster.peer(3, RIGHT)!.self];
     const keys = { startKey: bytesOf(''), endKey: bytesOf('') };
-    return { cluster, tombstone: { regionId: RIGHT, fromPeer, toPeer, regionEpoch, isTombstone: true, message: undefined, ...keys } };
+    return {
+      cluster,
+      tombstone: { regionId: RIGHT, fromPeer, toPeer, regionEpoch, isTombstone: true, message: undefined, ...keys },
+    };
   }
 
-  test('a right half whose peer was removed there is not created again, and its keys are deleted, also by a restart', async () => {
-    const { cluster, tombstone } = await removedEarly();
-    cluster.store(3).receive([tombstone]);
-    await cluster.settle();
-    const before = cluster.disk(3).batches.length;
-    cluster.passes = () => true;
-    await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
-    await cluster.tick();
-    expect(cluster.peer(3, RIGHT)).toBeUndefined();
-    expect(await cluster.data(3)).toEqual(['default/a=1']);
-    cluster.passes = () => false;
-    for (let batches = cluster.disk(3).batches.length; batches >= before; batches--) {
-      await cluster.restart(3, batches);
+  test(
+    'a right half whose peer was removed there is not created again, and its keys are deleted, also ' + 'by a restart',
+    async () => {
+      const { cluster, tombstone } = await removedEarly();
+      cluster.store(3).receive([tombstone]);
+      await cluster.settle();
+      const before = cluster.disk(3).batches.length;
+      cluster.passes = () => true;
+      await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
+      await cluster.tick();
       expect(cluster.peer(3, RIGHT)).toBeUndefined();
-      const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
-      expect(await cluster.data(3)).toEqual(isSplit ? ['default/a=1'] : EVERYTHING);
-    }
-  });
+      expect(await cluster.data(3)).toEqual(['default/a=1']);
+      cluster.passes = () => false;
+      for (let batches = cluster.disk(3).batches.length; batches >= before; batches--) {
+        await cluster.restart(3, batches);
+        expect(cluster.peer(3, RIGHT)).toBeUndefined();
+        const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
+        expect(await cluster.data(3)).toEqual(isSplit ? ['default/a=1'] : EVERYTHING);
+      }
+    },
+  );
 
   test.each([
     // A round writes the entries first, and then applies them.
     ['before the split is applied', () => true],
-    ['while the split is written', (batch: WriteBatch) => batch.some(({ key }) => equalBytes(key, regionStateKey(RIGHT)))],
-  ])('a right half whose peer was removed there: no crash leaves keys behind, if the removal is noticed %s', async (_, isMoment) => {
-    const { cluster, tombstone } = await removedEarly();
-    const disk = cluster.disk(3);
-    const write = disk.write.bind(disk);
-    let isNoticed = false;
-    disk.write = (batch) => {
-      if (!isNoticed && isMoment(batch)) {
-        isNoticed = true;
-        cluster.store(3).receive([tombstone]);
+    [
+      'while the split is written',
+      (batch: WriteBatch) => batch.some(({ key }) => equalBytes(key, regionStateKey(RIGHT))),
+    ],
+  ])(
+    'a right half whose peer was removed there: no crash leaves keys behind, if the removal is noticed %s',
+    async (_, isMoment) => {
+      const { cluster, tombstone } = await removedEarly();
+      const disk = cluster.disk(3);
+      const write = disk.write.bind(disk);
+      let isNoticed = false;
+      disk.write = (batch) => {
+        if (!isNoticed && isMoment(batch)) {
+          isNoticed = true;
+          cluster.store(3).receive([tombstone]);
+        }
+        return write(batch);
+      };
+      const before = disk.batches.length;
+      cluster.passes = () => true;
+      await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
+      await cluster.tick();
+      expect(cluster.peer(3, RIGHT)).toBeUndefined();
+      expect(await cluster.data(3)).toEqual(['default/a=1']);
+      cluster.passes = () => false;
+      for (let batches = disk.batches.length; batches >= before; batches--) {
+        await cluster.restart(3, batches);
+        const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
+        // A crash can undo that the removal was noticed.
+        const hasRight = !isSplit || cluster.peer(3, RIGHT) !== undefined;
+        expect(await cluster.data(3)).toEqual(hasRight ? EVERYTHING : ['default/a=1']);
       }
-      return write(batch);
-    };
-    const before = disk.batches.length;
-    cluster.passes = () => true;
-    await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
-    await cluster.tick();
-    expect(cluster.peer(3, RIGHT)).toBeUndefined();
-    expect(await cluster.data(3)).toEqual(['default/a=1']);
-    cluster.passes = () => false;
-    for (let batches = disk.batches.length; batches >= before; batches--) {
-      await cluster.restart(3, batches);
-      const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
-      // A crash can undo that the removal was noticed.
-      const hasRight = !isSplit || cluster.peer(3, RIGHT) !== undefined;
-      expect(await cluster.data(3)).toEqual(hasRight ? EVERYTHING : ['default/a=1']);
-    }
-  });
+    },
+  );
 
-  test('a right half that has another peer there by now is not created with the earlier one; that peer gets a snapshot', async () => {
-    const cluster = await started();
-    cluster.passes = ({ toPeer }) => toPeer?.storeId !== 3;
+  test(
+    'a right half that has another peer there by now is not created with the earlier one; ' +
+      'that peer gets a snapshot',
+    async () => {
+      const cluster = await started();
+      cluster.passes = ({ toPeer }) => toPeer?.storeId !== 3;
+      await cluster.split(7, 'm', RIGHT);
+      await cluster.put(RIGHT, 'y', '3');
+      await cluster.remove(RIGHT, { id: 83, storeId: 3 });
+      await cluster.add(RIGHT, { id: 93, storeId: 3 });
+      cluster.passes = ({ regionId, toPeer }) => regionId !== 7 || toPeer?.storeId !== 3;
+      await cluster.until(() => cluster.peer(3, RIGHT)?.self.id === 93);
+      cluster.passes = ({ regionId }) => regionId === 7;
+      await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
+      expect(cluster.peer(3, RIGHT)!).toMatchObject({ self: { id: 93 }, region: { peers: [] } });
+      expect(await cluster.data(3)).toEqual(['default/a=1']);
+      cluster.passes = () => true;
+      await cluster.until(() => cluster.peer(3, RIGHT)?.region.peers.length === 3);
+      expect(cluster.peer(3, RIGHT)!.self.id).toBe(93);
+      await applied(cluster, RIGHT);
+      expect(await cluster.data(3)).toEqual([...EVERYTHING, 'default/y=3']);
+    },
+  );
+});
+
+test(
+  'a store that has not applied a split yet waits for it, and needs no snapshot of the ' + 'data that it has',
+  async () => {
+    const cluster = await started({ profile: 'production' });
+    const snapshots: number[] = [];
+    const isLate = { value: true };
+    cluster.passes = ({ regionId, toPeer, message }) => {
+      if (message?.msgType === MessageType.MsgSnapshot) snapshots.push(regionId);
+      return !(isLate.value && regionId === 7 && toPeer?.storeId === 3);
+    };
     await cluster.split(7, 'm', RIGHT);
     await cluster.put(RIGHT, 'y', '3');
-    await cluster.remove(RIGHT, { id: 83, storeId: 3 });
-    await cluster.add(RIGHT, { id: 93, storeId: 3 });
-    cluster.passes = ({ regionId, toPeer }) => regionId !== 7 || toPeer?.storeId !== 3;
-    await cluster.until(() => cluster.peer(3, RIGHT)?.self.id === 93);
-    cluster.passes = ({ regionId }) => regionId === 7;
-    await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
-    expect(cluster.peer(3, RIGHT)!).toMatchObject({ self: { id: 93 }, region: { peers: [] } });
-    expect(await cluster.data(3)).toEqual(['default/a=1']);
-    cluster.passes = () => true;
-    await cluster.until(() => cluster.peer(3, RIGHT)?.region.peers.length === 3);
-    expect(cluster.peer(3, RIGHT)!.self.id).toBe(93);
+    for (let i = 0; i < 10; i++) await cluster.tick();
+    expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
+    isLate.value = false;
+    await applied(cluster, 7);
     await applied(cluster, RIGHT);
-    expect(await cluster.data(3)).toEqual([...EVERYTHING, 'default/y=3']);
-  });
-});
-
-test('a store that has not applied a split yet waits for it, and needs no snapshot of the data that it has', async () => {
-  const cluster = await started({ profile: 'production' });
-  const snapshots: number[] = [];
-  const isLate = { value: true };
-  cluster.passes = ({ regionId, toPeer, message }) => {
-    if (message?.msgType === MessageType.MsgSnapshot) snapshots.push(regionId);
-    return !(isLate.value && regionId === 7 && toPeer?.storeId === 3);
-  };
-  await cluster.split(7, 'm', RIGHT);
-  await cluster.put(RIGHT, 'y', '3');
-  for (let i = 0; i < 10; i++) await cluster.tick();
-  expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
-  isLate.value = false;
-  await applied(cluster, 7);
-  await applied(cluster, RIGHT);
-  expect(await cluster.data(3)).toEqual(['default/a=1', 'default/x=2', 'default/y=3']);
-  expect(snapshots).toEqual([]);
-});
+    expect(await cluster.data(3)).toEqual(['default/a=1', 'default/x=2', 'default/y=3']);
+    expect(snapshots).toEqual([]);
+  },
+);

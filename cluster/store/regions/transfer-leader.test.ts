@@ -16,7 +16,9 @@ async function started(): Promise<StoreCluster> {
 test('a transfer is answered at once, nothing is proposed, and the other peer leads', async () => {
   const cluster = await started();
   const { lastIndex } = cluster.leader(7)!.status();
-  const answer = cluster.store(1).execute(adminCommand(headerOf(cluster.leader(7)!.region), transferTo({ id: 12, storeId: 2 })));
+  const answer = cluster
+    .store(1)
+    .execute(adminCommand(headerOf(cluster.leader(7)!.region), transferTo({ id: 12, storeId: 2 })));
   expect((await answer).response.adminResponse?.cmdType).toBe(AdminCmdType.TransferLeader);
   expect(cluster.peer(1, 7)!.status().lastIndex).toBe(lastIndex);
   await cluster.settle();

@@ -68,11 +68,14 @@ test.each(REQUESTS)('%s: the command is for whom the context names', async (_, c
 });
 
 test.each(REQUESTS)(
-  '%s: without a context the command is for the region of this store that has the key, in its current epoch, even if this store does not lead it',
+  '%s: without a context the command is for the region of this store that has the key, in its current epoch, ' +
+    'even if this store does not lead it',
   async (_, call) => {
     const { service, commands } = await working();
     await call(service);
-    expect(commands.map(({ header }) => header)).toEqual([{ regionId: 7, peer: undefined, regionEpoch: REGION.regionEpoch, term: 0 }]);
+    expect(commands.map(({ header }) => header)).toEqual([
+      { regionId: 7, peer: undefined, regionEpoch: REGION.regionEpoch, term: 0 },
+    ]);
   },
 );
 
@@ -90,11 +93,14 @@ test('writes become commands, in the default column family where none is named',
 
 test('reads see what the reader of their answer does, and a scan ends with the region', async () => {
   const { service, engine } = await working();
-  expect(await service.rawGet({ context: CONTEXT, key: KEY, cf: '' })).toEqual({ error: '', value: VALUE, notFound: false });
-  expect((await service.rawScan({ context: CONTEXT, startKey: bytesOf('b'), limit: 9, cf: '' })).kvs.map(({ key }) => key)).toEqual([
-    bytesOf('c'),
-    bytesOf('cc'),
-  ]);
+  expect(await service.rawGet({ context: CONTEXT, key: KEY, cf: '' })).toEqual({
+    error: '',
+    value: VALUE,
+    notFound: false,
+  });
+  expect(
+    (await service.rawScan({ context: CONTEXT, startKey: bytesOf('b'), limit: 9, cf: '' })).kvs.map(({ key }) => key),
+  ).toEqual([bytesOf('c'), bytesOf('cc')]);
   expect(engine.openSnapshots).toBe(0);
 });
 
@@ -105,41 +111,59 @@ test.each(['a', 'e'])(
     const key = bytesOf(text);
     const refused = { regionError: { keyNotInRegion: { key, regionId: 7 } }, error: '' };
     expect(await service.rawGet({ context: CONTEXT, key, cf: '' })).toMatchObject(refused);
-    expect(await service.rawScan({ context: CONTEXT, startKey: key, limit: 9, cf: '' })).toMatchObject({ ...refused, kvs: [] });
+    expect(await service.rawScan({ context: CONTEXT, startKey: key, limit: 9, cf: '' })).toMatchObject({
+      ...refused,
+      kvs: [],
+    });
     expect(engine.openSnapshots).toBe(0);
   },
 );
 
 test('a scan may begin at the end of its region: the page before can have ended there', async () => {
   const { service } = await working();
-  expect(await service.rawScan({ context: CONTEXT, startKey: bytesOf('d'), limit: 9, cf: '' })).toEqual({ error: '', kvs: [] });
+  expect(await service.rawScan({ context: CONTEXT, startKey: bytesOf('d'), limit: 9, cf: '' })).toEqual({
+    error: '',
+    kvs: [],
+  });
 });
 
-test('a get and a scan of the family that the store keeps its own records in are refused like those of an unknown family', async () => {
-  const { service, engine } = await working();
-  await engine.write([{ type: 'put', cf: 'raft', key: KEY, value: VALUE }], { sync: false });
-  const error = 'UnknownColumnFamily: there is no column family "raft"';
-  expect([
-    await service.rawGet({ context: CONTEXT, key: KEY, cf: 'raft' }),
-    await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: 'raft' }),
-  ]).toMatchObject([
-    { error, value: bytesOf('') },
-    { error, kvs: [] },
-  ]);
-  expect(engine.openSnapshots).toBe(0);
-});
+test(
+  'a get and a scan of the family that the store keeps its own records in are refused like those of an ' +
+    'unknown family',
+  async () => {
+    const { service, engine } = await working();
+    await engine.write([{ type: 'put', cf: 'raft', key: KEY, value: VALUE }], { sync: false });
+    const error = 'UnknownColumnFamily: there is no column family "raft"';
+    expect([
+      await service.rawGet({ context: CONTEXT, key: KEY, cf: 'raft' }),
+      await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: 'raft' }),
+    ]).toMatchObject([
+      { error, value: bytesOf('') },
+      { error, kvs: [] },
+    ]);
+    expect(engine.openSnapshots).toBe(0);
+  },
+);
 
-test('at the end of the raw keys, writes are refused and scans end, and what is stored there can still be read', async () => {
-  const { service, commands } = await working(bytesOf('cc'));
-  const [key, refused] = [bytesOf('cc'), { error: expect.stringMatching(/^InvalidArgument: .* reserved for transactions/) }];
-  expect(await service.rawPut({ context: CONTEXT, key, value: VALUE, cf: '' })).toEqual(refused);
-  expect(await service.rawDelete({ context: CONTEXT, key, cf: 'write' })).toEqual(refused);
-  expect(commands).toEqual([]);
-  expect(await service.rawPut({ context: CONTEXT, key: KEY, value: VALUE, cf: '' })).toEqual({ error: '' });
-  expect((await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: '' })).kvs.map((pair) => pair.key)).toEqual([KEY]);
-  expect((await service.rawScan({ context: CONTEXT, startKey: bytesOf('cd'), limit: 9, cf: '' })).kvs).toEqual([]);
-  expect(await service.rawGet({ context: CONTEXT, key, cf: '' })).toMatchObject({ value: VALUE });
-});
+test(
+  'at the end of the raw keys, writes are refused and scans end, and what is stored there can ' + 'still be read',
+  async () => {
+    const { service, commands } = await working(bytesOf('cc'));
+    const [key, refused] = [
+      bytesOf('cc'),
+      { error: expect.stringMatching(/^InvalidArgument: .* reserved for transactions/) },
+    ];
+    expect(await service.rawPut({ context: CONTEXT, key, value: VALUE, cf: '' })).toEqual(refused);
+    expect(await service.rawDelete({ context: CONTEXT, key, cf: 'write' })).toEqual(refused);
+    expect(commands).toEqual([]);
+    expect(await service.rawPut({ context: CONTEXT, key: KEY, value: VALUE, cf: '' })).toEqual({ error: '' });
+    expect(
+      (await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: '' })).kvs.map((pair) => pair.key),
+    ).toEqual([KEY]);
+    expect((await service.rawScan({ context: CONTEXT, startKey: bytesOf('cd'), limit: 9, cf: '' })).kvs).toEqual([]);
+    expect(await service.rawGet({ context: CONTEXT, key, cf: '' })).toMatchObject({ value: VALUE });
+  },
+);
 
 test.each(READS)('%s: its reader is closed also where it cannot be read', async (_, call) => {
   const { service, engine } = await working();
@@ -153,13 +177,19 @@ test.each(REQUESTS)('%s: what a region refuses is its answer, not an error of th
   expect(await call(service, CONTEXT)).toMatchObject({ regionError: staleCommand(), error: '' });
 });
 
-test.each(READS)('%s: if a split was applied before the answer, the read is refused, with the region as it is now', async (_, call) => {
-  const engine = await WatchedEngine.opened();
-  const left = { ...REGION, endKey: bytesOf('bb'), regionEpoch: { confVer: 1, version: 2 } };
-  const { service } = serviceOn(() => ({ response: success(3, [readResponse(left)]), reader: engine.snapshot() }));
-  expect(await call(service, CONTEXT)).toMatchObject({ regionError: { epochNotMatch: { currentRegions: [left] } }, error: '' });
-  expect(engine.openSnapshots).toBe(0);
-});
+test.each(READS)(
+  '%s: if a split was applied before the answer, the read is refused, with the region as it is now',
+  async (_, call) => {
+    const engine = await WatchedEngine.opened();
+    const left = { ...REGION, endKey: bytesOf('bb'), regionEpoch: { confVer: 1, version: 2 } };
+    const { service } = serviceOn(() => ({ response: success(3, [readResponse(left)]), reader: engine.snapshot() }));
+    expect(await call(service, CONTEXT)).toMatchObject({
+      regionError: { epochNotMatch: { currentRegions: [left] } },
+      error: '',
+    });
+    expect(engine.openSnapshots).toBe(0);
+  },
+);
 
 test('a scan ends with the region of the answer', async () => {
   const { engine } = await working();

@@ -36,15 +36,30 @@ export class KvService {
   }
 
   rawGet(request: RawGetRequest): Promise<RawGetResponse> {
-    const refused = (regionError: RegionError): RawGetResponse => ({ regionError, error: '', value: EMPTY_BYTES, notFound: false });
+    const refused = (regionError: RegionError): RawGetResponse => ({
+      regionError,
+      error: '',
+      value: EMPTY_BYTES,
+      notFound: false,
+    });
     const check = (reader: RegionReader): void => reader.checkKey(request.key);
-    return this.reading(this.regions.headerOf(request.context, request.key), check, (storage) => rawGet(storage, request), refused);
+    return this.reading(
+      this.regions.headerOf(request.context, request.key),
+      check,
+      (storage) => rawGet(storage, request),
+      refused,
+    );
   }
 
   rawScan(request: RawScanRequest): Promise<RawScanResponse> {
     const refused = (regionError: RegionError): RawScanResponse => ({ regionError, error: '', kvs: [] });
     const check = (reader: RegionReader): void => reader.checkStart(request.startKey);
-    return this.reading(this.regions.headerOf(request.context, request.startKey), check, (storage) => rawScan(storage, request), refused);
+    return this.reading(
+      this.regions.headerOf(request.context, request.startKey),
+      check,
+      (storage) => rawScan(storage, request),
+      refused,
+    );
   }
 
   rawPut(request: RawPutRequest): Promise<RawPutResponse> {
@@ -69,7 +84,10 @@ export class KvService {
     );
   }
 
-  /** @param check throws a refusal if the region does not have the keys. Before the handler of lab1, which would turn it into an error of the request */
+  /**
+   * @param check throws a refusal if the region does not have the keys. Before the handler of lab1, which would turn it
+   *   into an error of the request
+   */
   private reading<Response>(
     header: RaftRequestHeader,
     check: (reader: RegionReader) => void,
@@ -80,7 +98,9 @@ export class KvService {
       const { reader } = await this.regions.snapshot(header);
       try {
         check(reader);
-        return await read(new RegionStorage(() => refuseToWrite(), this.end === undefined ? reader : endingAt(this.end, reader)));
+        return await read(
+          new RegionStorage(() => refuseToWrite(), this.end === undefined ? reader : endingAt(this.end, reader)),
+        );
       } finally {
         reader.close();
       }
@@ -96,10 +116,15 @@ function notRaw(end: Uint8Array): TypeKVError {
 }
 
 function refuseToWrite(): Promise<void> {
-  return Promise.reject(new TypeKVError('InvalidArgument', 'a handler of a read request called write(): only puts and deletes may write'));
+  return Promise.reject(
+    new TypeKVError('InvalidArgument', 'a handler of a read request called write(): only puts and deletes may write'),
+  );
 }
 
-async function orRefused<Response>(handle: () => Promise<Response>, refused: (error: RegionError) => Response): Promise<Response> {
+async function orRefused<Response>(
+  handle: () => Promise<Response>,
+  refused: (error: RegionError) => Response,
+): Promise<Response> {
   try {
     return await handle();
   } catch (error) {

@@ -21,7 +21,10 @@ export interface RegionSnapshot {
 export class RegionAccess {
   constructor(private readonly store: Store) {}
 
-  /** The header for the commands of a request. Without a context, the request is for the region on this store that contains `key`. */
+  /**
+   * The header for the commands of a request. Without a context, the request is for the region on this store that
+   * contains `key`.
+   */
   headerOf(context: Context | undefined, key: Uint8Array): RaftRequestHeader {
     const { regionId = 0, peer, regionEpoch, term = 0 } = context ?? {};
     if (regionId !== 0) return { regionId, peer, regionEpoch, term };
@@ -45,7 +48,10 @@ export class RegionAccess {
     }
   }
 
-  /** Without the log: see `leaderSnapshot` of a store. `undefined` if there is none, or if the region has changed since the header was made. */
+  /**
+   * Without the log: see `leaderSnapshot` of a store. `undefined` if there is none, or if the region has changed since
+   * the header was made.
+   */
   leaderSnapshot({ regionId, regionEpoch }: RaftRequestHeader): RegionSnapshot | undefined {
     const snapshot = this.store.leaderSnapshot(regionId);
     if (snapshot === undefined) return undefined;
@@ -56,7 +62,10 @@ export class RegionAccess {
     return undefined;
   }
 
-  /** Completes when the batch is applied. @throws RegionRefusal if it is not, and never will be; Unavailable if that is not known */
+  /**
+   * Completes when the batch is applied.
+   * @throws RegionRefusal if it is not, and never will be; Unavailable if that is not known
+   */
   async write(header: RaftRequestHeader, batch: WriteBatch): Promise<void> {
     const { response } = await this.store.execute(writeCommand(header, batch));
     checkAccepted(response);
@@ -68,15 +77,16 @@ function checkAccepted({ header }: RaftCmdResponse): void {
 }
 
 /**
- * The region that the reader of a response may see: the one in the response. A split may have been applied between the read and
- * its answer. Then the other half may have newer data on another store, and the sender does not know where the read has to
- * end: it must look up the region again.
+ * The region that the reader of a response may see: the one in the response. A split may have been applied between the
+ * read and its answer. Then the other half may have newer data on another store, and the sender does not know where the
+ * read has to end: it must look up the region again.
  *
  * @throws RegionRefusal
  */
 function regionOf({ regionId, regionEpoch }: RaftRequestHeader, { responses }: RaftCmdResponse): Region {
   const region = responses[0]?.snap?.region;
   if (region === undefined) throw new RegionRefusal(regionNotFound(regionId));
-  if (regionEpoch !== undefined && versionOf(region) !== versionOf({ regionEpoch })) throw new RegionRefusal(epochNotMatch([region]));
+  if (regionEpoch !== undefined && versionOf(region) !== versionOf({ regionEpoch }))
+    throw new RegionRefusal(epochNotMatch([region]));
   return region;
 }

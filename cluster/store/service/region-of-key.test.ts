@@ -21,8 +21,13 @@ const regions = {
 test.each([
   ['a', [left]],
   ['z', [left, right]],
-])('a client without a scheduler, which knows the region before its split, learns which region has key %s now', async (key, expected) => {
-  const calls = { rawGet: async () => RawGetResponse.create({ regionError: epochNotMatch([left!]) }) } as Partial<RawCalls> as RawCalls;
-  const { regionError } = await withRegionOfKey(calls, regions).rawGet(RawGetRequest.create({ key: bytesOf(key) }));
-  expect(regionError!.epochNotMatch!.currentRegions).toEqual(expected);
-});
+])(
+  'a client without a scheduler, which knows the region before its split, learns which region has key %s now',
+  async (key, expected) => {
+    const calls = {
+      rawGet: async () => RawGetResponse.create({ regionError: epochNotMatch([left!]) }),
+    } as Partial<RawCalls> as RawCalls;
+    const { regionError } = await withRegionOfKey(calls, regions).rawGet(RawGetRequest.create({ key: bytesOf(key) }));
+    expect(regionError!.epochNotMatch!.currentRegions).toEqual(expected);
+  },
+);

@@ -7,7 +7,12 @@ import { WatchedEngine } from '#cluster/store/testing/watched-engine';
 
 const REGION = sampleRegion({ startKey: bytesOf('b'), endKey: bytesOf('d') });
 
-const BATCH: WriteBatch = ['a', 'b', 'c', 'd'].map((key) => ({ type: 'put', cf: 'default', key: bytesOf(key), value: bytesOf(key) }));
+const BATCH: WriteBatch = ['a', 'b', 'c', 'd'].map((key) => ({
+  type: 'put',
+  cf: 'default',
+  key: bytesOf(key),
+  value: bytesOf(key),
+}));
 
 test('a batch is written by way of the log, and is done when that is', async () => {
   const written: WriteBatch[] = [];
@@ -54,7 +59,10 @@ test.each(['raft', 'nobody'])(
   async (cf) => {
     const record = { type: 'put', cf: 'raft', key: bytesOf('c'), value: bytesOf('v') } as const;
     const reader = new RegionReader((await WatchedEngine.opened([record])).snapshot(), REGION);
-    const refusal = expect.objectContaining({ code: 'UnknownColumnFamily', message: `there is no column family "${cf}"` });
+    const refusal = expect.objectContaining({
+      code: 'UnknownColumnFamily',
+      message: `there is no column family "${cf}"`,
+    });
     await expect(reader.get(cf, bytesOf('c'))).rejects.toEqual(refusal);
     expect(() => reader.iterator(cf)).toThrow(refusal);
   },

@@ -36,14 +36,17 @@ export class RegionStorage implements Storage {
 
   reader(): StorageReader {
     if (this.#snapshot === undefined)
-      throw new TypeKVError('InvalidArgument', 'a handler of a write request called reader(): only gets and scans may read');
+      throw new TypeKVError(
+        'InvalidArgument',
+        'a handler of a write request called reader(): only gets and scans may read',
+      );
     return this.#snapshot;
   }
 }
 
 /**
- * A reader that sees only the data of one region. The engine below it also has the store's own records, in the column family `raft`: for a
- * client, that family does not exist.
+ * A reader that sees only the data of one region. The engine below it also has the store's own records, in the column
+ * family `raft`: for a client, that family does not exist.
  */
 export class RegionReader implements EngineSnapshot {
   readonly #reader: EngineSnapshot;

@@ -13,8 +13,8 @@ interface CompactingPeer extends StorePeer {
 type CompactionConfig = Pick<Required<StoreConfig>, 'logEntriesThreshold' | 'logEntriesLimit' | 'changesRegions'>;
 
 /**
- * Decides when the log of a region is compacted. Only a leader proposes it, with a command that all peers apply. Entries that a slow follower still needs stay
- * until the log has reached its limit (`LogLimit`).
+ * Decides when the log of a region is compacted. Only a leader proposes it, with a command that all peers apply.
+ * Entries that a slow follower still needs stay until the log has reached its limit (`LogLimit`).
  */
 export class LogCompaction {
   private readonly limit: LogLimit;
@@ -43,7 +43,8 @@ export class LogCompaction {
     const { raft, applyState } = this.peer;
     const { truncatedIndex, appliedIndex } = applyState;
     const kept = appliedIndex - truncatedIndex;
-    // A log from the first entry on is of a cluster without changes. A new peer must get a snapshot instead (`initialLog`).
+    // A log from the first entry on is of a cluster without changes. A new peer must get a snapshot instead
+    // (`initialLog`).
     const isFirstLog = changesRegions && truncatedIndex === 0 && kept > 0;
     if (kept < logEntriesThreshold && !isFirstLog) return undefined;
     const { role, applied } = raft.status();

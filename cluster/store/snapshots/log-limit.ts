@@ -9,8 +9,9 @@ const RECOVERY_FACTOR = 10;
 /**
  * How many applied entries the log of a leader may have before all of them are compacted.
  *
- * A follower that is too far behind gets a snapshot, and then needs the entries after it. If a large snapshot is in flight, they would often be gone
- * when it arrives. The follower would need another snapshot, which takes as long, and would never catch up. So the log may get longer until it has.
+ * A follower that is too far behind gets a snapshot, and then needs the entries after it. If a large snapshot is in
+ * flight, they would often be gone when it arrives. The follower would need another snapshot, which takes as long, and
+ * would never catch up. So the log may get longer until it has.
  */
 export class LogLimit {
   /** The followers that get a large snapshot, or have got one and are not up to date yet. */

@@ -30,7 +30,9 @@ async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array[]>
 /** `default/a=1`, in the order of the snapshot. */
 function show(pieces: readonly Uint8Array[]): string[] {
   const text = new TextDecoder();
-  return decodeSnapshotData(concatBytes(...pieces)).entries.map(({ cf, key, value }) => `${cf}/${text.decode(key)}=${text.decode(value)}`);
+  return decodeSnapshotData(concatBytes(...pieces)).entries.map(
+    ({ cf, key, value }) => `${cf}/${text.decode(key)}=${text.decode(value)}`,
+  );
 }
 
 test('the pieces together are the region and its data: all three families, and no key of another region', async () => {
@@ -50,7 +52,11 @@ test('the pieces together are the region and its data: all three families, and n
 
 test('it is as of the entry that was applied last, with that one in the log or just discarded', async () => {
   const engine = await openDisk(sampleRegion());
-  expect((await openSnapshot(engine, 7, CHUNK_BYTES)).metadata).toEqual({ index: 5, term: 3, confState: { nodes: [11, 12, 13] } });
+  expect((await openSnapshot(engine, 7, CHUNK_BYTES)).metadata).toEqual({
+    index: 5,
+    term: 3,
+    confState: { nodes: [11, 12, 13] },
+  });
   await engine.write([putApplyState(7, { appliedIndex: 9, truncatedIndex: 9, truncatedTerm: 4 })], { sync: true });
   expect((await openSnapshot(engine, 7, CHUNK_BYTES)).metadata).toMatchObject({ index: 9, term: 4 });
 });
@@ -95,7 +101,9 @@ describe('the engine snapshot that it holds is closed', () => {
       putRegion(sampleRegion()),
       putApplyState(7, { appliedIndex: 5, truncatedIndex: 4, truncatedTerm: 2 }),
     ]);
-    await expect(openSnapshot(engine, 7, CHUNK_BYTES)).rejects.toThrow('entry 5 of region 7 was applied, but is not on disk');
+    await expect(openSnapshot(engine, 7, CHUNK_BYTES)).rejects.toThrow(
+      'entry 5 of region 7 was applied, but is not on disk',
+    );
     expect(engine.openSnapshots).toBe(0);
   });
 });

@@ -15,11 +15,16 @@ export interface OpenedSnapshot {
   /** The region as of the data. */
   readonly region: Region;
   readonly metadata: SnapshotMetadata;
-  /** The data, split into chunks of at most `chunkBytes` bytes. Holds an engine snapshot until it ends or is returned. */
+  /**
+   * The data, split into chunks of at most `chunkBytes` bytes. Holds an engine snapshot until it ends or is returned.
+   */
   readonly chunks: AsyncGenerator<Uint8Array, void, undefined>;
 }
 
-/** Opens a snapshot of a region. Data, applied index and region are read from one engine snapshot, so they are consistent. */
+/**
+ * Opens a snapshot of a region. Data, applied index and region are read from one engine snapshot, so they are
+ * consistent.
+ */
 export async function openSnapshot(engine: Engine, regionId: number, chunkBytes: number): Promise<OpenedSnapshot> {
   const reader = engine.snapshot();
   try {
@@ -35,7 +40,11 @@ export async function openSnapshot(engine: Engine, regionId: number, chunkBytes:
   }
 }
 
-async function* readChunks(reader: EngineSnapshot, region: Region, chunkBytes: number): AsyncGenerator<Uint8Array, void, undefined> {
+async function* readChunks(
+  reader: EngineSnapshot,
+  region: Region,
+  chunkBytes: number,
+): AsyncGenerator<Uint8Array, void, undefined> {
   try {
     yield EMPTY_BYTES;
     yield* split(encodeSnapshotRegion(region), chunkBytes);

@@ -1,4 +1,7 @@
-/** Goal: a snapshot is installed only if its keys belong to no one else on the store. Method: messages for peers that a store does not have yet. */
+/**
+ * Goal: a snapshot is installed only if its keys belong to no one else on the store. Method: messages for peers that a
+ * store does not have yet.
+ */
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
@@ -12,7 +15,13 @@ import { StoreCluster } from '#cluster/store/testing/store-cluster';
 /** A region with peer `id`1 on store 1, which leads it. Store 2 gets peer `id`2. */
 function twoPeers(id: number, startKey: string, endKey: string): Region {
   const peers = [1, 2].map((storeId) => ({ id: id * 10 + storeId, storeId }));
-  return sampleRegion({ id, startKey: bytesOf(startKey), endKey: bytesOf(endKey), peers, regionEpoch: { confVer: 3, version: 2 } });
+  return sampleRegion({
+    id,
+    startKey: bytesOf(startKey),
+    endKey: bytesOf(endKey),
+    peers,
+    regionEpoch: { confVer: 3, version: 2 },
+  });
 }
 
 function toStore2(region: Region, message: Message): RaftMessage {
@@ -54,11 +63,15 @@ test('a snapshot beside the other regions is installed, one that overlaps a regi
   expect(cluster.peer(2, 9)!.status()).toMatchObject({ lastIndex: 0 });
 });
 
-test('of two snapshots that overlap, only the first one is installed, even if neither was installed when the second one came', async () => {
-  const [left, both] = [twoPeers(8, 'a', 'm'), twoPeers(9, 'b', 'x')];
-  expect(await installed(await waiting(left, both), [left, snapshot(left)], [both, snapshot(both)])).toEqual([8]);
-  expect(await installed(await waiting(left, both), [both, snapshot(both)], [left, snapshot(left)])).toEqual([9]);
-});
+test(
+  'of two snapshots that overlap, only the first one is installed, even if neither was installed when the ' +
+    'second one came',
+  async () => {
+    const [left, both] = [twoPeers(8, 'a', 'm'), twoPeers(9, 'b', 'x')];
+    expect(await installed(await waiting(left, both), [left, snapshot(left)], [both, snapshot(both)])).toEqual([8]);
+    expect(await installed(await waiting(left, both), [both, snapshot(both)], [left, snapshot(left)])).toEqual([9]);
+  },
+);
 
 test('two snapshots side by side are both installed', async () => {
   const [left, right] = [twoPeers(8, 'a', 'm'), twoPeers(9, 'm', 'x')];

@@ -18,7 +18,11 @@ async function makeSender() {
     putRegion(region),
     putApplyState(7, { appliedIndex: 5, truncatedIndex: 5, truncatedTerm: 2 }),
   ]);
-  const transfers: { readonly message: RaftMessage; readonly chunks: AsyncIterable<Uint8Array>; end(error?: Error): Promise<void> }[] = [];
+  const transfers: {
+    readonly message: RaftMessage;
+    readonly chunks: AsyncIterable<Uint8Array>;
+    end(error?: Error): Promise<void>;
+  }[] = [];
   const sendSnapshot = (message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> =>
     new Promise((resolve, reject) => {
       const end = async (error?: Error): Promise<void> => {

@@ -8,8 +8,8 @@ import { envelope } from '#cluster/store/envelope';
 import { openSnapshot } from './open-snapshot';
 
 /**
- * Sends snapshots: reads a region's current data in chunks while the store continues to work. At most one transfer to each peer
- * is in flight. Raft requests a snapshot again until the follower has acknowledged one.
+ * Sends snapshots: reads a region's current data in chunks while the store continues to work. At most one transfer to
+ * each peer is in flight. Raft requests a snapshot again until the follower has acknowledged one.
  */
 export class SnapshotSender {
   /** How many bytes were sent, by transfer. */
@@ -59,7 +59,10 @@ function keyOf({ regionId }: StorePeer, to: number): string {
 }
 
 /** The transport takes the next chunk when it has sent the one before. */
-function counted(chunks: AsyncGenerator<Uint8Array, void, undefined>, sent: (bytes: number) => void): AsyncIterable<Uint8Array> {
+function counted(
+  chunks: AsyncGenerator<Uint8Array, void, undefined>,
+  sent: (bytes: number) => void,
+): AsyncIterable<Uint8Array> {
   let bytes = 0;
   const next = async (): Promise<IteratorResult<Uint8Array, void>> => {
     sent(bytes);

@@ -61,7 +61,10 @@ export function without(storeId: number): Passes {
   return ({ fromPeer, toPeer }) => fromPeer?.storeId !== storeId && toPeer?.storeId !== storeId;
 }
 
-/** Real stores on engines in memory, whose time, network and scheduler the test controls. Region 7 has peers 11, 12 and 13 on stores 1, 2 and 3. */
+/**
+ * Real stores on engines in memory, whose time, network and scheduler the test controls. Region 7 has peers 11, 12 and
+ * 13 on stores 1, 2 and 3.
+ */
 export class StoreCluster {
   private readonly running = new Map<number, Running>();
   private messages: RaftMessage[] = [];
@@ -82,7 +85,10 @@ export class StoreCluster {
     private config: Partial<StoreConfig>,
   ) {}
 
-  static async started(stores: number, { regions = [sampleRegion()], ...config }: Partial<StoreConfig> = {}): Promise<StoreCluster> {
+  static async started(
+    stores: number,
+    { regions = [sampleRegion()], ...config }: Partial<StoreConfig> = {},
+  ): Promise<StoreCluster> {
     const cluster = new StoreCluster(regions, config);
     for (let storeId = 1; storeId <= stores; storeId++) {
       const engine = new RecordedDisk();
@@ -106,14 +112,29 @@ export class StoreCluster {
       sendSnapshot: (message: RaftMessage, chunks: AsyncIterable<Uint8Array>) => this.sendSnapshot(message, chunks),
     };
     const failed = (error: unknown): void => void this.failures.push(error);
-    const config = { clusterId: 1, storeId, regions: this.regions, changesRegions: true, hibernateTicks: 0, ...this.config };
+    const config = {
+      clusterId: 1,
+      storeId,
+      regions: this.regions,
+      changesRegions: true,
+      hibernateTicks: 0,
+      ...this.config,
+    };
     const gather = (): Promise<void> => Promise.resolve();
-    running.store = new Store(config, { engine: running.engine, runtime, transport, scheduler: this.scheduler(), failed, gather });
+    running.store = new Store(config, {
+      engine: running.engine,
+      runtime,
+      transport,
+      scheduler: this.scheduler(),
+      failed,
+      gather,
+    });
     await running.store.start();
   }
 
   private scheduler(): SchedulerClient {
-    const regionById = (id: number) => (this.known.has(id) ? { region: this.known.get(id)!, leader: undefined } : undefined);
+    const regionById = (id: number) =>
+      this.known.has(id) ? { region: this.known.get(id)!, leader: undefined } : undefined;
     return {
       getRegionById: async (id: number) => regionById(id),
       askSplit: async ({ peers }: Region) => {
@@ -133,10 +154,16 @@ export class StoreCluster {
     await this.snapshotsArrive;
     if (!this.passes(message)) throw new Unavailable('the message was lost');
     const { snapshot } = message.message!;
-    this.messages.push({ ...message, message: { ...message.message!, snapshot: { ...snapshot!, data: concatBytes(...pieces) } } });
+    this.messages.push({
+      ...message,
+      message: { ...message.message!, snapshot: { ...snapshot!, data: concatBytes(...pieces) } },
+    });
   }
 
-  /** The store loses its memory, and starts again with its disk. @param batches how many batches the crash has left. Default: all */
+  /**
+   * The store loses its memory, and starts again with its disk.
+   * @param batches how many batches the crash has left. Default: all
+   */
   async restart(storeId: number, batches?: number): Promise<void> {
     const running = this.running.get(storeId)!;
     await running.store.stop();
@@ -172,7 +199,9 @@ export class StoreCluster {
     let rounds = 0;
     do {
       if (++rounds > SETTLE_ROUNDS_MAX)
-        throw new Error(`after ${SETTLE_ROUNDS_MAX} rounds without a tick, the stores still send: ${this.typesInFlight()}`);
+        throw new Error(
+          `after ${SETTLE_ROUNDS_MAX} rounds without a tick, the stores still send: ${this.typesInFlight()}`,
+        );
       for (const message of this.messages.splice(0)) {
         if (this.passes(message)) this.running.get(message.toPeer!.storeId)?.store.receive([structuredClone(message)]);
       }
@@ -218,7 +247,11 @@ export class StoreCluster {
   }
 
   /** Executes a command on the leader of a region, or on a store. */
-  async execute(regionId: number, toCommand: (region: Region) => RaftCmdRequest, storeId?: number): Promise<RaftCmdResponse> {
+  async execute(
+    regionId: number,
+    toCommand: (region: Region) => RaftCmdRequest,
+    storeId?: number,
+  ): Promise<RaftCmdResponse> {
     const peer = storeId === undefined ? this.leader(regionId)! : this.peer(storeId, regionId)!;
     const answer = this.store(peer.self.storeId).execute(toCommand(peer.region));
     let isAnswered = false;
@@ -294,7 +327,10 @@ export function changePeer(changeType: ConfChangeType, peer: PeerId): AdminReque
 /** The new peers have the ids of the old ones, plus 10 times the new region's id. */
 export function splitOf(region: Region, key: string, newRegionId: number): RaftCmdRequest {
   const newPeerIds = region.peers.map(({ id }) => newRegionId * 10 + (id % 10));
-  return adminCommand(headerOf(region), { cmdType: AdminCmdType.Split, split: { splitKey: bytesOf(key), newRegionId, newPeerIds } });
+  return adminCommand(headerOf(region), {
+    cmdType: AdminCmdType.Split,
+    split: { splitKey: bytesOf(key), newRegionId, newPeerIds },
+  });
 }
 
 async function contentOf(engine: Engine): Promise<WriteOperation[]> {
@@ -302,7 +338,8 @@ async function contentOf(engine: Engine): Promise<WriteOperation[]> {
   const content: WriteOperation[] = [];
   for (const cf of COLUMN_FAMILIES) {
     const iterator = reader.iterator(cf);
-    for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next()) content.push({ type: 'put', cf, ...entry });
+    for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next())
+      content.push({ type: 'put', cf, ...entry });
   }
   reader.close();
   return content;

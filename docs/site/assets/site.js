@@ -51,7 +51,8 @@
   addEventListener('hashchange', openTarget);
   openTarget();
 
-  // Search. The index is loaded at first use. It is a script, because a page that was opened from disk may not fetch data.
+  // Search. The index is loaded at first use. It is a script, because a page that was opened from disk may not fetch
+  // data.
 
   let index;
   let loading;
@@ -106,7 +107,9 @@
     await loadIndex();
     const text = input.value.trim();
     const found =
-      text === '' ? [] : index.search(text, { prefix: true, fuzzy: 0.15, boost: { section: 3, page: 1.5 } }).slice(0, RESULTS_MAX);
+      text === ''
+        ? []
+        : index.search(text, { prefix: true, fuzzy: 0.15, boost: { section: 3, page: 1.5 } }).slice(0, RESULTS_MAX);
     results.replaceChildren(...found.map(resultItem));
     if (text !== '' && found.length === 0) results.append(element('li', 'nothing', `No results for “${text}”.`));
     show(text !== '');

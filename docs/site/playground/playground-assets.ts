@@ -22,9 +22,11 @@ const FOLDER = 'assets/playground';
 const REFERENCE = join(PROJECT_ROOT, 'reference');
 
 /**
- * The files of the playground besides its page, by their paths in the site. They are scripts: a page that was opened from disk can load nothing else.
+ * The files of the playground besides its page, by their paths in the site. They are scripts: a page that was opened
+ * from disk can load nothing else.
  *
- * @param hasReference whether students can take parts from the reference. An edition of the course without `reference/` has none
+ * @param hasReference whether students can take parts from the reference. An edition of the course without `reference/`
+ *   has none
  */
 export async function playgroundAssets(hasReference = existsSync(REFERENCE)): Promise<ReadonlyMap<string, string>> {
   const types = await script('browser/playground/types/worker.ts');
@@ -53,7 +55,8 @@ export async function assetsWithoutTypes(hasReference: boolean): Promise<Readonl
     // The page needs the text of the program for its workers, and gets it from the function.
     [
       `${FOLDER}/grader.js`,
-      `globalThis.TYPEKV_GRADER = { given: ${given}, pages: ${JSON.stringify(pages())}, program: function () {\n${program}\n} };\n`,
+      `globalThis.TYPEKV_GRADER = { given: ${given}, pages: ${JSON.stringify(pages())}, program: function () {\n` +
+        `${program}\n} };\n`,
     ],
   ]);
 }

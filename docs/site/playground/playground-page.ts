@@ -6,10 +6,13 @@ import { pageShell, pagesMenu, type SidebarGroup } from '../page-template';
 import { PLAYGROUND_PAGE } from '../sidebar';
 
 /**
- * What the page may do. The workers have the same policy, so the code of a student can send no request. `unsafe-eval` is for this code, which is
- * compiled in the browser. The hash is that of the only inline script, which starts workers in a frame.
+ * What the page may do. The workers have the same policy, so the code of a student can send no request. `unsafe-eval`
+ * is for this code, which is compiled in the browser. The hash is that of the only inline script, which starts workers
+ * in a frame.
  */
-export const PLAYGROUND_POLICY = `default-src 'none'; script-src 'self' 'unsafe-eval' 'sha256-${hashOf(FRAME_SCRIPT)}'; worker-src blob:; style-src 'self'; img-src data:; frame-src 'self'; base-uri 'none'; form-action 'none'`;
+export const PLAYGROUND_POLICY =
+  `default-src 'none'; script-src 'self' 'unsafe-eval' 'sha256-${hashOf(FRAME_SCRIPT)}'; worker-src blob:; ` +
+  `style-src 'self'; img-src data:; frame-src 'self'; base-uri 'none'; form-action 'none'`;
 
 function hashOf(script: string): string {
   return createHash('sha256').update(script).digest('base64');

@@ -1,4 +1,7 @@
-/** Goal: the playground never loses code that a student has written. Method: several tabs of one Chromium, archives, and a folder. */
+/**
+ * Goal: the playground never loses code that a student has written. Method: several tabs of one Chromium, archives, and
+ * a folder.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -20,28 +23,40 @@ const SENTENCE = '// the quick brown fox jumps over the lazy dog';
 
 /** The tab learns nothing of other tabs, like one that the browser has frozen. */
 const MISS_EVENTS =
-  "for (const name of ['storage', 'visibilitychange']) addEventListener(name, (event) => event.stopImmediatePropagation(), true)";
+  "for (const name of ['storage', 'visibilitychange']) addEventListener(name, (event) => " +
+  'event.stopImmediatePropagation(), true)';
 const COUNT_WRITES = `globalThis.writes = 0;
   for (const name of ['setItem', 'removeItem']) {
     const write = Storage.prototype[name];
     Storage.prototype[name] = function (...values) { writes++; write.apply(this, values); };
   }`;
-const FILL_STORAGE = `for (let size = 2 ** 22; size >= 1; size /= 2) try { localStorage.setItem('full' + size, 'x'.repeat(size)); } catch {}`;
-const EMPTY_STORAGE = "for (const key of Object.keys(localStorage)) if (key.startsWith('full')) localStorage.removeItem(key)";
-const REFUSE_STORAGE = "Object.defineProperty(globalThis, 'localStorage', { get() { throw new DOMException('', 'SecurityError'); } })";
+const FILL_STORAGE =
+  `for (let size = 2 ** 22; size >= 1; size /= 2) try { localStorage.setItem('full' + size, ` +
+  `'x'.repeat(size)); } catch {}`;
+const EMPTY_STORAGE =
+  "for (const key of Object.keys(localStorage)) if (key.startsWith('full')) localStorage.removeItem(key)";
+const REFUSE_STORAGE =
+  "Object.defineProperty(globalThis, 'localStorage', { get() { throw new DOMException('', 'SecurityError'); } })";
 
 const stubOf = (path: string): string => readFileSync(join(PROJECT_ROOT, path), 'utf8');
 
 async function download(tab: Page): Promise<Readonly<Record<string, string>>> {
   await tab.getByText('Files', { exact: true }).click();
-  const [archive] = await Promise.all([tab.waitForEvent('download'), tab.getByRole('button', { name: 'Download as zip' }).click()]);
+  const [archive] = await Promise.all([
+    tab.waitForEvent('download'),
+    tab.getByRole('button', { name: 'Download as zip' }).click(),
+  ]);
   const entries = Object.entries(unzipSync(readFileSync(await archive.path())));
   return Object.fromEntries(entries.map(([path, bytes]) => [path, strFromU8(bytes)]));
 }
 
 async function openZip(tab: Page, files: Readonly<Record<string, string>>): Promise<void> {
-  const buffer = Buffer.from(zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)]))));
-  await tab.getByLabel('Open a zip', { exact: true }).setInputFiles({ name: 'labs.zip', mimeType: 'application/zip', buffer });
+  const buffer = Buffer.from(
+    zipSync(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, strToU8(text)]))),
+  );
+  await tab
+    .getByLabel('Open a zip', { exact: true })
+    .setInputFiles({ name: 'labs.zip', mimeType: 'application/zip', buffer });
 }
 
 /** Answers the question about written code. @param replaced the files to select */
@@ -68,15 +83,19 @@ describeInBrowser('written code in the playground', () => {
     expect(await codeIn(active)).toBe(`\n${SENTENCE}`);
   });
 
-  test('tabs that edit different files at the same time keep both, also after one is closed and the other is reloaded', async () => {
-    const [one, other] = await Promise.all([openTab(), openTab()]);
-    await Promise.all([paste(one, 'raw-api.ts', '// '), paste(other, 'standalone-storage.ts', '// ')]);
-    await Promise.all([one.keyboard.type('the first tab'), other.keyboard.type('the second tab')]);
-    await one.close();
-    await other.reload();
-    await untilShown(other, 'the first tab');
-    expect(await download(other)).toEqual({ [API]: '// the first tab', [STORAGE]: '// the second tab' });
-  });
+  test(
+    'tabs that edit different files at the same time keep both, also after one is closed and the ' +
+      'other is reloaded',
+    async () => {
+      const [one, other] = await Promise.all([openTab(), openTab()]);
+      await Promise.all([paste(one, 'raw-api.ts', '// '), paste(other, 'standalone-storage.ts', '// ')]);
+      await Promise.all([one.keyboard.type('the first tab'), other.keyboard.type('the second tab')]);
+      await one.close();
+      await other.reload();
+      await untilShown(other, 'the first tab');
+      expect(await download(other)).toEqual({ [API]: '// the first tab', [STORAGE]: '// the second tab' });
+    },
+  );
 
   test('if two tabs change the same file without knowing of each other, both versions survive the tabs', async () => {
     const [one, other] = await Promise.all([openTab({ prepare: MISS_EVENTS }), openTab({ prepare: MISS_EVENTS })]);
@@ -145,7 +164,11 @@ describeInBrowser('written code in the playground', () => {
     await tab.getByRole('dialog').or(tab.getByText('replaced')).first().waitFor();
     expect(await codeIn(tab)).toBe('// my requests');
     await answer(tab, 'Continue');
-    expect(await download(tab)).toEqual({ [API]: '// my requests', [STORAGE]: '// my storage', [ELECTION]: '// elected' });
+    expect(await download(tab)).toEqual({
+      [API]: '// my requests',
+      [STORAGE]: '// my storage',
+      [ELECTION]: '// elected',
+    });
     await openZip(tab, archive);
     await answer(tab, 'Continue', [API]);
     await untilShown(tab, '// archived');
@@ -153,7 +176,11 @@ describeInBrowser('written code in the playground', () => {
 
   test('saving in a folder replaces stubs, and written code only if the student selects it', async () => {
     const tab = await openTab({ isServed: true });
-    const project = { [API]: '// written there', [STORAGE]: stubOf(STORAGE).replaceAll('\n', '\r\n'), [ELECTION]: '// finished' };
+    const project = {
+      [API]: '// written there',
+      [STORAGE]: stubOf(STORAGE).replaceAll('\n', '\r\n'),
+      [ELECTION]: '// finished',
+    };
     await writePickedFolder(tab, project);
     await paste(tab, 'standalone-storage.ts', '// my storage');
     await paste(tab, 'raw-api.ts', '// my requests');

@@ -1,4 +1,7 @@
-/** Goal: the limits of a grade work on macOS and Windows, or are named as missing. Method: fake systems, a fake child, and a check at once. */
+/**
+ * Goal: the limits of a grade work on macOS and Windows, or are named as missing. Method: fake systems, a fake child,
+ * and a check at once.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 
@@ -23,7 +26,11 @@ function killChild(): void {
 }
 
 function startOn(system: System): GradeProcess {
-  child = Object.assign(new EventEmitter(), { pid: 7, stderr: new EventEmitter(), kill: killChild }) as unknown as ChildProcess;
+  child = Object.assign(new EventEmitter(), {
+    pid: 7,
+    stderr: new EventEmitter(),
+    kill: killChild,
+  }) as unknown as ChildProcess;
   jest.mocked(spawn).mockReturnValue(child);
   return new GradeProcess('folder', 'results.json', SETTINGS, LIMITS, undefined, system);
 }
@@ -69,7 +76,9 @@ test.each([
 
 test('the limits and the sandbox that a system lacks are named', () => {
   const mac = macos(() => '1 0 1\n');
-  expect(missingLimits(WINDOWS)).toContain('the total memory and the number of processes of a submission are not limited');
+  expect(missingLimits(WINDOWS)).toContain(
+    'the total memory and the number of processes of a submission are not limited',
+  );
   expect(missingLimits(mac)).toBeUndefined();
   expect(findSandbox(mac).problem).toBe('macOS has no bubblewrap.');
 });

@@ -23,7 +23,10 @@ export const DEFAULT_LIMITS: GradeLimits = { bytes: 3 * 1024 ** 3, processes: 10
 export function missingLimits(system: System = THIS_SYSTEM): string | undefined {
   const reason = system.whyNot('process table');
   if (reason === undefined) return undefined;
-  return `${reason}. So the total memory and the number of processes of a submission are not limited. Its time and the memory of each test still are.`;
+  return (
+    `${reason}. So the total memory and the number of processes of a submission are not limited. ` +
+    'Its time and the memory of each test still are.'
+  );
 }
 
 /** How the process of a grade ended. */
@@ -58,16 +61,28 @@ export class GradeProcess {
     sandbox: Sandbox | undefined,
     private readonly system: System = THIS_SYSTEM,
   ) {
-    const [endWithParent, program] = ['harness/workers/pool/end-with-parent.js', 'grader/class/jobs/grade-program.ts'].map((path) =>
-      join(PROJECT_ROOT, path),
-    );
+    const [endWithParent, program] = [
+      'harness/workers/pool/end-with-parent.js',
+      'grader/class/jobs/grade-program.ts',
+    ].map((path) => join(PROJECT_ROOT, path));
     // In a sandbox, bubblewrap ends the program with its parent.
     const ending = sandbox === undefined ? ['-r', endWithParent!] : [];
-    const command = [process.execPath, ...ending, '-r', TYPESCRIPT_HOOK, program!, resultsFile, JSON.stringify(settings)];
+    const command = [
+      process.execPath,
+      ...ending,
+      '-r',
+      TYPESCRIPT_HOOK,
+      program!,
+      resultsFile,
+      JSON.stringify(settings),
+    ];
     const [name, ...rest] = sandbox?.wrap(folder, command, foldersOf(settings.options.assumed)) ?? command;
     const env = { PATH: process.env['PATH'], HOME: folder, LANG: 'C.UTF-8', TYPEKV_PARENT: String(process.pid) };
     this.child = spawn(name!, rest, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'], ...system.treeOptions });
-    this.child.stderr!.on('data', (piece: Buffer) => (this.stderr = (this.stderr + piece.toString()).slice(-KEPT_CHARACTERS)));
+    this.child.stderr!.on(
+      'data',
+      (piece: Buffer) => (this.stderr = (this.stderr + piece.toString()).slice(-KEPT_CHARACTERS)),
+    );
     const checks = setInterval(() => this.checkLimits(), CHECK_MS);
     this.end = new Promise<ProcessEnd>((resolve) => {
       this.child.on('error', (error) => resolve({ kind: 'failed', reason: `It cannot be started: ${error.message}.` }));
@@ -86,7 +101,8 @@ export class GradeProcess {
     const use = treeUse(this.child.pid!, this.system.processes() ?? []);
     if (use.bytes > bytes) this.stop(`used more than ${Math.round(bytes / 1024 ** 2)} MB of memory`);
     else if (use.processes > processes) this.stop(`had more than ${quantity(processes, 'process', 'processes')}`);
-    else if (performance.now() - this.startedMs > minutes * 60_000) this.stop(`took more than ${quantity(minutes, 'minute')}`);
+    else if (performance.now() - this.startedMs > minutes * 60_000)
+      this.stop(`took more than ${quantity(minutes, 'minute')}`);
   }
 
   private stop(limit: string): void {
@@ -102,7 +118,10 @@ export class GradeProcess {
     if (this.limit !== undefined) return { kind: 'failed', reason: `The grade ${this.limit}.` };
     if (code === 0) return { kind: 'done' };
     if (signal === 'SIGKILL' || signal === 'SIGTERM' || code === KILLED_CODE) return { kind: 'killed' };
-    return { kind: 'failed', reason: `The grade ended with ${signal ?? `exit code ${code}`}. ${this.stderr.trim()}`.trim() };
+    return {
+      kind: 'failed',
+      reason: `The grade ended with ${signal ?? `exit code ${code}`}. ${this.stderr.trim()}`.trim(),
+    };
   }
 }
 

@@ -1,6 +1,7 @@
 /**
- * The program that grades one submission. Its working directory has the students' files in `labs/`, so the results name no path of the machine, and
- * the commands in them work in the student's project. The results go into the file RESULTS_FILE.
+ * The program that grades one submission. Its working directory has the students' files in `labs/`, so the results name
+ * no path of the machine, and the commands in them work in the student's project. The results go into the file
+ * RESULTS_FILE.
  */
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -27,7 +28,11 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
   const folder = resolve('labs');
   // The name is for commands. That of the reference would mean the reference of this checkout.
   const code = { solution: { name, folder }, assumed: selection.assumed };
-  const folders = foldersFor({ name: 'labs', folder }, loadsLaterParts === true ? PARTS : selection.parts, selection.assumed);
+  const folders = foldersFor(
+    { name: 'labs', folder },
+    loadsLaterParts === true ? PARTS : selection.parts,
+    selection.assumed,
+  );
   const budget = gradeBudget(selection.tests);
   const runs = await runTests(pool, folders, selection.tests, { budget, loadsLaterParts });
   pool.close();
@@ -46,8 +51,16 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
 }
 
 function selectTests({ parts, assumed, seeds, seedBase, test }: ClassOptions, only: JobSettings['only']): Selection {
-  const selection = select({ parts, assume: assumed.join(','), test: only?.test ?? test, seeds: seeds ?? undefined, seedBase });
-  return only === undefined ? selection : { ...selection, tests: selection.tests.map((plan) => ({ ...plan, ...only, test: plan.test })) };
+  const selection = select({
+    parts,
+    assume: assumed.join(','),
+    test: only?.test ?? test,
+    seeds: seeds ?? undefined,
+    seedBase,
+  });
+  return only === undefined
+    ? selection
+    : { ...selection, tests: selection.tests.map((plan) => ({ ...plan, ...only, test: plan.test })) };
 }
 
 void grade(JSON.parse(settings!) as JobSettings).then((results) => {

@@ -13,7 +13,10 @@ export interface JobSettings {
   readonly loadsLaterParts?: boolean;
 }
 
-/** Everything that the grade of one submission depends on, besides TypeKV. It is plain data, so that another machine can run it. */
+/**
+ * Everything that the grade of one submission depends on, besides TypeKV. It is plain data, so that another machine can
+ * run it.
+ */
 export interface GradeJob extends JobSettings {
   /** The files of the solution in base64, by path: `lab1/raw-api.ts`. */
   readonly files: Readonly<Record<string, string>>;
@@ -26,7 +29,10 @@ export function encodeFiles(files: Iterable<readonly [string, Uint8Array]>): Gra
 /** How a job ended. */
 export type JobEnd = ({ readonly kind: 'graded' } & JobResults) | FailedEnd;
 
-/** What the program of a grade writes. The submission has run in the same process, so these data are checked before they are used. */
+/**
+ * What the program of a grade writes. The submission has run in the same process, so these data are checked before they
+ * are used.
+ */
 export interface JobResults {
   readonly results: GradeResults;
   /** Their paths begin with `reports/`. */

@@ -9,5 +9,8 @@ export interface TreeUse {
 export function treeUse(root: number, table: readonly ProcessEntry[]): TreeUse {
   const tree = new Set([root]);
   for (const member of tree) for (const { id, parent } of table) if (parent === member) tree.add(id);
-  return { processes: tree.size, bytes: table.reduce((sum, { id, residentBytes }) => sum + (tree.has(id) ? residentBytes : 0), 0) };
+  return {
+    processes: tree.size,
+    bytes: table.reduce((sum, { id, residentBytes }) => sum + (tree.has(id) ? residentBytes : 0), 0),
+  };
 }

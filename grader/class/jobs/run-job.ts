@@ -55,7 +55,9 @@ export class RunningJob {
     if (end.kind === 'killed') return KILLED;
     if (end.kind === 'failed') return end;
     const results = this.readResults();
-    return results === undefined ? { kind: 'failed', reason: 'The grade wrote no results.' } : { kind: 'graded', ...results };
+    return results === undefined
+      ? { kind: 'failed', reason: 'The grade wrote no results.' }
+      : { kind: 'graded', ...results };
   }
 
   /** Only from a regular file: a link could lead to a file of the instructor. */

@@ -18,23 +18,60 @@ export interface Sandbox {
 }
 
 /** The system: programs and libraries, and what they need to know a name such as `localhost`. */
-const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/etc/ld.so.cache', '/etc/alternatives', '/etc/hosts', '/etc/nsswitch.conf'];
+const SYSTEM = [
+  '/usr',
+  '/bin',
+  '/sbin',
+  '/lib',
+  '/lib64',
+  '/etc/ld.so.cache',
+  '/etc/alternatives',
+  '/etc/hosts',
+  '/etc/nsswitch.conf',
+];
 
 /** What a grade loads of TypeKV, and what earlier processes have compiled. */
 const OWN = [
-  ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'labs'],
+  ...[
+    'package.json',
+    'tsconfig.json',
+    'node_modules',
+    'kit',
+    'cluster',
+    'server',
+    'sql',
+    'releases',
+    'harness',
+    'tools',
+    'labs',
+  ],
   ...['compiled', 'bytecode', 'solution-code'].map((name) => `.cache/${name}`),
   ...['cache-folder', 'edition', 'file-error', 'root', 'usage-error', 'version'].map((name) => `grader/${name}.ts`),
-  ...['catalogue', 'class', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
+  ...['catalogue', 'class', 'next', 'output', 'remembered', 'run', 'scenarios', 'suites', 'worker'].map(
+    (name) => `grader/${name}`,
+  ),
 ];
 
-/** `bubblewrap` gives a program a file system of its own, with TypeKV and the system read-only, no network, and no other processes. */
+/**
+ * `bubblewrap` gives a program a file system of its own, with TypeKV and the system read-only, no network, and no other
+ * processes.
+ */
 function bubblewrap(): Sandbox {
   const node = dirname(dirname(process.execPath));
   const fixed = [
     'bwrap',
     ...['--unshare-all', '--die-with-parent', '--new-session', '--cap-drop', 'ALL', '--clearenv'],
-    ...['--setenv', 'PATH', process.env['PATH'] ?? '/usr/bin:/bin', '--setenv', 'HOME', '/tmp', '--setenv', 'LANG', 'C.UTF-8'],
+    ...[
+      '--setenv',
+      'PATH',
+      process.env['PATH'] ?? '/usr/bin:/bin',
+      '--setenv',
+      'HOME',
+      '/tmp',
+      '--setenv',
+      'LANG',
+      'C.UTF-8',
+    ],
     ...['--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp'],
     ...[...SYSTEM, node, ...OWN.map((path) => join(PROJECT_ROOT, path))].flatMap(readOnly),
   ];
@@ -74,5 +111,7 @@ export function findSandbox(system: System = THIS_SYSTEM): FoundSandbox {
   const { error, status, stderr } = spawnSync(program!, words, { encoding: 'utf8' });
   rmSync(folder, { recursive: true });
   if (error !== undefined) return { problem: 'bubblewrap is not installed.' };
-  return status === 0 ? { sandbox } : { problem: `bubblewrap does not work here: ${stderr.trim().split('\n').at(-1)}.` };
+  return status === 0
+    ? { sandbox }
+    : { problem: `bubblewrap does not work here: ${stderr.trim().split('\n').at(-1)}.` };
 }

@@ -1,4 +1,7 @@
-/** Goal: a job gets its results whatever happens to workers. Method: workers on a real Redis, with jobs that end at once or never. */
+/**
+ * Goal: a job gets its results whatever happens to workers. Method: workers on a real Redis, with jobs that end at once
+ * or never.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -16,7 +19,8 @@ const withRedis = hasRedis() ? describe : describe.skip;
 const LOCK_MS = 500;
 
 const job = (name: string): GradeJob => ({ options: { parts: [name], assumed: [], seeds: 1, seedBase: 1 }, files: {} });
-const endOf = ({ options: { parts } }: GradeJob): JobEnd => ({ kind: 'graded', results: parts, reports: [] }) as unknown as JobEnd;
+const endOf = ({ options: { parts } }: GradeJob): JobEnd =>
+  ({ kind: 'graded', results: parts, reports: [] }) as unknown as JobEnd;
 const local: JobQueue = { run: (asked) => Promise.resolve(endOf(asked)), close: () => Promise.resolve() };
 
 withRedis('a shared queue', () => {

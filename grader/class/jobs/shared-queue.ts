@@ -14,8 +14,8 @@ const CLOSE_MS_MAX = 3_000;
 const STALLED = /stalled more than/;
 
 /**
- * Runs jobs on the workers of any number of machines: `npx typekv worker`. The files of a submission are in the job, and its results in Redis, so
- * the machines share no folder.
+ * Runs jobs on the workers of any number of machines: `npx typekv worker`. The files of a submission are in the job,
+ * and its results in Redis, so the machines share no folder.
  */
 export class SharedQueue implements JobQueue {
   private readonly waiting = new Map<string, (end: JobEnd) => void>();
@@ -41,7 +41,11 @@ export class SharedQueue implements JobQueue {
     if ((await this.redis.exists(resultsKey(this.queue.name, id))) === 1) return end;
     // A failed one would not run again. One that is running stays.
     await this.queue.remove(id);
-    await this.queue.add('grade', pack(job).toString('base64'), { jobId: id, removeOnComplete: true, removeOnFail: false });
+    await this.queue.add('grade', pack(job).toString('base64'), {
+      jobId: id,
+      removeOnComplete: true,
+      removeOnFail: false,
+    });
     return end;
   }
 
@@ -69,7 +73,9 @@ export class SharedQueue implements JobQueue {
     if (this.waiting.size > 0) this.polling ??= this.poll().finally(() => (this.polling = undefined));
   }
 
-  /** Asks for results instead of waiting for events: an event that is sent while the connection is lost would be missed. */
+  /**
+   * Asks for results instead of waiting for events: an event that is sent while the connection is lost would be missed.
+   */
   private async poll(): Promise<void> {
     const ids = [...this.waiting.keys()];
     const found = await Promise.all(ids.map((id) => this.redis.exists(resultsKey(this.queue.name, id))));

@@ -17,7 +17,10 @@ ${changes.map(row).join('\n')}
 function row(change: SubmissionChange): string {
   const { name, kind, before, after, gained, lost } = change;
   const points = kind !== 'changed' ? '' : before === after ? `${after}` : `${before} → ${after}`;
-  return `<tr><th scope="row">${nameMarkup(name)}</th><td>${filesOf(change)}</td><td class="points">${points}</td><td>${listOf(gained)}</td><td>${listOf(lost)}</td></tr>`;
+  return (
+    `<tr><th scope="row">${nameMarkup(name)}</th><td>${filesOf(change)}</td><td ` +
+    `class="points">${points}</td><td>${listOf(gained)}</td><td>${listOf(lost)}</td></tr>`
+  );
 }
 
 function filesOf({ kind, hasOtherFiles }: SubmissionChange): string {

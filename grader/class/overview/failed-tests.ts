@@ -22,7 +22,10 @@ const REASONS_SHOWN = 3;
 
 const STUDENTS_SHOWN = 4;
 
-/** The tests that most students fail come first, with the reasons that students share. A name leads to the report of the student's failure. */
+/**
+ * The tests that most students fail come first, with the reasons that students share. A name leads to the report of the
+ * student's failure.
+ */
 export function failedTests({ tests, submissions }: ClassResults): string {
   const graded = submissions.filter(({ state }) => state === 'graded');
   const failures = failuresByTest(graded);
@@ -33,7 +36,9 @@ export function failedTests({ tests, submissions }: ClassResults): string {
   if (all.length === 0) return '<p>Every graded submission passes all tests.</p>';
   const items = all.map((each) => testItem(each, graded.length));
   const more = items.slice(TESTS_SHOWN);
-  const folded = `<details class="more"><summary>${quantity(more.length, 'more test')}</summary>\n${more.join('\n')}\n</details>`;
+  const folded =
+    `<details class="more"><summary>${quantity(more.length, 'more test')}</summary>\n` +
+    `${more.join('\n')}\n</details>`;
   return `${items.slice(0, TESTS_SHOWN).join('\n')}${more.length === 0 ? '' : `\n${folded}`}`;
 }
 

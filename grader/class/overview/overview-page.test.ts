@@ -12,7 +12,16 @@ const similar: SimilarPair[] = [
   { left: 'ben', right: null, share: 0.5, places: [] },
 ];
 const changes: SubmissionChange[] = [
-  { key: 'ben', name: '<b>ben</b>', kind: 'changed', hasOtherFiles: false, before: 20, after: 5, gained: [], lost: ['lab1/crash'] },
+  {
+    key: 'ben',
+    name: '<b>ben</b>',
+    kind: 'changed',
+    hasOtherFiles: false,
+    before: 20,
+    after: 5,
+    gained: [],
+    lost: ['lab1/crash'],
+  },
 ];
 const page = overviewPage({ results: sampleClass, changes, similar }, 'run()');
 
@@ -26,7 +35,11 @@ function visible(markup: string): string {
 
 test('text of students is never markup', () => {
   const [first] = sampleClass.submissions;
-  const pages = [page, similarPage(similar, sampleClass), ...sampleClass.submissions.map((each) => studentPage(each, sampleClass))];
+  const pages = [
+    page,
+    similarPage(similar, sampleClass),
+    ...sampleClass.submissions.map((each) => studentPage(each, sampleClass)),
+  ];
   const named = studentPage({ ...first!, name: hostile, notes: [hostile] }, sampleClass);
   for (const each of [...pages, named]) expect(each).not.toMatch(/<script>|<i>|<b>|\p{Cc}(?<!\n)/u);
   expect(page).toContain('<bdi>&lt;i&gt;b&lt;/i&gt;</bdi>');
@@ -47,14 +60,17 @@ test('a failed test has the reasons that students share, and each student leads 
 });
 
 test('the table has points by part and test, and no points without a verdict', () => {
-  const rowOf = (key: string): string => visible(new RegExp(`<tr><th scope="row"><a href="./submissions/${key}/.*</tr>`).exec(page)![0]);
+  const rowOf = (key: string): string =>
+    visible(new RegExp(`<tr><th scope="row"><a href="./submissions/${key}/.*</tr>`).exec(page)![0]);
   expect(rowOf('ada').trim()).toBe('Ada Çelik 20 20 ✓ ✓');
   expect(rowOf('ben').trim()).toBe('=1+1 5 4 5 ✓ ✗');
   expect(rowOf('finn').trim()).toBe('finn – –');
 });
 
 test('changes say whether the student handed in other files', () => {
-  expect(visible(page)).toContain('<b>ben</b>'.replace(/</g, '&lt;').replace(/>/g, '&gt;') + ' the same files 20 → 5 lab1/crash');
+  expect(visible(page)).toContain(
+    '<b>ben</b>'.replace(/</g, '&lt;').replace(/>/g, '&gt;') + ' the same files 20 → 5 lab1/crash',
+  );
 });
 
 test('similar pairs are a hint, with the equal code side by side', () => {
@@ -70,5 +86,7 @@ test('the page of a student names no other student, and leads to its own reports
   expect(own).not.toContain(ada!.name);
   expect(own).toContain('<a href="./reports/lab1-crash-2.html">');
   expect(visible(own)).toContain('5 of 20 points');
-  expect(visible(own)).toMatch(/4 type errors \(they cost no points, .*raw-api\.ts\(3,1\): error TS2322: .* … and 1 more/);
+  expect(visible(own)).toMatch(
+    /4 type errors \(they cost no points, .*raw-api\.ts\(3,1\): error TS2322: .* … and 1 more/,
+  );
 });

@@ -19,7 +19,9 @@ export interface ClassOverview {
   readonly similar?: readonly SimilarPair[];
 }
 
-/** The page of a class: `index.html` beside `class.json`. It is readable without its script, which sorts and filters. */
+/**
+ * The page of a class: `index.html` beside `class.json`. It is readable without its script, which sorts and filters.
+ */
 export function overviewPage({ results, changes, similar }: ClassOverview, script: string): string {
   const sections = [
     ['without-grade', 'Without a grade', withoutGrade(results)],
@@ -59,7 +61,7 @@ function summary({ submissions, possible, options }: ClassResults): string {
   const seeds = options.seeds === null ? '' : `, ${quantity(options.seeds, 'seed')} per test`;
   const firstSeed = options.seedBase === 1 ? '' : `, seeds from ${options.seedBase} on`;
   const assumed = options.assumed.length === 0 ? '' : `, with the reference of ${options.assumed.join(', ')}`;
-  return `${quantity(submissions.length, 'submission')}${median === undefined ? '' : `, median ${median} of ${possible} points`}${seeds}${firstSeed}${assumed}`;
+  return `${quantity(submissions.length, 'submission')}${median === undefined ? '' : `, median ${median} of ` + `${possible} points`}${seeds}${firstSeed}${assumed}`;
 }
 
 /** First on the page, because somebody must do something for them. */
@@ -75,7 +77,8 @@ function withoutGrade({ submissions }: ClassResults): string | undefined {
 
 function reasonList(submissions: readonly SubmissionResult[]): string {
   const items = submissions.map(
-    ({ name, source, reason }) => `<li><strong>${nameMarkup(name)}</strong> ${text(reason ?? '')} <code>${text(source)}</code></li>`,
+    ({ name, source, reason }) =>
+      `<li><strong>${nameMarkup(name)}</strong> ${text(reason ?? '')} <code>${text(source)}</code></li>`,
   );
   return `<ul class="reasons">\n${items.join('\n')}\n</ul>`;
 }

@@ -23,7 +23,10 @@ describeInBrowser('the page of a class', () => {
   beforeAll(async () => {
     const file = join(folder, 'index.html');
     writeFileSync(file, overviewPage({ results: largeClass(150, ['lab1', 'lab2aa']) }, htmlBundle(CLASS_PAGE_SCRIPT)));
-    browser = await chromium.launchPersistentContext(join(folder, 'profile'), { ...CHROMIUM, viewport: { width: 1280, height: 800 } });
+    browser = await chromium.launchPersistentContext(join(folder, 'profile'), {
+      ...CHROMIUM,
+      viewport: { width: 1280, height: 800 },
+    });
     page = await browser.newPage();
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
@@ -39,7 +42,8 @@ describeInBrowser('the page of a class', () => {
 
   const rows = (column: number): Promise<string[]> =>
     page.evaluate<string[]>(
-      `[...document.querySelectorAll('#student-table tbody tr')].filter((row) => !row.hidden).map((row) => row.cells[${column}].textContent)`,
+      `[...document.querySelectorAll('#student-table tbody tr')].filter((row) => !row.hidden).map((row) => ` +
+        `row.cells[${column}].textContent)`,
     );
 
   it('sorts by points and by name, and submissions without points are last', async () => {

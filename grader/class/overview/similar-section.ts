@@ -10,10 +10,12 @@ students were given, and code that many of them have counts little. Two students
 
 /** The pairs of submissions that are so similar that somebody should look at them. */
 export function similarSection(pairs: readonly SimilarPair[], results: ClassResults): string {
-  if (pairs.length === 0) return '<p>No two submissions are suspiciously similar, and none is similar to the reference.</p>';
+  if (pairs.length === 0)
+    return '<p>No two submissions are suspiciously similar, and none is similar to the reference.</p>';
   const rows = pairs.map(
     (pair, i) =>
-      `<tr><td class="points">${percent(pair)}</td><th scope="row">${namesOf(pair, results)}</th><td><a href="similar.html#pair-${i + 1}">Compare</a></td></tr>`,
+      `<tr><td class="points">${percent(pair)}</td><th scope="row">${namesOf(pair, results)}</th><td><a ` +
+      `href="similar.html#pair-${i + 1}">Compare</a></td></tr>`,
   );
   return `${HINT}
 <div class="wide"><table>
@@ -27,16 +29,22 @@ ${rows.join('\n')}
 /** The page that shows the equal places of each pair side by side: `similar.html`. */
 export function similarPage(pairs: readonly SimilarPair[], results: ClassResults): string {
   const items = pairs.map((pair, i) => {
-    return `<section id="pair-${i + 1}" class="pair"><h2>${namesOf(pair, results)}: ${percent(pair)}</h2>\n${pair.places.map(placeMarkup).join('\n')}\n</section>`;
+    return (
+      `<section id="pair-${i + 1}" class="pair"><h2>${namesOf(pair, results)}: ${percent(pair)}</h2>\n` +
+      `${pair.places.map(placeMarkup).join('\n')}\n</section>`
+    );
   });
   return frame({
     title: 'Similar submissions',
-    body: `<header><h1>Similar submissions</h1><nav><a href="index.html">Class</a></nav></header>\n<main>\n${HINT}\n${items.join('\n')}\n</main>`,
+    body:
+      `<header><h1>Similar submissions</h1><nav><a href="index.html">Class</a></nav></header>\n<main>\n${HINT}\n` +
+      `${items.join('\n')}\n</main>`,
   });
 }
 
 function namesOf({ left, right }: SimilarPair, { submissions }: ClassResults): string {
-  const nameOf = (key: string): string => nameMarkup(submissions.find((submission) => submission.key === key)?.name ?? key);
+  const nameOf = (key: string): string =>
+    nameMarkup(submissions.find((submission) => submission.key === key)?.name ?? key);
   return `${nameOf(left)} and ${right === null ? 'the reference solution' : nameOf(right)}`;
 }
 

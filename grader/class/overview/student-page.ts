@@ -5,7 +5,8 @@ import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '
 import { frame, linkTo } from './frame';
 
 /**
- * The page of one submission: `index.html` in its folder. It names no other student, so an instructor can send the folder to the student.
+ * The page of one submission: `index.html` in its folder. It names no other student, so an instructor can send the
+ * folder to the student.
  */
 export function studentPage(submission: SubmissionResult, { tests, possible }: ClassResults): string {
   const { name, earned, state, reason, notes, typeErrors = [] } = submission;
@@ -21,7 +22,7 @@ export function studentPage(submission: SubmissionResult, { tests, possible }: C
 <main>
 ${[...(reason === null ? [] : [reason]), ...notes].map((note) => `<p class="note">${text(note)}</p>`).join('\n')}
 ${typeErrors.length === 0 ? '' : typeErrorsMarkup(typeErrors)}
-${rows.length === 0 ? '' : `<table class="results">\n<thead><tr><th scope="col">Points</th><th scope="col">Test</th></tr></thead>\n<tbody>\n${rows.join('\n')}\n</tbody>\n</table>`}
+${rows.length === 0 ? '' : '<table class="results">\n<thead><tr><th ' + 'scope="col">Points</th><th ' + 'scope="col">Test</th></tr></thead>\n<tbody>\n' + `${rows.join('\n')}\n</tbody>\n</table>`}
 </main>`,
   });
 }
@@ -33,10 +34,17 @@ function typeErrorsMarkup(errors: readonly string[]): string {
 
 function testRow({ id, name, points }: ClassTest, { earned, failure }: SubmissionTest, folder: string): string {
   const about = failure === undefined ? '' : failureMarkup(failure, folder);
-  return `<tr><td class="points${failure === undefined ? ' all' : ''}">${earned}/${points}</td><td><strong>${text(name)}</strong> <code>${text(id)}</code>${about}</td></tr>`;
+  return (
+    '<tr><td ' +
+    `class="points${failure === undefined ? ' all' : ''}">${earned}/${points}</td><td><strong>${text(name)}</strong> ` +
+    `<code>${text(id)}</code>${about}</td></tr>`
+  );
 }
 
-function failureMarkup({ rule, message, replay, docs, report }: NonNullable<SubmissionTest['failure']>, folder: string): string {
+function failureMarkup(
+  { rule, message, replay, docs, report }: NonNullable<SubmissionTest['failure']>,
+  folder: string,
+): string {
   const picture = report === null ? '' : `<li>${linkTo(report.replace(`${folder}/`, ''), 'Open the report')}</li>`;
   return `<p class="reason"><strong>${text(rule)}</strong></p><pre tabindex="0">${text(message)}</pre>
 <ul><li>Reproduce: <code>${text(replay)}</code></li><li>Read: ${text(docs)}</li>${picture}</ul>`;

@@ -22,14 +22,17 @@ interface PieceOfFile extends Piece {
 }
 
 /**
- * The equal places of two submissions, the largest first. Each node belongs to one of them at most, as in greedy string tiling (Wise, 1993).
+ * The equal places of two submissions, the largest first. Each node belongs to one of them at most, as in greedy string
+ * tiling (Wise, 1993).
  *
  * @param ignored hashes of fragments that everybody has
  */
 export function equalPlaces(left: CodeFiles, right: CodeFiles, ignored: ReadonlySet<number>): EqualPlace[] {
   const [leftPieces, rightPieces] = [piecesOf(left), piecesOf(right)];
   const matches = findMatches(leftPieces, rightPieces, ignored).sort((one, other) => other.length - one.length);
-  const [leftTaken, rightTaken] = [leftPieces, rightPieces].map((pieces) => pieces.map(({ nodes }) => new Uint8Array(nodes.length)));
+  const [leftTaken, rightTaken] = [leftPieces, rightPieces].map((pieces) =>
+    pieces.map(({ nodes }) => new Uint8Array(nodes.length)),
+  );
   const places: EqualPlace[] = [];
   for (const match of matches) {
     const taken = [leftTaken![match.left.piece]!, rightTaken![match.right.piece]!] as const;
@@ -58,7 +61,11 @@ interface Match {
 }
 
 /** The longest equal stretch from each fragment that both have. A stretch that continues another one is left out. */
-function findMatches(left: readonly PieceOfFile[], right: readonly PieceOfFile[], ignored: ReadonlySet<number>): Match[] {
+function findMatches(
+  left: readonly PieceOfFile[],
+  right: readonly PieceOfFile[],
+  ignored: ReadonlySet<number>,
+): Match[] {
   const positions = new Map<number, Position[]>();
   right.forEach((each, piece) =>
     fragmentHashes(each).forEach((hash, from) => {
@@ -87,7 +94,10 @@ function piecesOf(files: CodeFiles): PieceOfFile[] {
 }
 
 function placeOf({ file, text, nodes, starts, end }: PieceOfFile, from: number, length: number): CodePlace {
-  const [first, lastStart] = [from, from + length - 1].map((node) => skipSpace(text, starts[node]!)) as [number, number];
+  const [first, lastStart] = [from, from + length - 1].map((node) => skipSpace(text, starts[node]!)) as [
+    number,
+    number,
+  ];
   const begin = text.lastIndexOf('\n', first - 1) + 1;
   const last = from + length === nodes.length ? end : lastStart;
   const lineEnd = text.indexOf('\n', last);

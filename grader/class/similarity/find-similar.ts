@@ -23,7 +23,10 @@ export interface SimilarPair {
 /** Independent solutions of the same tasks have up to a third in common. */
 const SHARE_MIN = 0.5;
 
-/** The minimum of equal fingerprints, as if no other submission had them. Fewer are one or two functions, which others write in the same way. */
+/**
+ * The minimum of equal fingerprints, as if no other submission had them. Fewer are one or two functions, which others
+ * write in the same way.
+ */
 const WEIGHT_MIN = 15;
 
 /** More pairs than anybody reads. The first ones are the most similar. */
@@ -41,7 +44,9 @@ export function findSimilar({ submissions, given, reference }: ClassCode): reado
   const likeReference = all.flatMap(({ key, files, prints }): FoundPair[] => {
     const equal = [...prints].filter((print) => referencePrints.has(print)).length;
     const share = equal / Math.max(prints.size, 1);
-    return equal < WEIGHT_MIN || share < SHARE_MIN ? [] : [{ left: key, right: null, share, files: [files, reference!] }];
+    return equal < WEIGHT_MIN || share < SHARE_MIN
+      ? []
+      : [{ left: key, right: null, share, files: [files, reference!] }];
   });
   // What the reference has too is a usual way to write it.
   const own = all.map((each) => ({ ...each, prints: [...each.prints].filter((print) => !referencePrints.has(print)) }));
@@ -85,13 +90,17 @@ function similarPairs(all: readonly Submission[]): FoundPair[] {
   );
 }
 
-/** The sum of the weights of the equal fingerprints, for each pair: that of `i` and `j` is at `i * count + j`, for `i < j`. */
+/**
+ * The sum of the weights of the equal fingerprints, for each pair: that of `i` and `j` is at `i * count + j`, for
+ * `i < j`.
+ */
 function equalWeights(owners: readonly (readonly number[])[], count: number): Float64Array {
   const sums = new Float64Array(count * count);
   for (const who of owners) {
     const weightOfPrint = weight(who.length, count);
     if (weightOfPrint < NEGLIGIBLE) continue;
-    for (const [at, i] of who.entries()) for (let next = at + 1; next < who.length; next++) sums[i * count + who[next]!]! += weightOfPrint;
+    for (const [at, i] of who.entries())
+      for (let next = at + 1; next < who.length; next++) sums[i * count + who[next]!]! += weightOfPrint;
   }
   return sums;
 }
@@ -100,8 +109,8 @@ function equalWeights(owners: readonly (readonly number[])[], count: number): Fl
 const NEGLIGIBLE = 0.05;
 
 /**
- * What a fragment says that `owners` of `count` submissions have: 1 if it is rare, near 0 if it is in most of them. In a small class, nobody knows
- * what is usual, so the class is taken for a little larger.
+ * What a fragment says that `owners` of `count` submissions have: 1 if it is rare, near 0 if it is in most of them. In
+ * a small class, nobody knows what is usual, so the class is taken for a little larger.
  */
 function weight(owners: number, count: number): number {
   const assumed = count + 8;

@@ -1,8 +1,8 @@
 import type { Piece } from './normalize';
 
 /**
- * The number of nodes in a fragment: two or three short statements. Shorter fragments are equal by chance. A copy that was edited here and
- * there still has many of this length.
+ * The number of nodes in a fragment: two or three short statements. Shorter fragments are equal by chance. A copy that
+ * was edited here and there still has many of this length.
  */
 export const FRAGMENT_NODES = 20;
 
@@ -10,8 +10,9 @@ export const FRAGMENT_NODES = 20;
 const WINDOW = 6;
 
 /**
- * The hashes of some fragments, chosen by winnowing: the smallest of each window (Schleimer, Wilkerson and Aiken, 2003, as in MOSS). The choice
- * depends only on the code itself, so equal code of at least `FRAGMENT_NODES + WINDOW - 1` nodes has an equal fingerprint, wherever it is.
+ * The hashes of some fragments, chosen by winnowing: the smallest of each window (Schleimer, Wilkerson and Aiken, 2003,
+ * as in MOSS). The choice depends only on the code itself, so equal code of at least `FRAGMENT_NODES + WINDOW - 1`
+ * nodes has an equal fingerprint, wherever it is.
  */
 export function fingerprints(pieces: readonly Piece[]): ReadonlySet<number> {
   return new Set(pieces.flatMap((piece) => winnow(fragmentHashes(piece))));

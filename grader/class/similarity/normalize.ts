@@ -1,8 +1,8 @@
 import * as ts from 'typescript';
 
 /**
- * A function, or a statement outside of functions, without what a copy can change easily. Comments, formatting, names, values, types and the
- * order of functions make no difference.
+ * A function, or a statement outside of functions, without what a copy can change easily. Comments, formatting, names,
+ * values, types and the order of functions make no difference.
  */
 export interface Piece {
   /** What the code does, one number per node of the syntax tree, from left to right. */
@@ -25,7 +25,9 @@ const SYNTAX = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.J
 export function normalize(text: string): readonly Piece[] {
   if (text.length > CHARACTERS_MAX) return [];
   try {
-    return new PieceReader(ts.createSourceFile('solution.ts', text, SYNTAX)).pieces.filter(({ nodes }) => nodes.length > 0);
+    return new PieceReader(ts.createSourceFile('solution.ts', text, SYNTAX)).pieces.filter(
+      ({ nodes }) => nodes.length > 0,
+    );
   } catch (error) {
     // Expressions can be nested so deeply that the stack overflows.
     if (error instanceof RangeError) return [];

@@ -30,12 +30,18 @@ export async function cloneRepository(from: string, folder: string): Promise<voi
     stdio: ['ignore', 'ignore', 'pipe'],
     timeout: CLONE_MINUTES_MAX * 60_000,
     // Nobody is there who could type a password, and a repository must not start a program.
-    env: { ...process.env, GIT_TERMINAL_PROMPT: '0', GIT_ALLOW_PROTOCOL: 'file:git:http:https:ssh', GIT_LFS_SKIP_SMUDGE: '1' },
+    env: {
+      ...process.env,
+      GIT_TERMINAL_PROMPT: '0',
+      GIT_ALLOW_PROTOCOL: 'file:git:http:https:ssh',
+      GIT_LFS_SKIP_SMUDGE: '1',
+    },
   });
   let message = '';
   git.stderr.on('data', (piece: Buffer) => (message += piece.toString()));
   const code = await new Promise<number | null>((resolve) => {
     git.on('error', (error) => ((message = error.message), resolve(null))).on('close', resolve);
   });
-  if (code !== 0) throw new Unreadable(`git cannot clone it: ${message.trim() || `it took more than ${CLONE_MINUTES_MAX} minutes`}`);
+  if (code !== 0)
+    throw new Unreadable(`git cannot clone it: ${message.trim() || `it took more than ${CLONE_MINUTES_MAX} minutes`}`);
 }

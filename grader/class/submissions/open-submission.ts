@@ -35,7 +35,8 @@ export async function openFolder(folder: string, made: string, depth = 0): Promi
   const archives = entriesIn(folder).filter(({ name, isFolder }) => !isFolder && isArchive(name));
   const [archive, ...others] = archives.map(({ name }) => name);
   if (archive === undefined || depth === ARCHIVES_IN_ARCHIVES_MAX) return folder;
-  if (others.length > 0) throw new Unreadable(`There are several archives: ${[archive, ...others].join(', ')}. Unpack the right one.`);
+  if (others.length > 0)
+    throw new Unreadable(`There are several archives: ${[archive, ...others].join(', ')}. Unpack the right one.`);
   const unpacked = mkdtempSync(join(made, 'archive-'));
   await unpack(join(folder, archive), unpacked, SUBMISSION_LIMITS);
   return openFolder(unpacked, made, depth + 1);

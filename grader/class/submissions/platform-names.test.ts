@@ -10,9 +10,12 @@ test.each([
   expect(platformName(name)).toMatchObject(expected);
 });
 
-test.each(['ada', 'lab1', 'ada_celik.zip', 'assignment-1-ada', 'submission_123'])('no platform has made the name %s', (name) => {
-  expect(platformName(name)).toBeUndefined();
-});
+test.each(['ada', 'lab1', 'ada_celik.zip', 'assignment-1-ada', 'submission_123'])(
+  'no platform has made the name %s',
+  (name) => {
+    expect(platformName(name)).toBeUndefined();
+  },
+);
 
 test('the metadata of Gradescope name all members of a group', () => {
   const metadata = `---

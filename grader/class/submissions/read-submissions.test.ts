@@ -22,7 +22,9 @@ function write(path: string, content: string | Uint8Array = path): string {
 
 const zip = (files: Readonly<Record<string, string | Uint8Array>>): Uint8Array =>
   zipSync(
-    Object.fromEntries(Object.entries(files).map(([path, text]) => [path, typeof text === 'string' ? strToU8(text) : text])) as Zippable,
+    Object.fromEntries(
+      Object.entries(files).map(([path, text]) => [path, typeof text === 'string' ? strToU8(text) : text]),
+    ) as Zippable,
   );
 
 async function read(path = folder, parts = ['lab1']): Promise<Submission[]> {
@@ -54,12 +56,21 @@ test('the archives of Moodle, Canvas and Gradescope name the students', async ()
   const inner = zip({ [API]: 'x' });
   write(
     'moodle.zip',
-    zip({ 'Ada Çelik_12_assignsubmission_file_/kv.zip': inner, 'Ada Çelik_12_assignsubmission_onlinetext_/x.html': 'x' }),
+    zip({
+      'Ada Çelik_12_assignsubmission_file_/kv.zip': inner,
+      'Ada Çelik_12_assignsubmission_onlinetext_/x.html': 'x',
+    }),
   );
-  write('canvas.zip', zip({ 'benb_LATE_1_2_kv.zip': inner, 'evae_3_4_raw-api.ts': 'x', 'evae_3_5_standalone-storage-1.ts': 'x' }));
+  write(
+    'canvas.zip',
+    zip({ 'benb_LATE_1_2_kv.zip': inner, 'evae_3_4_raw-api.ts': 'x', 'evae_3_5_standalone-storage-1.ts': 'x' }),
+  );
   write(
     'gradescope.zip',
-    zip({ 'export/submission_1/lab1/raw-api.ts': 'x', 'export/submission_metadata.yml': 'submission_1:\n  - :name: Finn' }),
+    zip({
+      'export/submission_1/lab1/raw-api.ts': 'x',
+      'export/submission_metadata.yml': 'submission_1:\n  - :name: Finn',
+    }),
   );
   expect(await summary(join(folder, 'moodle.zip'))).toEqual([['Ada Çelik', API]]);
   expect(await summary(join(folder, 'canvas.zip'))).toEqual([
@@ -99,7 +110,10 @@ test('an archive writes only inside of its folder, and links lead nowhere', asyn
   execFileSync('tar', ['-czf', join(folder, 'class', 'ben.tgz'), '-C', folder, 'lab1']);
   write('class/eva.zip', zip({ '../../../evil.ts': 'x', [API]: 'x' }));
   const [ada, ben, eva] = await read(join(folder, 'class'));
-  expect([...ada!.files.keys(), ada!.notes]).toEqual(['lab1/other.ts', ['1 file in lab1/ is no regular source file, and left out.']]);
+  expect([...ada!.files.keys(), ada!.notes]).toEqual([
+    'lab1/other.ts',
+    ['1 file in lab1/ is no regular source file, and left out.'],
+  ]);
   expect([ben!.unreadable, eva!.unreadable]).toEqual([
     expect.stringMatching(/^There is no lab1\//),
     expect.stringMatching(/damaged: .*\.\./),
@@ -116,7 +130,10 @@ test('a path that leads out of an archive on Windows is refused', async () => {
 test('what was guessed or is missing becomes a note', async () => {
   write('ada/lab1 (1)/raw-api.ts');
   write('ben/raw-api.ts');
-  const notes = (await read(folder, ['lab1', 'lab2a'])).map((submission) => [[...submission.files.keys()].join(), submission.notes]);
+  const notes = (await read(folder, ['lab1', 'lab2a'])).map((submission) => [
+    [...submission.files.keys()].join(),
+    submission.notes,
+  ]);
   expect(notes).toEqual([
     [API, ["The folder 'lab1 (1)' was taken for lab1/.", 'There is no lab2a/.']],
     [API, ['The files of lab1 are not in a folder lab1/.', 'There is no lab2a/.']],
@@ -126,7 +143,9 @@ test('what was guessed or is missing becomes a note', async () => {
 test('a repository gives the files of its default branch', async () => {
   write(`work/labs/${API}`);
   const git = (...words: string[]): void =>
-    void execFileSync('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', ...words], { cwd: join(folder, 'work') });
+    void execFileSync('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', ...words], {
+      cwd: join(folder, 'work'),
+    });
   git('init', '--quiet');
   git('add', '.');
   git('commit', '--quiet', '-m', 'Work');

@@ -24,12 +24,13 @@ export interface Submission extends StudentFiles {
 /** @throws UsageError for an argument that does not exist */
 export function checkArguments(paths: readonly string[]): void {
   for (const path of paths)
-    if (!isRepositoryAddress(path) && !existsSync(path)) throw new UsageError(`${path}: there is no such file or folder.`);
+    if (!isRepositoryAddress(path) && !existsSync(path))
+      throw new UsageError(`${path}: there is no such file or folder.`);
 }
 
 /**
- * Reads submissions as students and learning platforms make them: folders, archives and git repositories. A folder or an archive may also contain many
- * submissions.
+ * Reads submissions as students and learning platforms make them: folders, archives and git repositories. A folder or
+ * an archive may also contain many submissions.
  *
  * @param path a path, or the address of a repository
  * @param parts the folders of the parts whose files are needed
@@ -41,7 +42,9 @@ export async function* readSubmissions(path: string, parts: readonly string[]): 
   const made = mkdtempSync(join(tmpdir(), 'typekv-class-'));
   try {
     if (isAddress) {
-      yield await take(about, parts, (folder) => cloneRepository(path, join(folder, 'clone')).then(() => join(folder, 'clone')));
+      yield await take(about, parts, (folder) =>
+        cloneRepository(path, join(folder, 'clone')).then(() => join(folder, 'clone')),
+      );
     } else if (statSync(path).isDirectory()) {
       yield* readFolder(resolve(path), about, parts);
     } else {
@@ -81,7 +84,11 @@ function findMany(folder: string): readonly FoundSubmission[] {
 }
 
 /** @param open gives the folder of the submission; its argument is an empty folder that it may use */
-async function take(about: About, parts: readonly string[], open: (made: string) => Promise<string>): Promise<Submission> {
+async function take(
+  about: About,
+  parts: readonly string[],
+  open: (made: string) => Promise<string>,
+): Promise<Submission> {
   const made = mkdtempSync(join(tmpdir(), 'typekv-class-'));
   let taken: StudentFiles = { files: new Map(), notes: [] };
   const unreadable = await problemOf(open(made).then((folder) => void (taken = takeFiles(folder, about.name, parts))));

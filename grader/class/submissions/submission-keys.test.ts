@@ -1,6 +1,7 @@
 import { submissionKeys } from './submission-keys';
 
-const keysOf = (...names: string[]): readonly string[] => submissionKeys(names.map((name, i) => ({ name, source: `class/${name}-${i}` })));
+const keysOf = (...names: string[]): readonly string[] =>
+  submissionKeys(names.map((name, i) => ({ name, source: `class/${name}-${i}` })));
 
 test('a key is a name that every system and every address accepts', () => {
   const names = ['Ada Çelik', '../../etc', '<b>x</b>', '李明', '...', 'a'.repeat(300), 'Ada/Ben', '-rf'];

@@ -7,10 +7,12 @@ const KEY_LENGTH_MAX = 40;
 const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)$/;
 
 /**
- * A key for each submission: its name in lower-case ASCII letters, digits and `-`. Equal names get a suffix that depends on the source, so that the
- * keys are the same in the next run, whatever else is in it.
+ * A key for each submission: its name in lower-case ASCII letters, digits and `-`. Equal names get a suffix that
+ * depends on the source, so that the keys are the same in the next run, whatever else is in it.
  */
-export function submissionKeys(submissions: readonly { readonly name: string; readonly source: string }[]): readonly string[] {
+export function submissionKeys(
+  submissions: readonly { readonly name: string; readonly source: string }[],
+): readonly string[] {
   const names = submissions.map(({ name }) => plainName(name));
   const used = new Set<string>();
   return submissions.map(({ source }, i) => {

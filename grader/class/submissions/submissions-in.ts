@@ -11,7 +11,10 @@ import { isArchive } from './unpack';
 export interface FoundSubmission {
   /** The student or group. */
   readonly name: string;
-  /** A folder or an archive; or the files that a platform has put beside those of others, with the names that the student gave them. */
+  /**
+   * A folder or an archive; or the files that a platform has put beside those of others, with the names that the
+   * student gave them.
+   */
   readonly files: readonly { readonly path: string; readonly name: string }[];
   readonly notes: readonly string[];
 }
@@ -37,7 +40,10 @@ export function submissionsIn(folder: string): readonly FoundSubmission[] {
   return [...found.values()];
 }
 
-/** Whether a platform has named something in this folder. Then it contains many submissions, even if it is only one today. */
+/**
+ * Whether a platform has named something in this folder. Then it contains many submissions, even if it is only one
+ * today.
+ */
 export function isFromPlatform(folder: string): boolean {
   return existsSync(join(folder, METADATA)) || entriesIn(folder).some(({ name }) => platformName(name) !== undefined);
 }
@@ -49,7 +55,9 @@ export interface FolderEntry {
 
 /** Without links, and without the files that systems and package managers add. */
 export function entriesIn(folder: string): readonly FolderEntry[] {
-  const entries = readdirSync(folder, { withFileTypes: true }).filter((entry) => !isForeign(entry.name) && !entry.isSymbolicLink());
+  const entries = readdirSync(folder, { withFileTypes: true }).filter(
+    (entry) => !isForeign(entry.name) && !entry.isSymbolicLink(),
+  );
   return entries
     .map((entry) => ({ name: entry.name, isFolder: entry.isDirectory() }))
     .sort((left, right) => (left.name < right.name ? -1 : 1));

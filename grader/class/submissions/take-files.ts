@@ -40,8 +40,8 @@ export function isSubmission(folder: string): boolean {
 }
 
 /**
- * Takes the files that a grade can load from the folder of a submission: the TypeScript files in the folders of the parts. Links are left out: they
- * could lead to files of the instructor.
+ * Takes the files that a grade can load from the folder of a submission: the TypeScript files in the folders of the
+ * parts. Links are left out: they could lead to files of the instructor.
  *
  * @param name the folder as the instructor knows it
  * @param parts the folders of the parts that are needed
@@ -50,7 +50,9 @@ export function isSubmission(folder: string): boolean {
 export function takeFiles(folder: string, name: string, parts: readonly string[]): StudentFiles {
   const place = placeOfParts(folder);
   if (place === undefined)
-    throw new Unreadable(`There is no ${PART_FOLDERS[0]}/ and no labs/${PART_FOLDERS[0]}/. ${adviceFor(name, folder)}`.trim());
+    throw new Unreadable(
+      `There is no ${PART_FOLDERS[0]}/ and no labs/${PART_FOLDERS[0]}/. ${adviceFor(name, folder)}`.trim(),
+    );
   if (realpathSync(place.folder) !== join(realpathSync(folder), relative(folder, place.folder)))
     throw new Unreadable('The folder with the parts is a link to another folder.');
   const taken = new Taken();
@@ -73,7 +75,10 @@ export function hashOfFiles(files: ReadonlyMap<string, Uint8Array>): string {
   return hash.digest('hex');
 }
 
-/** More lenient than `--solution`: nobody is there who could rename a folder for each student. What was guessed becomes a note. */
+/**
+ * More lenient than `--solution`: nobody is there who could rename a folder for each student. What was guessed becomes
+ * a note.
+ */
 function placeOfParts(folder: string): PartsPlace | undefined {
   const home = partsHome(folder);
   if (home !== undefined && ['', 'labs'].includes(folded(relative(folder, home)))) return { folder: home };
@@ -129,7 +134,8 @@ function takeFolder(folder: string, path: string, taken: Taken): void {
   }
   if (left.length > 0)
     taken.notes.push(
-      `${quantity(left.length, 'file')} in ${path}/ ${left.length === 1 ? 'is' : 'are'} no regular source file, and left out.`,
+      `${quantity(left.length, 'file')} in ${path}/ ${left.length === 1 ? 'is' : 'are'} no regular source file, ` +
+        'and left out.',
     );
 }
 

@@ -34,8 +34,8 @@ function isOtherArchive(name: string): boolean {
 }
 
 /**
- * Unpacks an archive into a folder. Only regular files are written. Those that systems and package managers add are left out, and so are files that are
- * too large for source files.
+ * Unpacks an archive into a folder. Only regular files are written. Those that systems and package managers add are
+ * left out, and so are files that are too large for source files.
  *
  * @throws Unreadable
  */
@@ -88,12 +88,15 @@ class Target {
     // On Windows, a backslash separates names, too.
     if (path.split(/[/\\]/).includes('..')) throw new Error(`the path ${path} leads out of it`);
     if (++this.files > this.limits.files) throw new Unreadable(`The archive has more than ${this.limits.files} files.`);
-    return new UnpackedFile(join(this.folder, path), isArchive(path) ? ARCHIVE_BYTES_MAX : FILE_BYTES_MAX, (bytes) => this.count(bytes));
+    return new UnpackedFile(join(this.folder, path), isArchive(path) ? ARCHIVE_BYTES_MAX : FILE_BYTES_MAX, (bytes) =>
+      this.count(bytes),
+    );
   }
 
   private count(bytes: number): void {
     this.bytes += bytes;
-    if (this.bytes > this.limits.bytes) throw new Unreadable(`The archive unpacks to more than ${this.limits.bytes / 1e6} MB.`);
+    if (this.bytes > this.limits.bytes)
+      throw new Unreadable(`The archive unpacks to more than ${this.limits.bytes / 1e6} MB.`);
   }
 }
 
@@ -167,7 +170,8 @@ async function unpackTar(archive: string, target: Target): Promise<void> {
 /** @param attempt runs a step, and remembers its error: the parser would not pass it on */
 function unpackEntry(entry: ReadEntry, target: Target, attempt: (step: () => void) => void): void {
   const path = entry.path.replace(/^(?:\.?\/)+/, '');
-  if (!['File', 'OldFile', 'ContiguousFile'].includes(entry.type) || !target.wants(path, entry.size)) return void entry.resume();
+  if (!['File', 'OldFile', 'ContiguousFile'].includes(entry.type) || !target.wants(path, entry.size))
+    return void entry.resume();
   const file = target.begin(path);
   entry.on('data', (piece: Buffer) => attempt(() => file.add(piece)));
   entry.on('end', () => attempt(() => file.end()));

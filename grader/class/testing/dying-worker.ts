@@ -1,4 +1,7 @@
-/** A program that takes a job from a shared queue, and dies. Its arguments are the address of the server and the time of a lock. */
+/**
+ * A program that takes a job from a shared queue, and dies. Its arguments are the address of the server and the time of
+ * a lock.
+ */
 import { Worker } from 'bullmq';
 
 import { connectToRedis, queueName } from '#grader/class/jobs/redis';

@@ -3,10 +3,15 @@ import { PARTS } from '#kit/parts';
 
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '../results';
 
-const FIRST = 'Ada Björn Chloé Đorđe Élodie Fátima Günther Hồng İpek João Kwame Łukasz Māra Niamh Øyvind Priya Zoë'.split(' ');
-const LAST = 'Ångström Brânză Çelik Dvořák García-Márquez Hernández Ibáñez Jørgensen Kovač Müller Nguyễn O’Neill Péter'.split(' ');
+const FIRST =
+  'Ada Björn Chloé Đorđe Élodie Fátima Günther Hồng İpek João Kwame Łukasz Māra Niamh Øyvind Priya Zoë'.split(' ');
+const LAST =
+  'Ångström Brânză Çelik Dvořák García-Márquez Hernández Ibáñez Jørgensen Kovač Müller Nguyễn O’Neill Péter'.split(' ');
 
-/** Names that break pages which are careless: right-to-left, without spaces, markup, very long, a direction mark, an emoji. */
+/**
+ * Names that break pages which are careless: right-to-left, without spaces, markup, very long, a direction mark, an
+ * emoji.
+ */
 const UNUSUAL = [
   'محمد الأحمد',
   'שרה לוי (group 2)',
@@ -19,7 +24,10 @@ const UNUSUAL = [
 
 const REASONS = [
   ['durability', 'get write/"x" returned "x#". Expected "x2": put "x2" was acknowledged.'],
-  ['exception', "TypeError: Cannot read properties of undefined (reading 'value')\n    at rawGet (labs/lab1/raw-api.ts:#:5)"],
+  [
+    'exception',
+    "TypeError: Cannot read properties of undefined (reading 'value')\n    at rawGet (labs/lab1/raw-api.ts:#:5)",
+  ],
   ['not implemented', 'not implemented yet: lab1: rawScan'],
 ] as const;
 
@@ -40,13 +48,33 @@ export function largeClass(count: number, parts: readonly string[]): ClassResult
 
 function submissionOf(i: number, tests: readonly ClassTest[]): SubmissionResult {
   const key = `student-${String(i).padStart(3, '0')}`;
-  const name = i % 9 === 4 ? UNUSUAL[Math.floor(i / 9) % UNUSUAL.length]! : `${FIRST[i % FIRST.length]} ${LAST[(i * 7) % LAST.length]}`;
-  const about = { key, name, source: `${name}.zip`, notes: [], filesHash: key, folder: `submissions/${key}`, earned: 0, tests: [] };
-  if (i % 50 === 3) return { ...about, state: 'unreadable', reason: 'The archive is damaged: its end is missing.', filesHash: null };
+  const name =
+    i % 9 === 4
+      ? UNUSUAL[Math.floor(i / 9) % UNUSUAL.length]!
+      : `${FIRST[i % FIRST.length]} ${LAST[(i * 7) % LAST.length]}`;
+  const about = {
+    key,
+    name,
+    source: `${name}.zip`,
+    notes: [],
+    filesHash: key,
+    folder: `submissions/${key}`,
+    earned: 0,
+    tests: [],
+  };
+  if (i % 50 === 3)
+    return { ...about, state: 'unreadable', reason: 'The archive is damaged: its end is missing.', filesHash: null };
   if (i % 50 === 7) return { ...about, state: 'no verdict', reason: 'The machine had no memory left.' };
   const results = tests.map((test, at) => testResult(test, key, (i * 31 + at * at * 17) % 97, i));
   const notes = i % 40 === 5 ? ['There is no lab2a/.'] : [];
-  return { ...about, state: 'graded', reason: null, notes, earned: results.reduce((sum, { earned }) => sum + earned, 0), tests: results };
+  return {
+    ...about,
+    state: 'graded',
+    reason: null,
+    notes,
+    earned: results.reduce((sum, { earned }) => sum + earned, 0),
+    tests: results,
+  };
 }
 
 /** @param luck from 0 to 96 */

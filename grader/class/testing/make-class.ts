@@ -75,7 +75,10 @@ const FORMS: readonly HandIn[] = [
   (solution, home) => cpSync(solution, join(home, 'labs'), { recursive: true }),
   (solution, home) => void execFileSync('tar', ['-czf', join(home, 'kv.tar.gz'), '-C', solution, '.']),
   (solution, home) =>
-    writeFileSync(join(home, 'Archiv.zip'), zipSync({ ...filesBelow(solution, 'kv'), '__MACOSX/kv/._lab1': new Uint8Array(10) })),
+    writeFileSync(
+      join(home, 'Archiv.zip'),
+      zipSync({ ...filesBelow(solution, 'kv'), '__MACOSX/kv/._lab1': new Uint8Array(10) }),
+    ),
 ];
 
 const damaged: HandIn = (solution, home) => {

@@ -9,7 +9,12 @@ const pass = (id: string, earned: number): SubmissionTest => ({
   traceHash: '0123456789abcdef',
 });
 
-const fail = (id: string, failure: SubmissionFailure): SubmissionTest => ({ ...pass(id, 0), verdict: 'violation', seedsRun: 2, failure });
+const fail = (id: string, failure: SubmissionFailure): SubmissionTest => ({
+  ...pass(id, 0),
+  verdict: 'violation',
+  seedsRun: 2,
+  failure,
+});
 
 const lostWrite: SubmissionFailure = {
   seed: 2,
@@ -40,11 +45,28 @@ export const sampleClass: ClassResults = {
   options: { parts: ['lab1'], assumed: [], seeds: 5, seedBase: 1 },
   possible: 20,
   tests: [
-    { id: 'lab1/put-then-get', part: 'lab1', name: 'A value that was put is returned', points: 5, references: 'Tanenbaum and van Steen' },
-    { id: 'lab1/crash', part: 'lab1', name: 'An acknowledged write survives a crash', points: 15, references: 'Gray and Reuter (1992)' },
+    {
+      id: 'lab1/put-then-get',
+      part: 'lab1',
+      name: 'A value that was put is returned',
+      points: 5,
+      references: 'Tanenbaum and van Steen',
+    },
+    {
+      id: 'lab1/crash',
+      part: 'lab1',
+      name: 'An acknowledged write survives a crash',
+      points: 15,
+      references: 'Gray and Reuter (1992)',
+    },
   ],
   submissions: [
-    submission('ada', { name: 'Ada Çelik', earned: 20, typeErrors: [], tests: [pass('lab1/put-then-get', 5), pass('lab1/crash', 15)] }),
+    submission('ada', {
+      name: 'Ada Çelik',
+      earned: 20,
+      typeErrors: [],
+      tests: [pass('lab1/put-then-get', 5), pass('lab1/crash', 15)],
+    }),
     submission('ben', {
       name: '=1+1',
       earned: 5,

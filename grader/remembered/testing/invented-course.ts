@@ -60,7 +60,8 @@ export function inventCourse(): InventedCourse {
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), text);
   };
-  for (const file of [...GIVEN_FILES, ...OTHER_FILES, ...SOLUTION_FILES.map((name) => `labs/${name}`)]) write(file, `// ${file}\n`);
+  for (const file of [...GIVEN_FILES, ...OTHER_FILES, ...SOLUTION_FILES.map((name) => `labs/${name}`)])
+    write(file, `// ${file}\n`);
   const solution = { name: 'invented', folder: join(root, 'labs') };
   const folders = foldersFor(solution, PARTS.slice(0, PARTS.findIndex(({ name }) => name === 'lab2b') + 1), new Set());
   return { root, solution, folders, write, discard: () => rmSync(root, { recursive: true, force: true }) };
@@ -73,5 +74,7 @@ export function planOf(part: string, change: Partial<PlannedTest> = {}): Planned
 
 export function resultOf({ test }: PlannedTest, verdict: TestResult['verdict'], rule = 'durability'): TestResult {
   const result = { id: test.id, verdict, cpuSeconds: 2, earned: verdict === 'pass' ? 1 : 0 } as TestResult;
-  return verdict === 'pass' ? result : { ...result, failure: { rule, message: 'lost' } as TestResult['failure'] & object };
+  return verdict === 'pass'
+    ? result
+    : { ...result, failure: { rule, message: 'lost' } as TestResult['failure'] & object };
 }

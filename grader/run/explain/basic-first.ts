@@ -12,8 +12,8 @@ export interface FailureKind {
 }
 
 /**
- * The levels of failures, the most basic first. A failure often causes failures of later levels. The earlier the level, the nearer
- * the failure is to its cause, and the less there is to read.
+ * The levels of failures, the most basic first. A failure often causes failures of later levels. The earlier the level,
+ * the nearer the failure is to its cause, and the less there is to read.
  */
 const LEVELS = [
   /** Missing code explains everything that depends on it. */
@@ -26,7 +26,10 @@ const LEVELS = [
   'exploration',
   /** A long run, which ends at the first wrong state. */
   'invariant',
-  /** The stack names the line that failed: often an assertion about a state that was wrong before. Every level above names that state. */
+  /**
+   * The stack names the line that failed: often an assertion about a state that was wrong before. Every level above
+   * names that state.
+   */
   'crash',
   /** It shows when clients compare what they saw. The wrong step was earlier. */
   'linearizability',
@@ -49,7 +52,11 @@ const LEVEL_IN_SIMULATION: Readonly<Record<string, Level>> = {
 };
 
 /** These properties limit a figure of a whole run. */
-const MEASUREMENTS: ReadonlySet<string> = new Set<GradedProperty>(['messages per command', 'syncs per command', 'time per command']);
+const MEASUREMENTS: ReadonlySet<string> = new Set<GradedProperty>([
+  'messages per command',
+  'syncs per command',
+  'time per command',
+]);
 
 /** In a scripted test, too, these come last: many ticks have passed since the wrong step. */
 const LATE: Readonly<Record<string, Level>> = { liveness: 'liveness', 'elected leader': 'liveness' };

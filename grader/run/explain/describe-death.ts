@@ -10,22 +10,31 @@ import type { Failure } from '#harness/scenario/verdict';
 import { findLoop } from './find-loop';
 import { MAX_MEMORY_MEGABYTES } from '#grader/run/worker-limits';
 
-const TOO_MUCH_MEMORY = `The solution used more than the ${MAX_MEMORY_MEGABYTES} MB of memory of a worker. Something grows without bound.`;
+const TOO_MUCH_MEMORY =
+  `The solution used more than the ${MAX_MEMORY_MEGABYTES} MB of memory of a worker. ` +
+  'Something grows without bound.';
 const TOO_MUCH_OUTPUT =
-  'The solution wrote megabytes to the output of the process. Use console.log: its text goes into the trace, up to a million characters per run.';
+  'The solution wrote megabytes to the output of the process. Use console.log: ' +
+  'its text goes into the trace, up to a million characters per run.';
 
 const SILENT = 'It is probably in an endless loop. The command line names the loop: npx typekv grade.';
-const SILENT_SOON = 'Another test did not pause for longer, so this test was stopped early. If you run only this test, it has more time.';
+const SILENT_SOON =
+  'Another test did not pause for longer, so this test was stopped early. If you run only this test, it has more time.';
 
-const BLOCKED = 'The solution waited for something outside of the simulation. A store reaches its environment only through its interfaces.';
+const BLOCKED =
+  'The solution waited for something outside of the simulation. ' +
+  'A store reaches its environment only through its interfaces.';
 
 const KILLED =
-  'The process of the test was ended from outside, or could not start, several times. So this test has no verdict. The operating system ends processes when the machine or the container has no memory left. Free some memory, or add --workers 1, and grade again.';
+  'The process of the test was ended from outside, or could not start, several times. So this test has no ' +
+  'verdict. The operating system ends processes when the machine or the container has no memory left. ' +
+  'Free some memory, or add --workers 1, and grade again.';
 
 const OVER_BUDGET = {
   task: (seconds: number) => `Some seeds of the test used more CPU time than their budget of ${seconds} s.`,
   test: (seconds: number) => `The test used more CPU time than its budget of ${seconds} s.`,
-  grade: (seconds: number) => `The test was not run to its end: the tests used up the CPU time of the whole grade, ${seconds} s.`,
+  grade: (seconds: number) =>
+    `The test was not run to its end: the tests used up the CPU time of the whole grade, ${seconds} s.`,
 };
 
 export interface DescribeDeathOptions {
@@ -42,7 +51,11 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
       return describeSpin(stackOfLoop(death, options.isSolution).map(withPath), options);
     case 'silent': {
       const known = death.seconds < SPIN_CPU_SECONDS ? `\n${SILENT_SOON}` : '';
-      return { verdict: 'crash', property: 'spinning', message: `The solution did not pause for ${death.seconds} s. ${SILENT}${known}` };
+      return {
+        verdict: 'crash',
+        property: 'spinning',
+        message: `The solution did not pause for ${death.seconds} s. ${SILENT}${known}`,
+      };
     }
     case 'memory':
       return { verdict: 'crash', property: 'memory', message: TOO_MUCH_MEMORY };
@@ -53,14 +66,24 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
     case 'cpu':
       return { verdict: 'crash', property: 'cpu time', message: OVER_BUDGET[death.owner](death.budgetSeconds) };
     case 'unresponsive':
-      return { verdict: 'crash', property: 'unresponsive', message: 'The process of the test stopped responding, and was ended.' };
+      return {
+        verdict: 'crash',
+        property: 'unresponsive',
+        message: 'The process of the test stopped responding, and was ended.',
+      };
     case 'protocol':
-      return { verdict: 'crash', property: 'protocol', message: `The process of the test sent an invalid message: ${death.message}` };
+      return {
+        verdict: 'crash',
+        property: 'protocol',
+        message: `The process of the test sent an invalid message: ${death.message}`,
+      };
     case 'killed':
       return { verdict: 'unknown', property: 'internal error', message: `${KILLED}\nThe last time: ${death.how}` };
     case 'exit': {
       const how =
-        death.signal === null ? `The solution ended its process with exit code ${death.code}` : `The process was ended by ${death.signal}`;
+        death.signal === null
+          ? `The solution ended its process with exit code ${death.code}`
+          : `The process was ended by ${death.signal}`;
       const why = 'A store must not end its process: it throws, or rejects.';
       const message = `${how}. ${why}${death.stderr === '' ? '' : `\n${death.stderr.trim()}`}`;
       return { verdict: 'crash', property: 'exit', message };
@@ -68,8 +91,14 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
   }
 }
 
-/** The stack that shows the endless loop. It leaves out correct functions that the loop calls, unless the loop is in given code. */
-export function stackOfLoop({ stack, endless = [] }: Spin, isSolution: (path: string) => boolean): readonly StackFrame[] {
+/**
+ * The stack that shows the endless loop. It leaves out correct functions that the loop calls, unless the loop is in
+ * given code.
+ */
+export function stackOfLoop(
+  { stack, endless = [] }: Spin,
+  isSolution: (path: string) => boolean,
+): readonly StackFrame[] {
   return endless.some(({ file }) => isSolution(pathOf(file))) ? endless : stack;
 }
 
@@ -94,11 +123,15 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
     return {
       verdict: 'unknown',
       property: 'internal error',
-      message: `The test used ${SPIN_CPU_SECONDS} s of CPU time without an event, so it has no verdict. It was in code of TypeKV, which a loop of the solution may call.\nStack:\n    at ${inside}`,
+      message:
+        `The test used ${SPIN_CPU_SECONDS} s of CPU time without an event, so it has no verdict. ` +
+        `It was in code of TypeKV, which a loop of the solution may call.\nStack:\n    at ${inside}`,
     };
   }
   const known = `\nAnother test used ${SPIN_CPU_SECONDS} s in the same function, so this test was stopped early.`;
-  const message = `${what}${describeLoop(own)} Stack:\n    at ${frames.join('\n    at ')}${spinCpuSeconds < SPIN_CPU_SECONDS ? known : ''}`;
+  const message =
+    `${what}${describeLoop(own)} Stack:\n    at ` +
+    `${frames.join('\n    at ')}${spinCpuSeconds < SPIN_CPU_SECONDS ? known : ''}`;
   return { verdict: 'crash', property: 'spinning', message };
 }
 

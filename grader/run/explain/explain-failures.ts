@@ -16,14 +16,20 @@ export interface PlannedRun {
 }
 
 /**
- * Confirms and shrinks the failures, after all tests have run. Only then is it known which failures have the same reason: they
- * share a budget.
+ * Confirms and shrinks the failures, after all tests have run. Only then is it known which failures have the same
+ * reason: they share a budget.
  *
  * @param onProgress called with the number of failures that are not explained yet; first with all of them
  */
-export async function explainFailures(pool: GradePool, runs: readonly PlannedRun[], onProgress: (left: number) => void): Promise<void> {
+export async function explainFailures(
+  pool: GradePool,
+  runs: readonly PlannedRun[],
+  onProgress: (left: number) => void,
+): Promise<void> {
   const failed = runs.filter(({ run }) => isExplainable(run));
-  const reasons = groupByReason(failed, ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure })).map(explained);
+  const reasons = groupByReason(failed, ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure })).map(
+    explained,
+  );
   const budgets = shrinkBudgets(reasons);
   let left = budgets.size;
   if (left > 0) onProgress(left);

@@ -6,8 +6,8 @@ export const LOOPS = /^(?:For|ForIn|ForOf|While|DoWhile)Statement$/;
 const FUNCTIONS = /Function/;
 
 /**
- * The beginning of the loop in which a place is. Of loops inside each other it is the outermost one of the function: a short inner loop may run
- * when the stack is taken.
+ * The beginning of the loop in which a place is. Of loops inside each other it is the outermost one of the function: a
+ * short inner loop may run when the stack is taken.
  *
  * @param code JavaScript
  * @returns `undefined` if the function has no loop around the place
@@ -24,12 +24,18 @@ export function findLoop(code: string, place: CodePlace): CodePlace | undefined 
 /** The nodes of the syntax tree that contain a place, the outermost first. */
 export function nodesAround(code: string, place: CodePlace): readonly Node[] {
   const nodes: Node[] = [parseCode(code)];
-  for (let inner; (inner = childrenOf(nodes.at(-1)!).find((child) => contains(child, place))) !== undefined;) nodes.push(inner);
+  for (let inner; (inner = childrenOf(nodes.at(-1)!).find((child) => contains(child, place))) !== undefined;)
+    nodes.push(inner);
   return nodes;
 }
 
 export function parseCode(code: string): Node {
-  return parse(code, { ecmaVersion: 'latest', sourceType: 'script', locations: true, allowReturnOutsideFunction: true });
+  return parse(code, {
+    ecmaVersion: 'latest',
+    sourceType: 'script',
+    locations: true,
+    allowReturnOutsideFunction: true,
+  });
 }
 
 export function childrenOf(node: Node): readonly Node[] {

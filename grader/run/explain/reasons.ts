@@ -6,11 +6,15 @@ export interface FailureOfTest extends FailureKind {
 }
 
 /**
- * Groups failures by their reason: two are alike if they differ only in values, such as a node, an entry or a key, and failed at the same
- * place of the solution. The failures of a group, and the groups by their first failures, are in the order in which to work on them; see
- * `inOrderOfWork`. So the first failure of the first group is the one to work on now.
+ * Groups failures by their reason: two are alike if they differ only in values, such as a node, an entry or a key, and
+ * failed at the same place of the solution. The failures of a group, and the groups by their first failures, are in the
+ * order in which to work on them; see `inOrderOfWork`. So the first failure of the first group is the one to work on
+ * now.
  */
-export function groupByReason<Failed>(failed: readonly Failed[], failureOf: (failed: Failed) => FailureOfTest): Failed[][] {
+export function groupByReason<Failed>(
+  failed: readonly Failed[],
+  failureOf: (failed: Failed) => FailureOfTest,
+): Failed[][] {
   const groups = new Map<string, Failed[]>();
   for (const each of inOrderOfWork(failed, failureOf)) {
     const key = reasonOf(failureOf(each));

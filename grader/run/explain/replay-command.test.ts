@@ -1,6 +1,9 @@
 import { replayCommand } from './replay-command';
 
-const code = (name: string, assumed: readonly string[] = []) => ({ solution: { name, folder: '' }, assumed: new Set(assumed) });
+const code = (name: string, assumed: readonly string[] = []) => ({
+  solution: { name, folder: '' },
+  assumed: new Set(assumed),
+});
 
 test.each([
   ['the default solution is not named', 'labs', [], 'npx typekv grade lab2b --test crashes --seed 3'],
@@ -29,12 +32,18 @@ test('on Windows, words are quoted as its shells need it', () => {
 });
 
 test('a test without seeds is named without one, and a replay file is quoted', () => {
-  expect(replayCommand({ kind: 'test', testId: 'lab1/real-grpc' }, code('labs'))).toBe('npx typekv grade lab1 --test real-grpc');
+  expect(replayCommand({ kind: 'test', testId: 'lab1/real-grpc' }, code('labs'))).toBe(
+    'npx typekv grade lab1 --test real-grpc',
+  );
   const file = 'my reports/lab1-delete-1.replay.json';
-  expect(replayCommand({ kind: 'file', testId: 'lab1/delete', file }, code('labs'))).toBe(`npx typekv grade lab1 --replay '${file}'`);
+  expect(replayCommand({ kind: 'file', testId: 'lab1/delete', file }, code('labs'))).toBe(
+    `npx typekv grade lab1 --replay '${file}'`,
+  );
 });
 
 test('a whole lab and a whole folder are assumed by their own names', () => {
   const assumed = ['lab2aa', 'lab2ab', 'lab2ac', 'lab2c', 'lab3a', 'lab3b', 'lab3c'];
-  expect(replayCommand({ kind: 'test', testId: 'lab4c/x' }, code('labs', assumed))).toMatch(/ --assume lab2a,lab2c,lab3$/);
+  expect(replayCommand({ kind: 'test', testId: 'lab4c/x' }, code('labs', assumed))).toMatch(
+    / --assume lab2a,lab2c,lab3$/,
+  );
 });

@@ -20,7 +20,11 @@ export type ReplayedRun =
   | { readonly kind: 'file'; readonly testId: string; readonly file: string };
 
 /** A command that repeats a run. One line, for a shell in the same folder. */
-export function replayCommand(run: ReplayedRun, { solution, assumed }: GradedCode, system: NodeJS.Platform = platform()): string {
+export function replayCommand(
+  run: ReplayedRun,
+  { solution, assumed }: GradedCode,
+  system: NodeJS.Platform = platform(),
+): string {
   const words = ['npx', 'typekv', 'grade', ...wordsFor(run)];
   if (solution.name !== 'labs') words.push('--solution', solution.name);
   if (assumed.size > 0) words.push('--assume', shortNames(assumed).join(','));
@@ -30,7 +34,9 @@ export function replayCommand(run: ReplayedRun, { solution, assumed }: GradedCod
 /** A lab or a folder stands for its parts, if all of them are there. */
 function shortNames(parts: ReadonlySet<string>): string[] {
   const isComplete = (group: string): boolean => partsNamed(group)!.every(({ name }) => parts.has(name));
-  const names = PARTS.filter(({ name }) => parts.has(name)).map(({ lab, folder, name }) => [lab, folder].find(isComplete) ?? name);
+  const names = PARTS.filter(({ name }) => parts.has(name)).map(
+    ({ lab, folder, name }) => [lab, folder].find(isComplete) ?? name,
+  );
   return [...new Set(names)];
 }
 

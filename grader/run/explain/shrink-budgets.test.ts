@@ -1,6 +1,7 @@
 import { shrinkBudgets } from './shrink-budgets';
 
-const budgetsOf = (reasons: readonly (readonly string[])[]): Record<string, number> => Object.fromEntries(shrinkBudgets(reasons));
+const budgetsOf = (reasons: readonly (readonly string[])[]): Record<string, number> =>
+  Object.fromEntries(shrinkBudgets(reasons));
 
 test('of one reason, the first failure has half of the budget, and the others share the rest', () => {
   expect(budgetsOf([['a', 'b', 'c']])).toEqual({ a: 150_000, b: 75_000, c: 75_000 });

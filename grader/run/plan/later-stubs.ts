@@ -16,8 +16,9 @@ export interface MadeFolders {
 }
 
 /**
- * A copy of `solution` in which every file of a part after `parts` is a stub, also in a folder that parts share. It shows
- * that a finished part needs nothing of a later one. The stubs are generated, because `labs/` may have been edited.
+ * A copy of `solution` in which every file of a part after `parts` is a stub, also in a folder that parts share. It
+ * shows that a finished part needs nothing of a later one. The stubs are generated, because `labs/` may have been
+ * edited.
  */
 export async function withLaterStubs(
   solution: Solution,

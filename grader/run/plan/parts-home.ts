@@ -7,7 +7,8 @@ import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
 
 /**
- * The folder that has a folder for each part: `path`, its `labs/`, or the same in the only folder inside, because archives often add a level.
+ * The folder that has a folder for each part: `path`, its `labs/`, or the same in the only folder inside, because
+ * archives often add a level.
  *
  * @returns `undefined` if there is none
  */

@@ -15,7 +15,10 @@ describe('optional parts', () => {
 
   test('are selected by their names, by the name of their lab, and by the id of a test', () => {
     expect(namesOf({ parts: ['lab5a'] })).toEqual(['lab5a']);
-    expect(namesOf({ parts: ['lab5', 'lab1'] })).toEqual(['lab1', ...PARTS.filter(({ lab }) => lab === 'lab5').map(({ name }) => name)]);
+    expect(namesOf({ parts: ['lab5', 'lab1'] })).toEqual([
+      'lab1',
+      ...PARTS.filter(({ lab }) => lab === 'lab5').map(({ name }) => name),
+    ]);
     expect(namesOf({ test: 'lab5a/ask-first' })).toEqual(['lab5a']);
   });
 

@@ -31,7 +31,10 @@ export interface Selection {
 export type TestTexts = string | readonly string[];
 
 export interface SelectOptions {
-  /** Names of parts, folders or labs. Empty: all parts of the course, or the optional part to which `test` or `replay` belongs. */
+  /**
+   * Names of parts, folders or labs. Empty: all parts of the course, or the optional part to which `test` or `replay`
+   * belongs.
+   */
   readonly parts: readonly string[];
   /** The path of a file that was written with a report. */
   readonly replay?: string;
@@ -46,7 +49,8 @@ export interface SelectOptions {
 /** @throws UsageError that lists the valid names */
 export function select(options: SelectOptions): Selection {
   const replayed = options.replay === undefined ? undefined : readReplay(options.replay);
-  const parts = options.parts.length === 0 ? partsWith([replayed?.test ?? options.test ?? []].flat()) : namedParts(options.parts);
+  const parts =
+    options.parts.length === 0 ? partsWith([replayed?.test ?? options.test ?? []].flat()) : namedParts(options.parts);
   const assumed = assumedParts(options.assume);
   const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap(testsOf);
   if (replayed !== undefined) return { parts, assumed, tests: [planReplay(inParts, replayed)] };
@@ -83,7 +87,8 @@ function refuseHalfFolders(assumed: ReadonlySet<string>): void {
   );
   if (half !== undefined)
     throw new UsageError(
-      `--assume ${half.name}: this part shares the folder ${half.folder} with other parts. Use --assume ${half.folder}.`,
+      `--assume ${half.name}: this part shares the folder ${half.folder} with other parts. ` +
+        `Use --assume ${half.folder}.`,
     );
 }
 
@@ -105,9 +110,12 @@ function matching(tests: readonly GradedTest[], texts: TestTexts | undefined): r
 function withText(tests: readonly GradedTest[], text: string): readonly GradedTest[] {
   const lower = text.toLowerCase();
   const exact = tests.filter((test) => test.id === text || test.id.split('/')[1] === text);
-  const found = exact.length > 0 ? exact : tests.filter((test) => `${test.id} ${test.title}`.toLowerCase().includes(lower));
+  const found =
+    exact.length > 0 ? exact : tests.filter((test) => `${test.id} ${test.title}`.toLowerCase().includes(lower));
   if (found.length > 0) return found;
-  throw new UsageError(`No test matches '${text}'. Available tests:\n${tests.map((test) => `  ${test.id}: ${test.title}`).join('\n')}`);
+  throw new UsageError(
+    `No test matches '${text}'. Available tests:\n${tests.map((test) => `  ${test.id}: ${test.title}`).join('\n')}`,
+  );
 }
 
 /** A test with one seed in the catalogue runs the same with every seed, for example an exhaustive exploration. */
@@ -117,12 +125,17 @@ export function isSeedless(test: GradedTest): boolean {
 
 function planReplay(tests: readonly GradedTest[], { test: id, seed, variation }: ReplayFile): PlannedTest {
   const test = tests.find((candidate) => candidate.id === id) ?? (id.includes('/free-run-') ? testById(id) : undefined);
-  if (test === undefined) throw new UsageError(`--replay: the file replays the test ${id}, which is not in the selected parts.`);
+  if (test === undefined)
+    throw new UsageError(`--replay: the file replays the test ${id}, which is not in the selected parts.`);
   return { test, firstSeed: seed, seeds: 1, variation };
 }
 
 function plan(test: GradedTest, options: SelectOptions): PlannedTest {
   if (test.kind === 'real') return { test, firstSeed: 0, seeds: 1 };
   if (options.seed !== undefined) return { test, firstSeed: options.seed, seeds: 1 };
-  return { test, firstSeed: options.seedBase ?? DEFAULT_SEED_BASE, seeds: isSeedless(test) ? 1 : (options.seeds ?? test.seeds) };
+  return {
+    test,
+    firstSeed: options.seedBase ?? DEFAULT_SEED_BASE,
+    seeds: isSeedless(test) ? 1 : (options.seeds ?? test.seeds),
+  };
 }

@@ -20,7 +20,14 @@ const CRASH = { kind: 'crash', store: 1, atMs: 3, afterCalls: 0, downMs: 5 };
 const PARTITION = { kind: 'partition', side: [{ kind: 'store', id: 1 }], fromMs: 0, toMs: 9 };
 const CHOSEN = { step: 9, do: 'run', event: 'store 1 → store 2' };
 const decisions = [CHOSEN, { step: 12, do: 'crash', store: 1, unsynced: 'lost' }, { step: 13, do: 'heal' }];
-const VARIATION = { faults: [CRASH, PARTITION], operations: { '1.1': 250 }, part: 2, stores: 1, minimalLatency: true, decisions };
+const VARIATION = {
+  faults: [CRASH, PARTITION],
+  operations: { '1.1': 250 },
+  part: 2,
+  stores: 1,
+  minimalLatency: true,
+  decisions,
+};
 const FILE = { schema: 1, test: 'lab1/delete', seed: 7, variation: VARIATION };
 
 function read(content: unknown): unknown {
@@ -44,7 +51,12 @@ test('a replay file is read as Windows saves it', () => {
 });
 
 test('all faults that a run can draw are read', () => {
-  const space: FaultSpace = { stores: [1, 2, 3, 4, 5], others: [clientAddress(1), SCHEDULER], untilMs: 1_000, maxDurationMs: 500 };
+  const space: FaultSpace = {
+    stores: [1, 2, 3, 4, 5],
+    others: [clientAddress(1), SCHEDULER],
+    untilMs: 1_000,
+    maxDurationMs: 500,
+  };
   const plans = Array.from({ length: 200 }, (_, seed) => drawFaults(new SeededChoices(seed, 'replay'), KINDS, space));
   expect(new Set(plans.flat().map(({ kind }) => kind)).size).toBe(KINDS.length);
   const faults = plans.flat();
@@ -89,7 +101,9 @@ test.each([
   ['a decision before the first step', { ...FILE, variation: { decisions: [{ ...CHOSEN, step: 0 }] } }, '"decisions"'],
   ['a text as switch', { ...FILE, variation: { minimalLatency: 'yes' } }, '"minimalLatency"'],
 ])('%s is refused with the reason', (_, content, reason) => {
-  expect(() => read(content)).toThrow(expect.objectContaining({ name: 'UsageError', message: expect.stringContaining(reason) }));
+  expect(() => read(content)).toThrow(
+    expect.objectContaining({ name: 'UsageError', message: expect.stringContaining(reason) }),
+  );
 });
 
 test('a file whose end is missing, a huge file and a folder are refused', () => {

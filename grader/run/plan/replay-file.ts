@@ -28,14 +28,18 @@ export function readReplay(path: string): ReplayFile {
   };
   let content: unknown;
   try {
-    if (statSync(path).size > MAX_BYTES) return refuse(`this file has more than ${MAX_BYTES} bytes, so it is not a replay file`);
+    if (statSync(path).size > MAX_BYTES)
+      return refuse(`this file has more than ${MAX_BYTES} bytes, so it is not a replay file`);
     content = JSON.parse(decodeText(readFileSync(path)));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     if (error instanceof NotText) return refuse(error.message);
-    return refuse(error instanceof SyntaxError ? 'this file is not JSON, or its end is missing' : 'this file cannot be read');
+    return refuse(
+      error instanceof SyntaxError ? 'this file is not JSON, or its end is missing' : 'this file cannot be read',
+    );
   }
-  if (isRecord(content) && isRecord(content.variation)) content = { ...content, variation: currentVariation(content.variation) };
+  if (isRecord(content) && isRecord(content.variation))
+    content = { ...content, variation: currentVariation(content.variation) };
   const problem = problemOf(content);
   return problem === undefined ? (content as ReplayFile) : refuse(`this is not a replay file: ${problem}`);
 }
@@ -57,7 +61,9 @@ function problemOf(content: unknown): string | undefined {
 const FIELDS: Readonly<Record<keyof RunVariation, (value: unknown) => boolean>> = {
   faults: (value) => Array.isArray(value) && value.every(isFault),
   operations: (value) =>
-    isRecord(value) && !Array.isArray(value) && Object.values(value).every((time) => typeof time === 'number' && time >= 0),
+    isRecord(value) &&
+    !Array.isArray(value) &&
+    Object.values(value).every((time) => typeof time === 'number' && time >= 0),
   part: (value) => isCount(value) && value >= 1,
   stores: (value) => isCount(value) && value >= 1,
   minimalLatency: (value) => typeof value === 'boolean',
@@ -81,7 +87,8 @@ function isValue(value: unknown): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (Array.isArray(value)) return value.every(isValue);
   return (
-    typeof value === 'boolean' || (isRecord(value) && Object.values(value).every((inner) => typeof inner === 'string' || isValue(inner)))
+    typeof value === 'boolean' ||
+    (isRecord(value) && Object.values(value).every((inner) => typeof inner === 'string' || isValue(inner)))
   );
 }
 

@@ -1,6 +1,7 @@
 /**
- * Goal: the result of a test does not depend on the order in which its seeds run. Method: mutants that fail at different seeds are graded
- * with different seeds first, and by the obvious way: one worker runs the seeds one after the other until one fails.
+ * Goal: the result of a test does not depend on the order in which its seeds run. Method: mutants that fail at
+ * different seeds are graded with different seeds first, and by the obvious way: one worker runs the seeds one after
+ * the other until one fails.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,7 +27,12 @@ afterAll(() => pool.close());
 async function oneAfterTheOther({ test, firstSeed, seeds }: PlannedTest, folders: PartFolders): Promise<unknown> {
   const end = await pool.submit({ kind: 'seeds', testId: test.id, folders, firstSeed, seeds }).end;
   const { runs, failure } = (end as { result: SeedsResult }).result;
-  return { seed: runs.at(-1)!.seed, failure, seedsRun: runs.length, traceHash: combineHashes(runs.map((run) => run.traceHash)) };
+  return {
+    seed: runs.at(-1)!.seed,
+    failure,
+    seedsRun: runs.length,
+    traceHash: combineHashes(runs.map((run) => run.traceHash)),
+  };
 }
 
 test.each([

@@ -5,7 +5,12 @@ import type { PlannedTest } from './plan';
 import { chunksOf } from './seed-order';
 
 const test1 = testById('lab1/delete');
-const planned = (firstSeed: number, seeds: number, failedSeed?: number): PlannedTest => ({ test: test1, firstSeed, seeds, failedSeed });
+const planned = (firstSeed: number, seeds: number, failedSeed?: number): PlannedTest => ({
+  test: test1,
+  firstSeed,
+  seeds,
+  failedSeed,
+});
 
 /** The seeds of each chunk, with its order without the place of the test. */
 const rangesOf = (plan: PlannedTest): string[] =>

@@ -18,8 +18,9 @@ const LAST = 3;
 const MAX_SEEDS = 32;
 
 /**
- * The seeds of a test in chunks, in the order in which they run. The first chunks are small, and those of all tests come before larger ones:
- * most mistakes show in the first seeds of some test. The result of a test does not depend on this order; see `TestRun`.
+ * The seeds of a test in chunks, in the order in which they run. The first chunks are small, and those of all tests
+ * come before larger ones: most mistakes show in the first seeds of some test. The result of a test does not depend on
+ * this order; see `TestRun`.
  */
 export function chunksOf({ test, firstSeed, seeds, failedSeed }: PlannedTest): readonly Chunk[] {
   const chunks: Chunk[] = [];
@@ -36,7 +37,10 @@ export function chunksOf({ test, firstSeed, seeds, failedSeed }: PlannedTest): r
 /** Ids of tests. Those that find most mistakes in the least time come first. Made by `grader/zoo/order-tests.ts`. */
 const FIRST_TESTS: readonly string[] = firstTests;
 
-/** The place of a test among the first seeds of all tests: from 0 to 1. A test that is not in the list comes after the others. */
+/**
+ * The place of a test among the first seeds of all tests: from 0 to 1. A test that is not in the list comes after the
+ * others.
+ */
 function placeOf(id: string): number {
   const index = FIRST_TESTS.indexOf(id);
   return (index < 0 ? FIRST_TESTS.length : index) / (FIRST_TESTS.length + 1);

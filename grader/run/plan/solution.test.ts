@@ -54,7 +54,11 @@ test.each([
     ['lab2a/log.ts', 'lab1 (1)/raw-api.ts'],
     "there is no lab1/. It contains 'lab1 (1)'. Did you mean lab1?",
   ],
-  ['the files of a part', ['raw-api.ts'], 'It contains the files of lab1 themselves. Move them into a folder lab1/ in it.'],
+  [
+    'the files of a part',
+    ['raw-api.ts'],
+    'It contains the files of lab1 themselves. Move them into a folder lab1/ in it.',
+  ],
   ['the solutions of a class', ['ada/lab1/raw-api.ts', 'bob/labs/lab1/raw-api.ts'], 'Did you mean ada/ada or ada/bob?'],
   ['something else', ['main.go'], '--solution ada: this folder contains no lab1/ and no labs/lab1/.'],
 ])('%s is no solution, and the message says what to do', (_, files, expected) => {
@@ -64,7 +68,9 @@ test.each([
 test('the folder of a part, a file and a missing folder are no solutions', () => {
   find('lab1/raw-api.ts', 'ada.zip');
   expect(() => findSolution(join(home, 'lab1'))).toThrow(`It is the folder of lab1 itself. Did you mean ${home}?`);
-  expect(() => findSolution(join(home, 'ada.zip'))).toThrow('this is a file. Unpack an archive first, and name the folder.');
+  expect(() => findSolution(join(home, 'ada.zip'))).toThrow(
+    'this is a file. Unpack an archive first, and name the folder.',
+  );
   expect(() => findSolution(join(home, 'bob'))).toThrow('there is no such folder.');
 });
 

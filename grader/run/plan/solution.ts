@@ -21,19 +21,24 @@ export interface Solution {
 /**
  * With the npm package, `labs` is a folder of the user's project.
  *
- * @param name `labs`, `reference`, or the path of a folder with a folder for each part, or of a checkout that has `labs/`
+ * @param name `labs`, `reference`, or the path of a folder with a folder for each part, or of a checkout that has
+ *   `labs/`
  * @throws UsageError if there is no such folder
  */
 export function findSolution(name: string): Solution {
   if (name === 'labs' && !IS_INSTALLED) return { name, folder: join(PROJECT_ROOT, name) };
-  if (name === 'reference') return { name, folder: referenceFolder('--solution reference', 'For your own code, use --solution labs.') };
+  if (name === 'reference')
+    return { name, folder: referenceFolder('--solution reference', 'For your own code, use --solution labs.') };
   const path = resolve(name);
   if (!existsSync(path)) {
     if (name === 'labs')
       throw new UsageError(
-        'There is no folder labs/ here. Run the command in the folder of your project, or make one: npx typekv init my-kv',
+        'There is no folder labs/ here. Run the command in the folder of your project, or make one: ' +
+          'npx typekv init my-kv',
       );
-    const usage = `Use 'labs', ${thisEdition().reference.size > 0 ? "'reference', " : ''}or a folder that contains lab1/ and so on.`;
+    const usage =
+      `Use 'labs', ${thisEdition().reference.size > 0 ? "'reference', " : ''}or a folder that contains ` +
+      'lab1/ and so on.';
     throw new UsageError(`--solution ${name}: there is no such folder. ${usage}`);
   }
   if (!statSync(path).isDirectory())
@@ -41,7 +46,9 @@ export function findSolution(name: string): Solution {
   const home = partsHome(path);
   if (home === undefined) {
     const [first] = PART_FOLDERS;
-    throw new UsageError(`--solution ${name}: this folder contains no ${first}/ and no labs/${first}/. ${adviceFor(name, path)}`.trimEnd());
+    throw new UsageError(
+      `--solution ${name}: this folder contains no ${first}/ and no labs/${first}/. ${adviceFor(name, path)}`.trimEnd(),
+    );
   }
   if (realpathSync(home) !== join(realpathSync(path), relative(path, home))) {
     throw new UsageError(`--solution ${name}: labs/ is a link to another folder. Name that folder instead.`);
@@ -58,13 +65,14 @@ export function findSolution(name: string): Solution {
  */
 export function referenceFolder(what: string, instead: string, root = PROJECT_ROOT): string {
   const folder = join(root, 'reference');
-  if (!existsSync(folder)) throw new UsageError(`${what}: this edition of the course has no reference solution. ${instead}`);
+  if (!existsSync(folder))
+    throw new UsageError(`${what}: this edition of the course has no reference solution. ${instead}`);
   return folder;
 }
 
 /**
- * The folder of each part when `parts` are graded: assumed parts are in the reference, graded parts and the parts before
- * them in the solution.
+ * The folder of each part when `parts` are graded: assumed parts are in the reference, graded parts and the parts
+ * before them in the solution.
  *
  * @throws UsageError if a folder is missing and another one was probably meant
  */
@@ -72,17 +80,23 @@ export function foldersFor(solution: Solution, parts: readonly Part[], assumed: 
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
   // An edition may have the reference of one optional lab, and not that of an earlier one.
   const isLeftOut = (part: Part): boolean =>
-    solution.name === 'reference' && part.optional === true && !parts.includes(part) && !existsSync(join(solution.folder, part.folder));
+    solution.name === 'reference' &&
+    part.optional === true &&
+    !parts.includes(part) &&
+    !existsSync(join(solution.folder, part.folder));
   const needed = PARTS.slice(0, last + 1).filter((part) => !isLeftOut(part));
   const folderOf = ({ name, folder }: Part): string =>
-    assumed.has(name) ? referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.') : folderIn(solution, folder);
+    assumed.has(name)
+      ? referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.')
+      : folderIn(solution, folder);
   return Object.fromEntries(needed.map((part) => [part.folder, folderOf(part)]));
 }
 
 /** The reference of one part. An edition may have that of some parts only. */
 function referenceOf(part: string, what: string, instead: string): string {
   const folder = join(referenceFolder(what, instead), part);
-  if (!existsSync(folder)) throw new UsageError(`${what}: this edition of the course has no reference solution of ${part}. ${instead}`);
+  if (!existsSync(folder))
+    throw new UsageError(`${what}: this edition of the course has no reference solution of ${part}. ${instead}`);
   return folder;
 }
 
@@ -92,6 +106,7 @@ function folderIn({ name, folder }: Solution, part: string): string {
   const path = join(folder, part);
   const found = findFile(folder, path);
   const similar = found === undefined ? similarFolder(folder, part) : undefined;
-  if (similar !== undefined) throw new UsageError(`--solution ${name}: there is no ${part}/. ${renameFolder(similar, part)}`);
+  if (similar !== undefined)
+    throw new UsageError(`--solution ${name}: there is no ${part}/. ${renameFolder(similar, part)}`);
   return found ?? path;
 }

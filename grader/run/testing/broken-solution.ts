@@ -41,6 +41,7 @@ export function inDelete(statements: string): BrokenSolution {
 /** Adds statements that run when the module is imported. */
 export function atImport(statements: string): BrokenSolution {
   return breakReference({
-    'raw-api.ts': (text) => text.replace('export async function rawGet', `${statements}\n\nexport async function rawGet`),
+    'raw-api.ts': (text) =>
+      text.replace('export async function rawGet', `${statements}\n\nexport async function rawGet`),
   });
 }

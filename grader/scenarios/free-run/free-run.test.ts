@@ -12,7 +12,8 @@ test('a person can send the request of a client before its time, and the history
   const run = (decisions: readonly object[]) =>
     runScenario(SCENARIO, { seed: 1, code, keepEvents: true, variation: { decisions: decisions as never } });
   const [plain, chosen] = [await run([]), await run([{ step: 45, do: 'run', event: 'client 2 request' }])];
-  const firstOf = ({ trace }: typeof plain): number => trace.find(({ kind, actor }) => kind === 'invoke' && actor === 'client 2')!.at;
+  const firstOf = ({ trace }: typeof plain): number =>
+    trace.find(({ kind, actor }) => kind === 'invoke' && actor === 'client 2')!.at;
   expect([plain.failure, chosen.failure]).toEqual([undefined, undefined]);
   expect(firstOf(chosen)).toBeLessThan(firstOf(plain) - 100_000);
 });
@@ -37,7 +38,12 @@ test('in lab5a, a node that was cut off returns and the leader stays', async () 
   ];
   const terms = async (part: string): Promise<number> => {
     const scenario = testById(`${part}/free-run-3-1`) as SimulatedTest;
-    const { trace } = await runScenario(scenario, { seed: 1, code, keepEvents: true, variation: { decisions: decisions as never } });
+    const { trace } = await runScenario(scenario, {
+      seed: 1,
+      code,
+      keepEvents: true,
+      variation: { decisions: decisions as never },
+    });
     return Math.max(...trace.filter(({ kind }) => kind === 'status').map(({ data }) => Number(data['term'])));
   };
   expect(await terms('lab2ac')).toBeGreaterThan(1);

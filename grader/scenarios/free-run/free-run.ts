@@ -14,22 +14,26 @@ export function freeRunId(part: string, { stores, clients }: FreeRunSize): strin
 }
 
 /**
- * Stores and clients with which a person tries things in the debugger. It is no test of the catalogue: it has no points, and what happens in it is
- * up to the person. All invariants are checked, and after each answer the history.
+ * Stores and clients with which a person tries things in the debugger. It is no test of the catalogue: it has no
+ * points, and what happens in it is up to the person. All invariants are checked, and after each answer the history.
  *
  * @param own what the part itself defines
  * @returns `undefined` for the id of another test
  */
 export function freeRunById(id: string, own?: FreeRun): SimulatedTest | undefined {
   const [, part, stores, clients] = /^(\w+)\/free-run-([1-9])-([1-9])$/.exec(id) ?? [];
-  return part === undefined ? undefined : freeRun(part, { stores: Number(stores), clients: Number(clients) }, own ?? freeRunOf(part));
+  return part === undefined
+    ? undefined
+    : freeRun(part, { stores: Number(stores), clients: Number(clients) }, own ?? freeRunOf(part));
 }
 
 function freeRun(part: string, size: FreeRunSize, run: FreeRun): SimulatedTest {
   const name = freeRunId(part, size).split('/')[1]!;
   return gradedTest(part, name, {
     ...STORE_DEFAULTS,
-    title: `${size.stores} stores and ${size.clients} ${size.clients === 1 ? 'client' : 'clients'}: you decide what happens`,
+    title:
+      `${size.stores} stores and ${size.clients} ${size.clients === 1 ? 'client' : 'clients'}: ` +
+      'you decide what happens',
     points: 0,
     seeds: 1,
     // A person can cause all of them. None is drawn.
@@ -40,7 +44,10 @@ function freeRun(part: string, size: FreeRunSize, run: FreeRun): SimulatedTest {
   });
 }
 
-/** The parts of the course build on each other, so the position of a part decides. Optional parts extend Raft, unless they define their own run. */
+/**
+ * The parts of the course build on each other, so the position of a part decides. Optional parts extend Raft, unless
+ * they define their own run.
+ */
 function freeRunOf(name: string): FreeRun {
   const has = (first: string): boolean => positionOf(name) >= positionOf(first);
   if (!has('lab2b') || PARTS[positionOf(name)]?.optional === true) return runRaftNodes;

@@ -31,7 +31,13 @@ export async function runRaftNodes(
     for (let number = 0; number < PROPOSALS; number++) {
       const value = `${client.id}.${number}`;
       await turn(context, client.id, `propose "${value}"`);
-      await client.call(group.leadingStore() ?? group.stores[0]!, `propose "${value}"`, 'propose', bytesOf(value), TIMEOUT_MS);
+      await client.call(
+        group.leadingStore() ?? group.stores[0]!,
+        `propose "${value}"`,
+        'propose',
+        bytesOf(value),
+        TIMEOUT_MS,
+      );
     }
   };
   await Promise.all(Array.from({ length: clients }, () => propose(context.client())));

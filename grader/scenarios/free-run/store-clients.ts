@@ -18,19 +18,30 @@ const KEYS = ['x', 'y'].map(bytesOf);
 type MapHistory = History<Parameters<typeof keyValueMapModel.step>[1], Parameters<typeof keyValueMapModel.step>[2]>;
 
 /** Replicated stores with clients that put and get. If regions can change, one more client changes them. */
-export async function runStoreClients(context: ScenarioContext, size: FreeRunSize, changesRegions: boolean): Promise<void> {
+export async function runStoreClients(
+  context: ScenarioContext,
+  size: FreeRunSize,
+  changesRegions: boolean,
+): Promise<void> {
   const config = { compacts: false, ...(changesRegions && { changesRegions, hibernateTicks: 0 }) };
   const group = new StoreGroup(context, { stores: size.stores, config });
   const history = new History(context, keyValueMapModel);
   context.describe = () => `${group.describe()}\n${history.print()}`;
   await group.start();
-  const clients = Array.from({ length: size.clients }, () => new StoreClient(context.simulation, context.client(), group));
+  const clients = Array.from(
+    { length: size.clients },
+    () => new StoreClient(context.simulation, context.client(), group),
+  );
   const orders = changesRegions ? [changeRegions(context, group)] : [];
   await Promise.all([...clients.map((client) => sendRequests(context, client, history)), ...orders]);
 }
 
 /** A client writes a key, reads it, writes the next one, and so on. */
-export async function sendRequests(context: ScenarioContext, client: WorkloadClient, history: MapHistory): Promise<void> {
+export async function sendRequests(
+  context: ScenarioContext,
+  client: WorkloadClient,
+  history: MapHistory,
+): Promise<void> {
   for (let number = 0; number < REQUESTS; number++) {
     const key = KEYS[(number >> 1) % KEYS.length]!;
     const value = bytesOf(`${client.id}.${number}`);
@@ -68,5 +79,7 @@ async function changeRegions(context: ScenarioContext, group: StoreGroup): Promi
   await send(`remove the peer on store ${storeId} from the first region`, (region) =>
     removalOf(region, region.peers.find((peer) => peer.storeId === storeId) ?? region.peers[0]!),
   );
-  await send(`add a peer on store ${storeId} to the first region`, (region) => additionOf(region, { id: group.allocateId(), storeId }));
+  await send(`add a peer on store ${storeId} to the first region`, (region) =>
+    additionOf(region, { id: group.allocateId(), storeId }),
+  );
 }

@@ -9,9 +9,15 @@ import { turn } from './turn';
 const TRANSACTIONS = 6;
 const KEYS = ['x', 'y'];
 
-/** Each client reads a key, waits, reads the other one, and writes one of them: clients 1 and 2 write different keys. */
+/**
+ * Each client reads a key, waits, reads the other one, and writes one of them: clients 1 and 2 write different keys.
+ */
 export async function runTransactions(context: ScenarioContext, { stores, clients }: FreeRunSize): Promise<void> {
-  const cluster = await startTransactions(context, { stores, bounds: [], config: { compacts: false, hibernateTicks: 0 } });
+  const cluster = await startTransactions(context, {
+    stores,
+    bounds: [],
+    config: { compacts: false, hibernateTicks: 0 },
+  });
   const work = async (session: TransactionSession): Promise<void> => {
     const key = KEYS[(session.id - 1) % KEYS.length]!;
     for (let number = 1; number <= TRANSACTIONS; number++) {

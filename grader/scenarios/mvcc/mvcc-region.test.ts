@@ -1,4 +1,7 @@
-/** Goal: the region of the tests answers the requests of transactions, directly and through the network, and reports show them in words. */
+/**
+ * Goal: the region of the tests answers the requests of transactions, directly and through the network, and reports
+ * show them in words.
+ */
 import { runScenario } from '#harness/scenario/run-scenario';
 import { bytesOf } from '#kit/bytes';
 import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
@@ -16,7 +19,11 @@ test('requests read and write the disk, and the trace has them in words', async 
     const mutations = [{ op: Op.Put, key, value }];
     const client = region.client();
     expect(
-      (await region.requests.kvPrewrite(PrewriteRequest.create({ mutations, primaryLock: key, startVersion: 6n, lockTtl: 3000 }))).errors,
+      (
+        await region.requests.kvPrewrite(
+          PrewriteRequest.create({ mutations, primaryLock: key, startVersion: 6n, lockTtl: 3000 }),
+        )
+      ).errors,
     ).toEqual([]);
     expect((await client.kvGet({ key, version: 6n })).error?.locked?.lockVersion).toBe(6n);
     expect((await client.kvCommit({ keys: [key], startVersion: 6n, commitVersion: 8n })).error).toBeUndefined();
@@ -29,11 +36,16 @@ test('requests read and write the disk, and the trace has them in words', async 
       'value of "k" by transaction 3: "old"',
     ]);
   };
-  const { failure, trace } = await runScenario({ id: 'mvcc region', faults: [], run }, { seed: 1, code, keepEvents: true });
+  const { failure, trace } = await runScenario(
+    { id: 'mvcc region', faults: [], run },
+    { seed: 1, code, keepEvents: true },
+  );
   expect(failure).toBeUndefined();
   const texts = trace.map((event) => Object.values(event.data).join(' ')).join('\n');
   expect(texts).toContain('kvPrewrite: prewrite of transaction 6, primary key "k", TTL 3000 ms: put "k"="new"');
-  expect(texts).toContain('lock "k": put by transaction 6, primary key "k", TTL 3000 ms; put value of "k" by transaction 6: "new"');
+  expect(texts).toContain(
+    'lock "k": put by transaction 6, primary key "k", TTL 3000 ms; put value of "k" by transaction 6: "new"',
+  );
   expect(texts).toContain('"k" is locked by transaction 6, primary key "k", TTL 3000 ms');
   expect(texts).toContain('commit "k" at 8 by transaction 6: put; unlock "k"');
   expect(texts).not.toContain('0x');

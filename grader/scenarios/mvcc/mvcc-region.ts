@@ -14,7 +14,14 @@ import { decodeUserKey, lockKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { describeKey, describeRecord } from '#kit/store/describe-record';
 
-import { type Handler, type RequestName, type TransactionRequests, describeResponse, makeRequests, moduleOf } from './transaction-requests';
+import {
+  type Handler,
+  type RequestName,
+  type TransactionRequests,
+  describeResponse,
+  makeRequests,
+  moduleOf,
+} from './transaction-requests';
 
 /** The service of the store: the handlers of a solution, and direct access to the data. */
 interface RegionService extends TransactionRequests {
@@ -56,7 +63,11 @@ export class MvccRegion {
   }
 
   /** @param records what earlier transactions have left; see `records.ts` */
-  static async start(context: ScenarioContext, records: WriteBatch = [], observer?: RequestObserver): Promise<MvccRegion> {
+  static async start(
+    context: ScenarioContext,
+    records: WriteBatch = [],
+    observer?: RequestObserver,
+  ): Promise<MvccRegion> {
     const store = context.store(({ engine }, code) => boot(engine, code, observer));
     await store.start();
     const region = new MvccRegion(context, store);
@@ -84,12 +95,18 @@ export class MvccRegion {
     return this.store.service!.newStore();
   }
 
-  /** The requests of a client, sent through the simulated network. Several clients can wait for their responses at the same time. */
+  /**
+   * The requests of a client, sent through the simulated network. Several clients can wait for their responses at the
+   * same time.
+   */
   client(client = this.context.client()): TransactionRequests {
     return makeRequests(async (name, request, what) => {
       const outcome = await client.call(this.store, what, name, request);
       if (outcome.kind === 'answered') return outcome.response;
-      throw violation('answers', `${what}: expected a response, but the store ${outcome.kind === 'refused' ? 'was down' : 'crashed'}.`);
+      throw violation(
+        'answers',
+        `${what}: expected a response, but the store ${outcome.kind === 'refused' ? 'was down' : 'crashed'}.`,
+      );
     });
   }
 
@@ -117,7 +134,8 @@ export function describeRecords(tree: MemTree, range?: KeyRange): readonly strin
   return ['lock', 'write', 'default'].flatMap((cf) => {
     const cursor = tree.cursor(cf, range);
     const found: string[] = [];
-    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) found.push(describeRecord(cf, entry.key, entry.value));
+    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next())
+      found.push(describeRecord(cf, entry.key, entry.value));
     return found;
   });
 }
@@ -125,7 +143,9 @@ export function describeRecords(tree: MemTree, range?: KeyRange): readonly strin
 async function boot(engine: Engine, code: ModuleScope, observer: RequestObserver | undefined): Promise<RegionService> {
   await engine.open();
   const { Latches: LatchesClass } = code.load<{ Latches: typeof Latches }>('#cluster/transactions/latches');
-  const { LatchedStore: StoreClass } = code.load<{ LatchedStore: typeof LatchedStore }>('#cluster/transactions/latched-store');
+  const { LatchedStore: StoreClass } = code.load<{ LatchedStore: typeof LatchedStore }>(
+    '#cluster/transactions/latched-store',
+  );
   const latches = new LatchesClass();
   const newStore: RegionService['newStore'] = (wrote) => {
     const write = async (batch: WriteBatch): Promise<void> => {
@@ -154,10 +174,12 @@ function checkingLatches(store: MvccStore): MvccStore {
       const latched = new Set(keys.map(toHex));
       const unlatched = transaction.batch.find(({ key }) => !latched.has(toHex(decodeUserKey(key))));
       if (unlatched === undefined) return response;
-      const given = keys.map((key) => printBytes(key)).join(', ') || 'no keys, because read() is for requests that only read';
+      const given =
+        keys.map((key) => printBytes(key)).join(', ') || 'no keys, because read() is for requests that only read';
       throw violation(
         'latches',
-        `A request writes ${describeKey(unlatched.cf, unlatched.key)} without the latch of this key. It has the latches of ${given}.`,
+        `A request writes ${describeKey(unlatched.cf, unlatched.key)} without the latch of this key. ` +
+          `It has the latches of ${given}.`,
       );
     };
   return {

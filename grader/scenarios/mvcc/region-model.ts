@@ -1,6 +1,6 @@
 /**
- * The data of a region as plain lists, and the requests of transactions on them, as Percolator describes them. Obvious rather than fast: a
- * solution is compared with it. Requests return a new region and never change the old one.
+ * The data of a region as plain lists, and the requests of transactions on them, as Percolator describes them. Obvious
+ * rather than fast: a solution is compared with it. Requests return a new region and never change the old one.
  */
 import { equalBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
@@ -26,7 +26,9 @@ export const EMPTY_REGION: RegionModel = { locks: [], writes: [], values: [] };
 export function recordsOf({ locks, writes, values }: RegionModel): WriteBatch {
   return [
     ...locks.map(({ key, ...lock }) => lockedBy(key, lock.startTimestamp, lock)),
-    ...writes.map(({ key, kind, startTimestamp, commitTimestamp }) => committed(key, kind, startTimestamp, commitTimestamp)),
+    ...writes.map(({ key, kind, startTimestamp, commitTimestamp }) =>
+      committed(key, kind, startTimestamp, commitTimestamp),
+    ),
     ...values.map(({ key, value, startTimestamp }) => storedValue(key, value, startTimestamp)),
   ];
 }
@@ -51,7 +53,8 @@ export function valueAt(region: RegionModel, key: Uint8Array, timestamp: bigint)
   const changes = writesOf(region, key).filter(({ kind }) => kind === WriteKind.Put || kind === WriteKind.Delete);
   const visible = changes.find(({ commitTimestamp }) => commitTimestamp <= timestamp);
   if (visible?.kind !== WriteKind.Put) return undefined;
-  return region.values.find((stored) => equalBytes(stored.key, key) && stored.startTimestamp === visible.startTimestamp)?.value;
+  return region.values.find((stored) => equalBytes(stored.key, key) && stored.startTimestamp === visible.startTimestamp)
+    ?.value;
 }
 
 /** Why a key cannot be locked: the lock of another transaction, or the commit timestamp of a record. */
@@ -79,15 +82,28 @@ function obstacleOf(region: RegionModel, key: Uint8Array, startTimestamp: bigint
   const lock = lockOf(region, key);
   if (lock !== undefined) return lock.startTimestamp === startTimestamp ? undefined : { key, lock };
   const newest = writesOf(region, key)[0];
-  return newest === undefined || newest.commitTimestamp < startTimestamp ? undefined : { key, conflict: newest.commitTimestamp };
+  return newest === undefined || newest.commitTimestamp < startTimestamp
+    ? undefined
+    : { key, conflict: newest.commitTimestamp };
 }
 
 /** @returns `undefined` if a key cannot be committed: the region stays as it is */
-export function commit(region: RegionModel, { startVersion, commitVersion, keys }: CommitRequest): RegionModel | undefined {
-  return keys.reduce<RegionModel | undefined>((before, key) => before && commitKey(before, key, startVersion, commitVersion), region);
+export function commit(
+  region: RegionModel,
+  { startVersion, commitVersion, keys }: CommitRequest,
+): RegionModel | undefined {
+  return keys.reduce<RegionModel | undefined>(
+    (before, key) => before && commitKey(before, key, startVersion, commitVersion),
+    region,
+  );
 }
 
-function commitKey(region: RegionModel, key: Uint8Array, startTimestamp: bigint, commitTimestamp: bigint): RegionModel | undefined {
+function commitKey(
+  region: RegionModel,
+  key: Uint8Array,
+  startTimestamp: bigint,
+  commitTimestamp: bigint,
+): RegionModel | undefined {
   const lock = lockOf(region, key);
   if (lock?.startTimestamp === startTimestamp)
     return withWrite(withoutLock(region, key), { key, kind: lock.kind, startTimestamp, commitTimestamp });
@@ -99,7 +115,9 @@ function commitKey(region: RegionModel, key: Uint8Array, startTimestamp: bigint,
 export function rollback(region: RegionModel, key: Uint8Array, startTimestamp: bigint): RegionModel {
   if (writeOf(region, key, startTimestamp) !== undefined) return region;
   const isLocked = lockOf(region, key)?.startTimestamp === startTimestamp;
-  const values = region.values.filter((stored) => stored.startTimestamp !== startTimestamp || !equalBytes(stored.key, key));
+  const values = region.values.filter(
+    (stored) => stored.startTimestamp !== startTimestamp || !equalBytes(stored.key, key),
+  );
   const unlocked = isLocked ? { ...withoutLock(region, key), values } : region;
   return withWrite(unlocked, { key, kind: WriteKind.Rollback, startTimestamp, commitTimestamp: startTimestamp });
 }

@@ -61,9 +61,16 @@ export function describeRequest<Name extends RequestName>(
   return describe(name, request as never, print);
 }
 
-/** Requests of which each is sent by `send`. @param what names the request in the trace, which hashes it: with timestamps as plain numbers */
-export function makeRequests(send: (name: RequestName, request: never, what: string) => Promise<unknown>): TransactionRequests {
-  const entries = NAMES.map((name) => [name, (request: never) => send(name, request, describeRequest(name, request, String))] as const);
+/**
+ * Requests of which each is sent by `send`.
+ * @param what names the request in the trace, which hashes it: with timestamps as plain numbers
+ */
+export function makeRequests(
+  send: (name: RequestName, request: never, what: string) => Promise<unknown>,
+): TransactionRequests {
+  const entries = NAMES.map(
+    (name) => [name, (request: never) => send(name, request, describeRequest(name, request, String))] as const,
+  );
   return Object.fromEntries(entries) as unknown as TransactionRequests;
 }
 

@@ -16,13 +16,24 @@ export interface ExploredGroup extends Pick<GroupCode, 'config' | 'changes'> {
 const MEMBERS = [1, 2, 3] as const;
 
 /** A test adds the inputs that it explores. The limit of states is above the number of states of the reference. */
-export const NO_INPUTS: RaftBounds = { inputs: 0, campaigns: 0, proposals: 0, heartbeats: 0, restarts: 0, duplicates: 0, states: 400_000 };
+export const NO_INPUTS: RaftBounds = {
+  inputs: 0,
+  campaigns: 0,
+  proposals: 0,
+  heartbeats: 0,
+  restarts: 0,
+  duplicates: 0,
+  states: 400_000,
+};
 
 /**
  * Explores a group of three nodes. A failure lists the steps that led to it.
  * @throws RunFailed
  */
-export async function explore(context: ScenarioContext, { replicates, led, bounds, config, changes }: ExploredGroup): Promise<void> {
+export async function explore(
+  context: ScenarioContext,
+  { replicates, led, bounds, config, changes }: ExploredGroup,
+): Promise<void> {
   const code = await loadCode(context);
   const { simulation } = context;
   const pause = (): Promise<void> => simulation.sleep(1);
@@ -44,7 +55,9 @@ export async function explore(context: ScenarioContext, { replicates, led, bound
 
 /** Each node has its own instance of the code, in a store of its own. */
 async function loadCode(context: ScenarioContext): Promise<readonly (typeof RaftNode)[]> {
-  const stores = MEMBERS.map(() => context.store(async (_, scope) => scope.load<{ RaftNode: typeof RaftNode }>('#cluster/raft-node')));
+  const stores = MEMBERS.map(() =>
+    context.store(async (_, scope) => scope.load<{ RaftNode: typeof RaftNode }>('#cluster/raft-node')),
+  );
   for (const store of stores) await store.start();
   return stores.map((store) => store.service!.RaftNode);
 }

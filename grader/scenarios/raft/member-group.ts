@@ -1,4 +1,10 @@
-import { ELECTION_TICKS, type GroupOptions, HEARTBEAT_TICKS, ScriptedGroup, returnsEntry } from '#grader/scenarios/raft/scripted-group';
+import {
+  ELECTION_TICKS,
+  type GroupOptions,
+  HEARTBEAT_TICKS,
+  ScriptedGroup,
+  returnsEntry,
+} from '#grader/scenarios/raft/scripted-group';
 import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -22,18 +28,27 @@ export interface MemberGroupOptions extends Omit<GroupOptions, 'size' | 'storage
  * committed. The test decides which messages are delivered.
  */
 export class MemberGroup extends ScriptedGroup {
-  static async found(context: ScenarioContext, { founders, newPeers = [], ...more }: MemberGroupOptions): Promise<MemberGroup> {
+  static async found(
+    context: ScenarioContext,
+    { founders, newPeers = [], ...more }: MemberGroupOptions,
+  ): Promise<MemberGroup> {
     const members: ScriptedMember[] = [];
     for (let id = 1; id <= Math.max(...founders, ...newPeers); id++) {
       const ticks = { electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS };
       const storage = founders.includes(id) ? foundersStorage(founders) : undefined;
-      members.push(await ScriptedMember.start(context, { ...ticks, id, members: [], changesMembers: true, ...more }, storage));
+      members.push(
+        await ScriptedMember.start(context, { ...ticks, id, members: [], changesMembers: true, ...more }, storage),
+      );
     }
     return new MemberGroup(context, members);
   }
 
   /** Node `leader` leads a group of founders, which have its log. */
-  static async led(context: ScenarioContext, options: MemberGroupOptions, leader = options.founders[0]!): Promise<MemberGroup> {
+  static async led(
+    context: ScenarioContext,
+    options: MemberGroupOptions,
+    leader = options.founders[0]!,
+  ): Promise<MemberGroup> {
     const group = await MemberGroup.found(context, options);
     await group.elect(leader);
     await group.run(2 * HEARTBEAT_TICKS, [leader]);
@@ -62,22 +77,30 @@ export class MemberGroup extends ScriptedGroup {
       without.length === 0,
       'membership',
       () =>
-        `Node ${config.id} leads the members ${members.join(', ')}. Expected progress for each of them, found none for node ${without.join(', ')}.`,
+        `Node ${config.id} leads the members ${members.join(', ')}. ` +
+        `Expected progress for each of them, found none for node ${without.join(', ')}.`,
     );
   }
 
   /** The candidate requests no votes, or nobody answers: both are rules of this part. Otherwise those of lab2a. */
   protected override failedElection(id: number, since: number): Property {
     const sent = this.sent.slice(since);
-    if (!sent.some(({ from, msgType }) => from === id && msgType === MessageType.MsgRequestVote)) return 'campaigns of members';
+    if (!sent.some(({ from, msgType }) => from === id && msgType === MessageType.MsgRequestVote))
+      return 'campaigns of members';
     const isAnswered = sent.some(({ to, msgType }) => to === id && msgType === MessageType.MsgRequestVoteResponse);
     return isAnswered ? 'elections' : 'removed members';
   }
 
   /** @param data of the entry, if the test compares it. Default: the encoded change */
   proposeChange(id: number, change: ConfChange, data?: Uint8Array): { index: number; term: number } {
-    const what = `proposeConfChange: ${describeConfChange(change)}${data === undefined ? '' : `, data ${printBytes(data)}`}`;
-    return this.call(id, what, (node) => node.proposeConfChange(change, data ?? ConfChange.encode(change).finish()), returnsEntry);
+    const what =
+      'proposeConfChange: ' + `${describeConfChange(change)}${data === undefined ? '' : `, data ${printBytes(data)}`}`;
+    return this.call(
+      id,
+      what,
+      (node) => node.proposeConfChange(change, data ?? ConfChange.encode(change).finish()),
+      returnsEntry,
+    );
   }
 
   addMember(leader: number, id: number): { index: number; term: number } {
@@ -126,6 +149,10 @@ export class MemberGroup extends ScriptedGroup {
     const isRight = status.role === 'leader' && status.term === term;
     const isElectedAgain = status.role === 'leader' && status.term > term;
     const since = isElectedAgain ? `. It stepped down, and was elected again in term ${status.term}` : '';
-    check(isRight, property, () => `${when}. Expected node ${id} to lead term ${term}${since}. Found:\n${this.describe()}`);
+    check(
+      isRight,
+      property,
+      () => `${when}. Expected node ${id} to lead term ${term}${since}. Found:\n${this.describe()}`,
+    );
   }
 }

@@ -35,13 +35,16 @@ export interface GroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members
 /** How many elections a node starts before a test gives up. The other nodes tick once in between. */
 const ATTEMPTS_MAX = 4 * ELECTION_TICKS;
 
-/** The limits, in rounds of messages and in messages, after which a group without ticks and proposals must be silent. */
+/**
+ * The limits, in rounds of messages and in messages, after which a group without ticks and proposals must be silent.
+ */
 const ROUNDS_MAX = 2_000;
 const MESSAGES_MAX = 20_000;
 
 /**
- * The group of the scripted tests of parts 2aa and 2ab: a test decides which messages are delivered, delayed or dropped. It
- * then checks the status of the nodes, and the messages that they send. Everything is recorded in the trace.
+ * The group of the scripted tests of parts 2aa and 2ab: a test decides which messages are delivered, delayed or
+ * dropped. It then checks the status of the nodes, and the messages that they send. Everything is recorded in the
+ * trace.
  */
 export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   /** Messages that are dropped instead of delivered. */
@@ -68,7 +71,14 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     const ids = Array.from({ length: size }, (_, i) => i + 1);
     const members: ScriptedMember[] = [];
     for (const id of ids) {
-      const config = { id, members: ids, electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS, sendsSnapshots: false, ...more };
+      const config = {
+        id,
+        members: ids,
+        electionTicks: ELECTION_TICKS,
+        heartbeatTicks: HEARTBEAT_TICKS,
+        sendsSnapshots: false,
+        ...more,
+      };
       members.push(await ScriptedMember.start(context, config, storage?.(id)));
     }
     return new ScriptedGroup(context, members);
@@ -105,7 +115,12 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   }
 
   /** Calls a node. @param what the call, and @param returned its result, for the report */
-  protected call<Result>(id: number, what: string, action: (node: RaftNode) => Result, returned?: (result: Result) => string): Result {
+  protected call<Result>(
+    id: number,
+    what: string,
+    action: (node: RaftNode) => Result,
+    returned?: (result: Result) => string,
+  ): Result {
     const notes = { simulation: this.context.simulation, actor: this.actor(id) };
     return this.act(id, (node) => tracedCall(notes, { call: () => what, result: returned }, () => action(node)));
   }
@@ -166,10 +181,13 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   private checkEnds(rounds: number, before: number): void {
     const count = this.sent.length - before;
     if (rounds !== ROUNDS_MAX && count <= MESSAGES_MAX) return;
-    const sent = this.sent.slice(before).map(({ from, msgType }) => ({ from: `node ${from}`, type: messageName(msgType) }));
+    const sent = this.sent
+      .slice(before)
+      .map(({ from, msgType }) => ({ from: `node ${from}`, type: messageName(msgType) }));
     throw violation(
       'messages',
-      `Expected the nodes to stop sending without ticks and proposals, found ${count} messages in ${rounds} rounds.\nThe messages: ${describeTraffic(sent)}.`,
+      `Expected the nodes to stop sending without ticks and proposals, found ${count} messages in ${rounds} ` +
+        `rounds.\nThe messages: ${describeTraffic(sent)}.`,
     );
   }
 
@@ -183,8 +201,8 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   }
 
   /**
-   * Makes a node the leader. One campaign may not be enough: its term may be too low, and the other nodes may grant no vote before
-   * they have not heard from their leader for an election timeout.
+   * Makes a node the leader. One campaign may not be enough: its term may be too low, and the other nodes may grant no
+   * vote before they have not heard from their leader for an election timeout.
    */
   async elect(id: number): Promise<void> {
     const sent = this.sent.length;
@@ -205,15 +223,26 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
 
   /** @param since the number of messages that had been sent before the first campaign */
   private describeAttempts(id: number, since: number): string {
-    const hasCampaigned = this.sent.slice(since).some(({ from, msgType }) => from === id && msgType === MessageType.MsgRequestVote);
-    if (hasCampaigned) return `It started up to ${ATTEMPTS_MAX} elections in which a majority could vote for it, and won none. Found:`;
+    const hasCampaigned = this.sent
+      .slice(since)
+      .some(({ from, msgType }) => from === id && msgType === MessageType.MsgRequestVote);
+    if (hasCampaigned)
+      return `It started up to ${ATTEMPTS_MAX} elections in which a majority could vote for it, and won none. Found:`;
     const { members, confState, log, pendingConfIndex, config } = this.driver(id).node.inspect();
-    const configuration = config.jointConsensus ? describeConfState(confState) : `members ${members.join(', ') || 'none'}`;
+    const configuration = config.jointConsensus
+      ? describeConfState(confState)
+      : `members ${members.join(', ') || 'none'}`;
     const change = config.changesMembers ? `, pendingConfIndex ${pendingConfIndex}` : '';
-    return `It did not campaign: \`campaign\` was called ${ATTEMPTS_MAX} times, and it sent no vote request. Its state: ${configuration}; commit index ${log.committed}, applied ${log.applied}${change}. Found:`;
+    return (
+      `It did not campaign: \`campaign\` was called ${ATTEMPTS_MAX} times, and it sent no vote request. Its state: ` +
+      `${configuration}; commit index ${log.committed}, applied ${log.applied}${change}. Found:`
+    );
   }
 
-  /** The property that a node violates if it is not elected. @param _since the number of messages that had been sent before its first campaign */
+  /**
+   * The property that a node violates if it is not elected.
+   * @param _since the number of messages that had been sent before its first campaign
+   */
   protected failedElection(_id: number, _since: number): Property {
     return 'elected leader';
   }
@@ -223,7 +252,8 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     const { term } = this.status(id);
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       this.campaign(id);
-      // With pre-vote, others have to answer first, perhaps after they have not heard from their leader for an election timeout.
+      // With pre-vote, others have to answer first, perhaps after they have not heard from their leader for an election
+      // timeout.
       while (!this.isCandidate(id, term) && this.inFlight.length > 0) this.deliver();
       const requests = this.takeInFlight().filter(({ from }) => from === id);
       if (this.isCandidate(id, term)) return requests;
@@ -233,7 +263,9 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     check(
       false,
       'elections',
-      () => `Expected node ${id} to be a candidate in a term after ${term}, found: node ${describeStatus(this.status(id))}.`,
+      () =>
+        `Expected node ${id} to be a candidate in a term after ${term}, found: ` +
+        `node ${describeStatus(this.status(id))}.`,
     );
   }
 
@@ -245,7 +277,11 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   /** The status of a node is as expected. */
   expect(id: number, expected: Partial<RaftStatus>, property: Property, when: string): void {
     const differs = compareStatus(expected, this.status(id));
-    check(differs === undefined, property, () => `${when}. Expected of node ${id}: ${differs!.expected}; found: ${differs!.found}.`);
+    check(
+      differs === undefined,
+      property,
+      () => `${when}. Expected of node ${id}: ${differs!.expected}; found: ${differs!.found}.`,
+    );
   }
 
   async restart(id: number): Promise<void> {

@@ -17,7 +17,11 @@ export class ScriptedMember implements RaftMember {
     private readonly store: SimulatedNode<RaftDriver>,
   ) {}
 
-  static async start(context: ScenarioContext, config: MemberConfig, storage?: MemoryRaftStorage): Promise<ScriptedMember> {
+  static async start(
+    context: ScenarioContext,
+    config: MemberConfig,
+    storage?: MemoryRaftStorage,
+  ): Promise<ScriptedMember> {
     const disk = new RaftDisk(storage);
     const store = context.store(async ({ runtime }, code) => {
       const { RaftNode: Node } = code.load<{ RaftNode: typeof RaftNode }>('#cluster/raft-node');

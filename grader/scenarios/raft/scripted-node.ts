@@ -22,7 +22,9 @@ import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
 import { ELECTION_TICKS } from './scripted-group';
 
-/** The solution's code, in a store of its own. The objects that the test creates with it appear in reports as actors. */
+/**
+ * The solution's code, in a store of its own. The objects that the test creates with it appear in reports as actors.
+ */
 export class ScriptedCode implements ModuleScope {
   private subjects = 0;
 
@@ -67,11 +69,23 @@ export interface ScriptedNodeOptions {
 export class ScriptedNode extends RaftDriver {
   private readonly checked: Property;
 
-  constructor(code: ScriptedCode, { members = [1, 2, 3], storage, property = 'ready', changesMembers = false }: ScriptedNodeOptions = {}) {
+  constructor(
+    code: ScriptedCode,
+    { members = [1, 2, 3], storage, property = 'ready', changesMembers = false }: ScriptedNodeOptions = {},
+  ) {
     const { RaftNode: Node } = code.load<{ RaftNode: typeof RaftNode }>('#cluster/raft-node');
-    const config = { id: 1, members, electionTicks: ELECTION_TICKS, heartbeatTicks: 1, changesMembers, random: () => 0 };
+    const config = {
+      id: 1,
+      members,
+      electionTicks: ELECTION_TICKS,
+      heartbeatTicks: 1,
+      changesMembers,
+      random: () => 0,
+    };
     const notes = code.subject('node 1');
-    super(Node, config, new RaftDisk(storage), property, (node) => notes.traced(node, NODE_CALLS, () => describeNode(node)));
+    super(Node, config, new RaftDisk(storage), property, (node) =>
+      notes.traced(node, NODE_CALLS, () => describeNode(node)),
+    );
     this.checked = property;
   }
 
@@ -94,11 +108,17 @@ export class ScriptedNode extends RaftDriver {
 
   expectStatus(expected: Partial<RaftStatus>, what: string): void {
     const differs = compareStatus(expected, this.status);
-    this.check(differs === undefined, () => `${what}. Expected of node 1: ${differs!.expected}; found: ${differs!.found}.`);
+    this.check(
+      differs === undefined,
+      () => `${what}. Expected of node 1: ${differs!.expected}; found: ${differs!.found}.`,
+    );
   }
 
   ready(): Ready {
-    this.check(this.node.hasReady(), () => 'Expected hasReady to return true, since there is something to do. Found false.');
+    this.check(
+      this.node.hasReady(),
+      () => 'Expected hasReady to return true, since there is something to do. Found false.',
+    );
     return this.node.ready();
   }
 

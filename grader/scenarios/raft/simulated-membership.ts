@@ -1,14 +1,18 @@
 /**
- * Goal: no sequence of membership changes and transfers violates a property of Raft or stops the group. Method: a client proposes
- * changes, transfers, compactions and data at random, while faults are injected. Then all faults end, and a leader must be elected
- * that its members follow, and that commits.
+ * Goal: no sequence of membership changes and transfers violates a property of Raft or stops the group. Method: a
+ * client proposes changes, transfers, compactions and data at random, while faults are injected. Then all faults end,
+ * and a leader must be elected that its members follow, and that commits.
  */
 import { MembersFromLog } from '#harness/checkers/raft/invariants/members-from-log';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { RaftCoverage } from '#harness/scenario/raft/raft-coverage';
-import { type RaftStore, SimulatedRaftGroup, type SimulatedRaftOptions } from '#harness/scenario/raft/simulated-raft-group';
+import {
+  type RaftStore,
+  SimulatedRaftGroup,
+  type SimulatedRaftOptions,
+} from '#harness/scenario/raft/simulated-raft-group';
 import { chooseBetween, latencyPurpose, purpose } from '#harness/simulation/choices/choices';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
@@ -154,12 +158,21 @@ export function requestWith(
 }
 
 /**
- * A leader that its members follow accepts a proposal, and all of them apply it. Requests and messages from before can still change the
- * members and the leader: then the next leader gets the next proposal.
+ * A leader that its members follow accepts a proposal, and all of them apply it. Requests and messages from before can
+ * still change the members and the leader: then the next leader gets the next proposal.
  */
-async function expectProgress(context: ScenarioContext, group: SimulatedRaftGroup, client: SimulatedClient): Promise<void> {
+async function expectProgress(
+  context: ScenarioContext,
+  group: SimulatedRaftGroup,
+  client: SimulatedClient,
+): Promise<void> {
   for (let i = 1; i <= PROPOSALS_MAX; i++) {
-    await poll(context, WITHIN_MS, 'All members of a leader follow it, with the same members', () => followedLeader(group) !== undefined);
+    await poll(
+      context,
+      WITHIN_MS,
+      'All members of a leader follow it, with the same members',
+      () => followedLeader(group) !== undefined,
+    );
     const leader = followedLeader(group)!;
     const text = `after healing ${i}`;
     const outcome = await client.call(leader, `propose ${text}`, 'propose', bytesOf(text), CALL_MS);
@@ -169,7 +182,8 @@ async function expectProgress(context: ScenarioContext, group: SimulatedRaftGrou
     else if (await isAppliedByAll(context, group, leader, entry)) return;
   }
   const message = (): string =>
-    `Expected that one of ${PROPOSALS_MAX} proposals after healing is applied by all members, found none:\n${group.describe()}`;
+    `Expected that one of ${PROPOSALS_MAX} proposals after healing is applied by all members, found none:\n` +
+    `${group.describe()}`;
   check(false, 'liveness', message);
 }
 
@@ -183,7 +197,12 @@ async function isAppliedByAll(
   const hasApplied = (id: number): boolean => group.status(id).applied >= index && group.disk(id).has(index, term);
   const isApplied = (): boolean => group.status(leader.id).members.every(hasApplied);
   const isLeading = (): boolean => group.status(leader.id).term === term && group.status(leader.id).role === 'leader';
-  await poll(context, WITHIN_MS, `All members apply entry ${index}, proposed after healing`, () => isApplied() || !isLeading());
+  await poll(
+    context,
+    WITHIN_MS,
+    `All members apply entry ${index}, proposed after healing`,
+    () => isApplied() || !isLeading(),
+  );
   return isApplied();
 }
 
@@ -193,7 +212,9 @@ function followedLeader(group: SimulatedRaftGroup): RaftStore | undefined {
   const { term, members, id } = group.status(store.id);
   const follows = (member: number): boolean => {
     const status = group.member(member).driver?.status;
-    return status !== undefined && status.term === term && status.leader === id && status.members.join() === members.join();
+    return (
+      status !== undefined && status.term === term && status.leader === id && status.members.join() === members.join()
+    );
   };
   return members.every(follows) ? store : undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The simulations of lab2a: faults are injected into a group of 3, 5 or 7 nodes, for a few virtual seconds or, in some runs, half
- * a minute. Then all faults end, and Raft has to make progress.
+ * The simulations of lab2a: faults are injected into a group of 3, 5 or 7 nodes, for a few virtual seconds or, in some
+ * runs, half a minute. Then all faults end, and Raft has to make progress.
  */
 import { RaftCoverage } from '#harness/scenario/raft/raft-coverage';
 import type { HostMode } from '#harness/scenario/raft/raft-host';
@@ -50,7 +50,10 @@ export interface RaftSimulation {
 }
 
 /** Starts a group, and injects faults until `untilMs`. */
-export async function startSimulation(context: ScenarioContext, { mode, replicates }: SimulationOptions): Promise<RaftSimulation> {
+export async function startSimulation(
+  context: ScenarioContext,
+  { mode, replicates }: SimulationOptions,
+): Promise<RaftSimulation> {
   const { choices } = context.simulation;
   const nodes = context.storeCount(SIZES[choices.choose(NODES, 0, 0, SIZES.length)]!, 3);
   const group = new SimulatedRaftGroup(context, {
@@ -111,7 +114,12 @@ export async function healAndElect({ context, group }: RaftSimulation): Promise<
 }
 
 /** Waits until `isDone`, which is called repeatedly. */
-export function poll(context: ScenarioContext, milliseconds: number, what: string, isDone: () => boolean): Promise<void> {
+export function poll(
+  context: ScenarioContext,
+  milliseconds: number,
+  what: string,
+  isDone: () => boolean,
+): Promise<void> {
   const wait = async (): Promise<void> => {
     while (!isDone()) await context.simulation.sleep(POLL_MS);
   };

@@ -26,7 +26,10 @@ export interface OperatorOptions {
   readonly everyMs: number;
 }
 
-/** A client that orders changes of regions at random: it adds and removes peers, splits regions and transfers leaderships. */
+/**
+ * A client that orders changes of regions at random: it adds and removes peers, splits regions and transfers
+ * leaderships.
+ */
 export class RegionOperator {
   private readonly orders: OrderClient;
   private last = 0;
@@ -67,14 +70,19 @@ export class RegionOperator {
   private draw(region: Region, number: number): Order {
     const { mix, splitKeys } = this.options;
     const kind = mix[this.choose(KIND, number, mix.length)]!;
-    if (kind === 'split') return splitOf(region, splitKeys[this.choose(KEY, number, splitKeys.length)]!, () => this.group.allocateId());
+    if (kind === 'split')
+      return splitOf(region, splitKeys[this.choose(KEY, number, splitKeys.length)]!, () => this.group.allocateId());
     return kind === 'transfer' ? transferOf(region, this.peerOf(region, number)) : this.changePeer(region, number);
   }
 
   /** A region with fewer than three peers rather gets one. */
   private changePeer(region: Region, number: number): Order {
-    const free = this.group.stores.map(({ id }) => id).filter((id) => !region.peers.some(({ storeId }) => storeId === id));
-    const adds = region.peers.length === 1 || (free.length > 0 && this.choose(ADDS, number, 4) < (region.peers.length < 3 ? 3 : 1));
+    const free = this.group.stores
+      .map(({ id }) => id)
+      .filter((id) => !region.peers.some(({ storeId }) => storeId === id));
+    const adds =
+      region.peers.length === 1 ||
+      (free.length > 0 && this.choose(ADDS, number, 4) < (region.peers.length < 3 ? 3 : 1));
     if (!adds) return removalOf(region, this.peerOf(region, number));
     return additionOf(region, { id: this.group.allocateId(), storeId: free[this.choose(PEER, number, free.length)]! });
   }

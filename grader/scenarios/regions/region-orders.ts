@@ -62,7 +62,11 @@ export class OrderClient {
   }
 
   /** Sends an order once. It names the region's epoch in `region`. */
-  send(store: KvStore, { id: regionId, regionEpoch }: Region, { text, request }: Order): Promise<CallResult<RaftCmdResponse | undefined>> {
+  send(
+    store: KvStore,
+    { id: regionId, regionEpoch }: Region,
+    { text, request }: Order,
+  ): Promise<CallResult<RaftCmdResponse | undefined>> {
     const command = adminCommand({ regionId, regionEpoch, peer: undefined, term: 0 }, request);
     return this.client.call(store, text, 'admin', command, CALL_MS);
   }

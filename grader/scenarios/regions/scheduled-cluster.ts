@@ -19,17 +19,29 @@ export interface ScheduledCluster {
   readonly config?: StoreGroupOptions['config'];
 }
 
-/** Starts a scheduler and stores. The first regions are on three of the stores; the scheduler knows nothing of them yet. */
-export async function startScheduled(context: ScenarioContext, { stores, bounds = [], config }: ScheduledCluster): Promise<StoreGroup> {
+/**
+ * Starts a scheduler and stores. The first regions are on three of the stores; the scheduler knows nothing of them yet.
+ */
+export async function startScheduled(
+  context: ScenarioContext,
+  { stores, bounds = [], config }: ScheduledCluster,
+): Promise<StoreGroup> {
   const scheduler = simulatedScheduler(context, { config: SCHEDULER });
   await scheduler.node.start();
-  const allocate = async (): Promise<number> => (await scheduler.node.service!.allocID({ header: { clusterId: 1 } })).id;
+  const allocate = async (): Promise<number> =>
+    (await scheduler.node.service!.allocID({ header: { clusterId: 1 } })).id;
   const regions: Region[] = [];
   const ends = [...bounds.map(bytesOf), EMPTY_BYTES];
   for (const [i, endKey] of ends.entries()) {
     const [id, peers] = [await allocate(), [] as Region['peers']];
     for (const storeId of FOUNDERS) peers.push({ id: await allocate(), storeId });
-    regions.push({ id, startKey: i === 0 ? EMPTY_BYTES : ends[i - 1]!, endKey, regionEpoch: { confVer: 1, version: 1 }, peers });
+    regions.push({
+      id,
+      startKey: i === 0 ? EMPTY_BYTES : ends[i - 1]!,
+      endKey,
+      regionEpoch: { confVer: 1, version: 1 },
+      peers,
+    });
   }
   const group = makeRegions(context, { stores, regions, scheduler, config: { ...STORES, ...config } });
   await startAll(context, group);

@@ -38,8 +38,8 @@ const CONFIG: StoreGroupOptions['config'] = {
 const HIBERNATE_TICKS = [0, 1, 10];
 
 /**
- * Clients on shared keys, while an operator changes regions, and during the random faults of the test. Then all faults end. From now on every
- * operation is answered, every peer catches up, and removed peers disappear with their data.
+ * Clients on shared keys, while an operator changes regions, and during the random faults of the test. Then all faults
+ * end. From now on every operation is answered, every peer catches up, and removed peers disappear with their data.
  */
 export async function simulateRegions(context: ScenarioContext, run: RegionsSimulation): Promise<StoreGroup> {
   const { untilMs, clients, longestFaultMs, config, everyMs, operator } = run;
@@ -54,15 +54,28 @@ export async function simulateRegions(context: ScenarioContext, run: RegionsSimu
 }
 
 /**
- * Ends all faults. Then every operation is answered, every peer catches up, and removed peers disappear with their data. The history of the
- * clients must be linearizable.
+ * Ends all faults. Then every operation is answered, every peer catches up, and removed peers disappear with their
+ * data. The history of the clients must be linearizable.
  */
-export async function finishRegions(context: ScenarioContext, group: StoreGroup, workload: ClientWorkload): Promise<void> {
+export async function finishRegions(
+  context: ScenarioContext,
+  group: StoreGroup,
+  workload: ClientWorkload,
+): Promise<void> {
   context.heal();
-  await context.within(HEALED_WITHIN_MS, 'Each client gets an answer after all faults have ended', workload.untilAnswered());
+  await context.within(
+    HEALED_WITHIN_MS,
+    'Each client gets an answer after all faults have ended',
+    workload.untilAnswered(),
+  );
   const caughtUp = 'Every peer applies the committed entries after all faults have ended';
   await waitUntil(context, caughtUp, () => group.isCaughtUp(), HEALED_WITHIN_MS);
-  await waitUntil(context, 'The stores have only peers of their regions', () => group.hasOnlyMembers(), HEALED_WITHIN_MS);
+  await waitUntil(
+    context,
+    'The stores have only peers of their regions',
+    () => group.hasOnlyMembers(),
+    HEALED_WITHIN_MS,
+  );
   for (const store of group.stores) group.checkDisk(store.id, `${store.actor} at the end`);
   workload.checkKeysLinearizable();
 }
@@ -81,7 +94,11 @@ export function makeRegions(context: ScenarioContext, options: StoreGroupOptions
   const coverage = new RaftCoverage((point) => context.cover(point));
   const invariants = [coverage, ...(options.invariants ?? [])];
   const hibernateTicks = HIBERNATE_TICKS[context.simulation.choices.choose(HIBERNATION, 0, 0, HIBERNATE_TICKS.length)];
-  const group = new StoreGroup(context, { ...options, config: { ...CONFIG, hibernateTicks, ...options.config }, invariants });
+  const group = new StoreGroup(context, {
+    ...options,
+    config: { ...CONFIG, hibernateTicks, ...options.config },
+    invariants,
+  });
   context.describe = () => group.describe();
   return group;
 }

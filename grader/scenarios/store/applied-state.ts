@@ -12,17 +12,30 @@ export function expectNoReaders({ engine }: ScriptedStore, when: string): void {
   check(
     engine.openReaders === 0,
     APPLIED_STATE,
-    () => `${when}, and all readers of answers were closed. Expected no open reader, found ${engine.describeOpenReaders()}.`,
+    () =>
+      `${when}, and all readers of answers were closed. ` +
+      `Expected no open reader, found ${engine.describeOpenReaders()}.`,
   );
 }
 
 /** The applied index is the same on disk and in the peer. */
-export function expectIndex({ disk }: ScriptedStore, { regionId, applyState }: FakePeer, index: number, when: string): void {
+export function expectIndex(
+  { disk }: ScriptedStore,
+  { regionId, applyState }: FakePeer,
+  index: number,
+  when: string,
+): void {
   const { appliedIndex } = readRegion(disk.tree, regionId).applyState;
-  check(appliedIndex === index, APPLIED_STATE, () => `${when}. Expected the applied index ${index} on disk, found ${appliedIndex}.`);
+  check(
+    appliedIndex === index,
+    APPLIED_STATE,
+    () => `${when}. Expected the applied index ${index} on disk, found ${appliedIndex}.`,
+  );
   check(
     applyState.appliedIndex === index,
     APPLIED_STATE,
-    () => `${when}. Expected the applied index ${index} in \`applyState\` of the peer, as on disk, found ${applyState.appliedIndex}.`,
+    () =>
+      `${when}. Expected the applied index ${index} in \`applyState\` of the peer, as on disk, found ` +
+      `${applyState.appliedIndex}.`,
   );
 }

@@ -1,4 +1,8 @@
-import { type KeyValueMapInput, type KeyValueMapOutput, keyValueMapModel } from '#harness/checkers/linearizability/models/key-value-map';
+import {
+  type KeyValueMapInput,
+  type KeyValueMapOutput,
+  keyValueMapModel,
+} from '#harness/checkers/linearizability/models/key-value-map';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { keyValueModel } from '#harness/checkers/linearizability/models/key-value';
 import { readsOfKeys } from '#harness/checkers/linearizability/models/reads-of-keys';
@@ -21,7 +25,18 @@ const KEYS = ['a', 'b', 'c', 'd', 'e'] as const;
 export type OperationKind = 'get' | 'put' | 'delete' | 'scan';
 
 /** Each operation is drawn from this list with equal probability. */
-const DEFAULT_MIX: readonly OperationKind[] = ['get', 'get', 'get', 'get', 'put', 'put', 'put', 'delete', 'scan', 'scan'];
+const DEFAULT_MIX: readonly OperationKind[] = [
+  'get',
+  'get',
+  'get',
+  'get',
+  'put',
+  'put',
+  'put',
+  'delete',
+  'scan',
+  'scan',
+];
 
 type MapHistory = History<KeyValueMapInput, KeyValueMapOutput>;
 
@@ -30,8 +45,8 @@ export interface ClientWorkloadOptions {
   /** Virtual time after which clients begin no operation. */
   readonly untilMs: number;
   /**
-   * The maximum time from the beginning of one operation of a client to that of the next, in virtual milliseconds. It is longer if
-   * the first operation takes longer. Default: 50.
+   * The maximum time from the beginning of one operation of a client to that of the next, in virtual milliseconds. It
+   * is longer if the first operation takes longer. Default: 50.
    */
   readonly everyMs?: number;
   readonly timeouts?: ClientTimeouts;
@@ -50,7 +65,10 @@ export interface OtherStores {
   describe(): string;
 }
 
-/** Clients that get, put, delete and scan shared keys, each one operation after the other, and the history of these operations. */
+/**
+ * Clients that get, put, delete and scan shared keys, each one operation after the other, and the history of these
+ * operations.
+ */
 export class ClientWorkload {
   private readonly history: MapHistory;
   private readonly clients: readonly WorkloadClient[];
@@ -63,7 +81,9 @@ export class ClientWorkload {
     private readonly options: ClientWorkloadOptions,
   ) {
     const newClient = (): WorkloadClient =>
-      'newClient' in group ? group.newClient() : new StoreClient(context.simulation, context.client(), group, options.timeouts);
+      'newClient' in group
+        ? group.newClient()
+        : new StoreClient(context.simulation, context.client(), group, options.timeouts);
     this.history = new History(context, keyValueMapModel);
     this.clients = Array.from({ length: options.clients }, newClient);
     this.numbers = this.clients.map(() => 0);
@@ -75,7 +95,10 @@ export class ClientWorkload {
     await Promise.all(this.clients.map((client) => this.runClient(client)));
   }
 
-  /** The begin times are drawn in advance: an operation that is left out or is shorter does not change when the next ones begin. */
+  /**
+   * The begin times are drawn in advance: an operation that is left out or is shorter does not change when the next
+   * ones begin.
+   */
   private async runClient(client: WorkloadClient): Promise<void> {
     const { simulation } = this.context;
     const { untilMs, everyMs = 50 } = this.options;
@@ -92,7 +115,10 @@ export class ClientWorkload {
     return this.context.dueAt(id, this.numbers[id - 1]! + 1);
   }
 
-  /** Each client continues until one operation is answered. A write whose leader is deposed can still end with an unknown outcome. */
+  /**
+   * Each client continues until one operation is answered. A write whose leader is deposed can still end with an
+   * unknown outcome.
+   */
   async untilAnswered(): Promise<void> {
     await Promise.all(
       this.clients.map(async (client) => {

@@ -24,4 +24,7 @@ export function readRequest(): RaftCmdRequest {
   return readCommand(header());
 }
 
-export const COMPACT: AdminRequest = { cmdType: AdminCmdType.CompactLog, compactLog: { compactIndex: 1, compactTerm: 1 } };
+export const COMPACT: AdminRequest = {
+  cmdType: AdminCmdType.CompactLog,
+  compactLog: { compactIndex: 1, compactTerm: 1 },
+};

@@ -73,7 +73,11 @@ export class FakeCallback implements Callback {
   /** No answer yet, or one that does not say that the command took effect. */
   expectNotDone(why: string): void {
     const isRight = this.answers.length === 0 || (this.answers.length === 1 && this.answers[0] !== 'done');
-    check(isRight, ONE_ANSWER, () => `${this.what}: expected at most one answer, not done, because ${why}; found ${this.describe()}.`);
+    check(
+      isRight,
+      ONE_ANSWER,
+      () => `${this.what}: expected at most one answer, not done, because ${why}; found ${this.describe()}.`,
+    );
   }
 
   /** @param name the field of `RegionError` that is set */

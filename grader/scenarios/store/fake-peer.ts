@@ -70,7 +70,10 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
     return this.onAdmin(entry, command, batch);
   }
 
-  /** Replaces the part that implements it: only the state moves to the last entry of the snapshot. Proposals continue to wait. */
+  /**
+   * Replaces the part that implements it: only the state moves to the last entry of the snapshot. Proposals continue to
+   * wait.
+   */
   installSnapshot({ metadata }: Snapshot, batch: WriteOperation[]): Promise<void> {
     const { index, term } = metadata!;
     this.onInstall();

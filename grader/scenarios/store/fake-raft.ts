@@ -6,7 +6,10 @@ import type { RaftStatus, Role } from '#kit/raft/state';
 import type { PeerRaft } from '#kit/store/store-peer';
 import type { Entry, EntryType, HardState, Message, Snapshot } from '#kit/wire/raft';
 
-/** A Raft node without elections: the test calls the methods that change its log. Its readies equal those of a real node. */
+/**
+ * A Raft node without elections: the test calls the methods that change its log. Its readies equal those of a real
+ * node.
+ */
 export class FakeRaft implements PeerRaft {
   role: Role = 'leader';
   term = 1;
@@ -66,7 +69,9 @@ export class FakeRaft implements PeerRaft {
     this.handedOut = Math.min(this.handedOut, first.index - 1);
   }
 
-  /** The snapshot of a leader replaces the log up to `last`. Here, entries without data represent the discarded ones. */
+  /**
+   * The snapshot of a leader replaces the log up to `last`. Here, entries without data represent the discarded ones.
+   */
   restore(leader: number, term: number, last: { readonly index: number; readonly term: number }): void {
     this.follow(leader, term);
     this.log = Array.from({ length: last.index }, (_, i) => makeEntry(last.term, i + 1));
@@ -75,7 +80,10 @@ export class FakeRaft implements PeerRaft {
   }
 
   /** A store has restarted this node: it has read the log and the hard state from its disk. */
-  restart(entries: readonly Entry[], { hardState, applied }: { readonly hardState: HardState; readonly applied: number }): void {
+  restart(
+    entries: readonly Entry[],
+    { hardState, applied }: { readonly hardState: HardState; readonly applied: number },
+  ): void {
     const { term, vote } = hardState;
     this.follow(0, term);
     Object.assign(this, { vote, log: [...entries], handedOut: entries.length });

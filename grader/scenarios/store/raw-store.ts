@@ -37,7 +37,10 @@ export function rawService(node: RawNode): RawService {
   });
 }
 
-async function readPlaces(node: RawNode, places: Parameters<RawService['readPlaces']>[0]): Promise<(Uint8Array | undefined)[]> {
+async function readPlaces(
+  node: RawNode,
+  places: Parameters<RawService['readPlaces']>[0],
+): Promise<(Uint8Array | undefined)[]> {
   const reader = node.storage.reader();
   const values = [];
   for (const { cf, key } of places) values.push(await reader.get(cf, key));
@@ -58,9 +61,18 @@ export function tracedNode({ simulation }: ScenarioContext, store: RawStore): Ra
 }
 
 const RAW_CALLS: MethodTexts<RawNode> = {
-  rawGet: { call: ({ key, cf }) => `rawGet ${cf}/${printBytes(key)}`, result: (response) => `returns ${printAnswer(response)}` },
-  rawPut: { call: ({ key, cf }) => `rawPut ${cf}/${printBytes(key)}`, result: (response) => `returns ${printAnswer(response)}` },
-  rawDelete: { call: ({ key, cf }) => `rawDelete ${cf}/${printBytes(key)}`, result: (response) => `returns ${printAnswer(response)}` },
+  rawGet: {
+    call: ({ key, cf }) => `rawGet ${cf}/${printBytes(key)}`,
+    result: (response) => `returns ${printAnswer(response)}`,
+  },
+  rawPut: {
+    call: ({ key, cf }) => `rawPut ${cf}/${printBytes(key)}`,
+    result: (response) => `returns ${printAnswer(response)}`,
+  },
+  rawDelete: {
+    call: ({ key, cf }) => `rawDelete ${cf}/${printBytes(key)}`,
+    result: (response) => `returns ${printAnswer(response)}`,
+  },
   rawScan: {
     call: ({ startKey, limit, cf }) => `rawScan ${cf}/${printBytes(startKey)}, limit ${limit}`,
     result: (response) => `returns ${printAnswer(response)}`,

@@ -52,7 +52,8 @@ export async function readEngine(engine: Engine): Promise<MemTree> {
   const puts: WriteOperation[] = [];
   for (const cf of COLUMN_FAMILIES) {
     const iterator = reader.iterator(cf);
-    for (let next = await iterator.next(); next !== undefined; next = await iterator.next()) puts.push({ type: 'put', cf, ...next });
+    for (let next = await iterator.next(); next !== undefined; next = await iterator.next())
+      puts.push({ type: 'put', cf, ...next });
   }
   reader.close();
   return MemTree.empty().apply(puts);
@@ -107,5 +108,8 @@ export function printRecords(tree: MemTree, regionId: number): Readonly<Record<s
 
 export function printRegion({ id, startKey, endKey, regionEpoch, peers }: Region): string {
   const where = peers.map((peer) => `${peer.id} on store ${peer.storeId}`).join(', ');
-  return `${id} from ${printBytes(startKey)} to ${printBytes(endKey)}, confVer ${regionEpoch?.confVer}, version ${regionEpoch?.version}, peers ${where}`;
+  return (
+    `${id} from ${printBytes(startKey)} to ${printBytes(endKey)}, confVer ${regionEpoch?.confVer}, version ` +
+    `${regionEpoch?.version}, peers ${where}`
+  );
 }

@@ -1,4 +1,7 @@
-/** Goal: reads that do not go through the log are as right as those that do. Method: the graded simulation of lab2b, with all its faults. */
+/**
+ * Goal: reads that do not go through the log are as right as those that do. Method: the graded simulation of lab2b,
+ * with all its faults.
+ */
 import type { CodeSource } from '#harness/scenario/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
@@ -7,7 +10,9 @@ import { ALL_FAULTS } from './faults';
 import { simulateCluster } from './simulate-cluster';
 import { STORE_DEFAULTS } from './store-defaults';
 
-const code: CodeSource = { instance: () => ({ load: <Exports>(name: string) => jest.requireActual<object>(name) as Exports }) };
+const code: CodeSource = {
+  instance: () => ({ load: <Exports>(name: string) => jest.requireActual<object>(name) as Exports }),
+};
 
 const scenario: Scenario = {
   ...STORE_DEFAULTS,

@@ -10,7 +10,10 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import type { FakeCallback } from './fake-callback';
 import type { FakePeer } from './fake-peer';
 
-/** Records for reports how a test uses a scripted store: each fake peer has a lane, with its calls, their effects and its state. */
+/**
+ * Records for reports how a test uses a scripted store: each fake peer has a lane, with its calls, their effects and
+ * its state.
+ */
 export class ScriptedStoreNotes {
   private readonly lanes = new Map<FakePeer, SubjectNotes>();
 
@@ -53,7 +56,11 @@ export class ScriptedStoreNotes {
   private laneOf(peer: FakePeer): SubjectNotes {
     const known = this.lanes.get(peer);
     if (known !== undefined) return known;
-    const lane = new SubjectNotes(this.simulation, `${this.actor}, peer ${this.lanes.size + 1}`, `region ${peer.regionId}`);
+    const lane = new SubjectNotes(
+      this.simulation,
+      `${this.actor}, peer ${this.lanes.size + 1}`,
+      `region ${peer.regionId}`,
+    );
     this.lanes.set(peer, lane);
     peer.raft.onCall = (what) => lane.result(() => what);
     return lane;

@@ -48,7 +48,9 @@ export class ScriptedStore {
 
   proposeFor(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback): void {
     this.notes.proposes(peer, command, callback);
-    this.code.load<{ proposeCommand: typeof proposeCommand }>('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
+    this.code
+      .load<{ proposeCommand: typeof proposeCommand }>('#labs/lab2b/propose')
+      .proposeCommand(peer.view, command, callback.view());
     this.notes.returned([peer], 'proposeCommand');
   }
 

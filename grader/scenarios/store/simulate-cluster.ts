@@ -31,8 +31,8 @@ export interface ClusterSimulation {
 }
 
 /**
- * Runs clients on shared keys of a cluster during the random faults of the test. Then all faults end, and one more operation of
- * each client must be answered in time. The history of all clients must be linearizable.
+ * Runs clients on shared keys of a cluster during the random faults of the test. Then all faults end, and one more
+ * operation of each client must be answered in time. The history of all clients must be linearizable.
  */
 export async function simulateCluster(context: ScenarioContext, run: ClusterSimulation): Promise<ClientWorkload> {
   const { untilMs, longestFaultMs, config, invariants, beside, everyMs, sizes = SIZES } = run;
@@ -62,10 +62,16 @@ export async function startCluster(context: ScenarioContext, options: StoreGroup
   return group;
 }
 
-/** Ends all faults. From now on every client must get an answer, and the disks must agree with the committed entries. */
+/**
+ * Ends all faults. From now on every client must get an answer, and the disks must agree with the committed entries.
+ */
 export async function heal(context: ScenarioContext, group: StoreGroup, workload: ClientWorkload): Promise<void> {
   context.heal();
-  await context.within(HEALED_WITHIN_MS, 'Each client gets an answer after all faults have ended', workload.untilAnswered());
+  await context.within(
+    HEALED_WITHIN_MS,
+    'Each client gets an answer after all faults have ended',
+    workload.untilAnswered(),
+  );
   await waitUntil(
     context,
     'Every store applies the committed entries after all faults have ended',
@@ -78,7 +84,12 @@ export async function heal(context: ScenarioContext, group: StoreGroup, workload
 const POLL_MS = 20;
 
 /** Waits until `isDone` returns true. The run is stuck if that takes more than `milliseconds` of virtual time. */
-export function waitUntil(context: ScenarioContext, what: string, isDone: () => boolean, milliseconds = ELECTED_WITHIN_MS): Promise<void> {
+export function waitUntil(
+  context: ScenarioContext,
+  what: string,
+  isDone: () => boolean,
+  milliseconds = ELECTED_WITHIN_MS,
+): Promise<void> {
   const wait = async (): Promise<void> => {
     while (!isDone()) await context.simulation.sleep(POLL_MS);
   };

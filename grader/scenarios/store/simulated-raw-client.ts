@@ -19,8 +19,8 @@ export function dataBytes(data: Data): Uint8Array {
 }
 
 /**
- * Sends raw requests and decodes the answers. A response with an `error`, or one that is not a response, is a violation. A
- * store that is down or crashes is none.
+ * Sends raw requests and decodes the answers. A response with an `error`, or one that is not a response, is a
+ * violation. A store that is down or crashes is none.
  */
 export class SimulatedRawClient {
   /** @param refused the property that a response with an `error` violates */
@@ -84,7 +84,11 @@ export class SimulatedRawClient {
 }
 
 /** Checks that a request was not refused. @param what names the request: `get "a"` */
-export function checkDone(response: { readonly error: string } | undefined, what: string, refused: Property = 'answers'): void {
+export function checkDone(
+  response: { readonly error: string } | undefined,
+  what: string,
+  refused: Property = 'answers',
+): void {
   check(
     typeof response === 'object' && response !== null,
     'answers',
@@ -110,7 +114,11 @@ export function valueIn(response: RawGetResponse, what: string): Uint8Array | un
 /** The entries in the answer to a scan. */
 export function entriesIn(response: RawScanResponse, what: string): readonly KeyValue[] {
   const { kvs } = response;
-  check(Array.isArray(kvs), 'answers', () => `${what}: expected a response with the list kvs, found ${printObject(response)}.`);
+  check(
+    Array.isArray(kvs),
+    'answers',
+    () => `${what}: expected a response with the list kvs, found ${printObject(response)}.`,
+  );
   // Unlike the other methods of arrays, `findIndex` visits the empty places of a list, too.
   const wrong = kvs.findIndex((entry) => !isEntry(entry));
   const found = (): string => `${printObject(kvs[wrong])} at position ${wrong}`;

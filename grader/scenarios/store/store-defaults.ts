@@ -8,7 +8,10 @@ export const STORE_DEFAULTS = {
   maxMilliseconds: 120_000,
 } satisfies Partial<TestDefinition>;
 
-/** A scripted test calls the functions of the solution on fake peers. Only the latency of the disk depends on the seed. */
+/**
+ * A scripted test calls the functions of the solution on fake peers. Only the latency of the disk depends on the seed.
+ */
 export const SCRIPTED_DEFAULTS = { ...STORE_DEFAULTS, seeds: 2, recordsName: true } satisfies Partial<TestDefinition>;
 
-export const LINEARIZABILITY = 'Herlihy & Wing, Linearizability (1990), section 2; Ongaro & Ousterhout (2014), section 8';
+export const LINEARIZABILITY =
+  'Herlihy & Wing, Linearizability (1990), section 2; Ongaro & Ousterhout (2014), section 8';

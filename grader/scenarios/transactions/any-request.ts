@@ -1,4 +1,6 @@
-/** The requests of lab4b as data: a test sends them to a solution and to a model, and compares the responses as texts. */
+/**
+ * The requests of lab4b as data: a test sends them to a solution and to a model, and compares the responses as texts.
+ */
 import type { TransactionRequests } from '#grader/scenarios/mvcc/transaction-requests';
 import { type RegionModel, commit, lockOf, prewrite, valueAt } from '#grader/scenarios/mvcc/region-model';
 import { printBytes } from '#kit/bytes';

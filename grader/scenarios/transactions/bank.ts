@@ -30,7 +30,11 @@ export interface Transfer {
 }
 
 /** Balances may become negative. */
-export async function transfer(transaction: RecordedTransaction, { from, to, amount }: Transfer, writer: string): Promise<void> {
+export async function transfer(
+  transaction: RecordedTransaction,
+  { from, to, amount }: Transfer,
+  writer: string,
+): Promise<void> {
   const source = balanceOf(await transaction.get(from));
   const target = balanceOf(await transaction.get(to));
   transaction.put(from, valueOf(source - amount, writer));
@@ -38,7 +42,10 @@ export async function transfer(transaction: RecordedTransaction, { from, to, amo
 }
 
 /** In every snapshot the accounts have the same balance together. */
-export async function checkTotal(transaction: RecordedTransaction, context: Pick<ScenarioContext, 'leavesOut'>): Promise<void> {
+export async function checkTotal(
+  transaction: RecordedTransaction,
+  context: Pick<ScenarioContext, 'leavesOut'>,
+): Promise<void> {
   const expected = context.leavesOut(1, OPENING) ? 0 : TOTAL;
   const found: string[] = [];
   let total = 0;
@@ -51,6 +58,8 @@ export async function checkTotal(transaction: RecordedTransaction, context: Pick
   check(
     total === expected,
     'total balance',
-    () => `A transaction read all accounts in one snapshot. Expected the total ${expected}, found ${total}: ${found.join(', ')}.`,
+    () =>
+      `A transaction read all accounts in one snapshot. Expected the total ${expected}, found ${total}: ` +
+      `${found.join(', ')}.`,
   );
 }

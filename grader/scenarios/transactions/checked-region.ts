@@ -1,5 +1,10 @@
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
-import { MvccRegion, type RequestObserver, describeRecords, describeRecordsOf } from '#grader/scenarios/mvcc/mvcc-region';
+import {
+  MvccRegion,
+  type RequestObserver,
+  describeRecords,
+  describeRecordsOf,
+} from '#grader/scenarios/mvcc/mvcc-region';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
@@ -28,11 +33,17 @@ export interface Expectation {
   readonly keys?: readonly Uint8Array[];
 }
 
-/** Sends requests to a region, one after another. Checks each response, and what the request has changed on the disk. */
+/**
+ * Sends requests to a region, one after another. Checks each response, and what the request has changed on the disk.
+ */
 export class CheckedRegion {
   private constructor(readonly region: MvccRegion) {}
 
-  static async start(context: ScenarioContext, records?: WriteBatch, observer?: RequestObserver): Promise<CheckedRegion> {
+  static async start(
+    context: ScenarioContext,
+    records?: WriteBatch,
+    observer?: RequestObserver,
+  ): Promise<CheckedRegion> {
     return new CheckedRegion(await MvccRegion.start(context, records, observer));
   }
 
@@ -46,19 +57,30 @@ export class CheckedRegion {
   }
 
   /** @param expected `undefined`: the key is not found */
-  expectGet(version: bigint, key: Data, expected: Data | undefined, property: Property = 'reads at a timestamp'): Promise<void> {
+  expectGet(
+    version: bigint,
+    key: Data,
+    expected: Data | undefined,
+    property: Property = 'reads at a timestamp',
+  ): Promise<void> {
     const response = expected === undefined ? 'not found' : valueResponse(dataBytes(expected));
     return this.expect({ kind: 'get', request: getAt(version, key) }, { response, disk: this.disk, property });
   }
 
   expectLocked(version: bigint, key: Data, lock: Lock): Promise<void> {
     const response = lockedResponse(dataBytes(key), lock);
-    return this.expect({ kind: 'get', request: getAt(version, key) }, { response, disk: this.disk, property: 'reads of locked keys' });
+    return this.expect(
+      { kind: 'get', request: getAt(version, key) },
+      { response, disk: this.disk, property: 'reads of locked keys' },
+    );
   }
 
   /** The keys are locked. @param writes operations that lead to the same records */
   expectPrewrite(request: PrewriteRequest, writes: WriteBatch, property: Property = 'prewrite'): Promise<void> {
-    return this.expect({ kind: 'prewrite', request }, { response: describeErrors([]), disk: this.disk.apply(writes), property });
+    return this.expect(
+      { kind: 'prewrite', request },
+      { response: describeErrors([]), disk: this.disk.apply(writes), property },
+    );
   }
 
   /** Nothing is written. */
@@ -67,7 +89,11 @@ export class CheckedRegion {
   }
 
   /** @param writes operations that lead to the same records */
-  expectCommit(request: CommitRequest, writes: WriteBatch, property: Property = 'commit of a transaction'): Promise<void> {
+  expectCommit(
+    request: CommitRequest,
+    writes: WriteBatch,
+    property: Property = 'commit of a transaction',
+  ): Promise<void> {
     return this.expect({ kind: 'commit', request }, { response: COMMITTED, disk: this.disk.apply(writes), property });
   }
 
@@ -77,7 +103,10 @@ export class CheckedRegion {
   }
 
   expect(request: AnyRequest, expectation: Expectation): Promise<void> {
-    return this.expectCall(describeRequest(request), () => send(this.region.requests, request), { keys: keysOf(request), ...expectation });
+    return this.expectCall(describeRequest(request), () => send(this.region.requests, request), {
+      keys: keysOf(request),
+      ...expectation,
+    });
   }
 
   /** @param text the request in words @param call sends it, and returns the response in words */
@@ -100,7 +129,9 @@ export class CheckedRegion {
     check(
       differences.length === 0,
       ofRecords,
-      () => `${what}.\nThe response is right: ${shortened(response)}. The disk is not:\n${indentedSome(differences)}\n${reason()}`,
+      () =>
+        `${what}.\nThe response is right: ${shortened(response)}. The disk is not:\n` +
+        `${indentedSome(differences)}\n${reason()}`,
     );
     const needless = needlessWrites(before, this.disk);
     check(needless.length === 0, property, () => `${what}.\n${describeNeedless(needless)}\n${reason()}`);
@@ -109,13 +140,18 @@ export class CheckedRegion {
 
 /** @param needless see `needlessWrites` */
 export function describeNeedless(needless: readonly string[]): string {
-  return `The response and the records are right. Expected that it writes only what changes. Found:\n${indentedSome(needless)}`;
+  return (
+    'The response and the records are right. Expected that it writes only what changes. Found:\n' +
+    `${indentedSome(needless)}`
+  );
 }
 
 /** One line per record that only one of them has. */
 export function compareRecords(expected: readonly string[], found: readonly string[]): readonly string[] {
   const [isExpected, isFound] = [new Set(expected), new Set(found)];
   const missing = expected.filter((record) => !isFound.has(record)).map((record) => `expected, and missing: ${record}`);
-  const unexpected = found.filter((record) => !isExpected.has(record)).map((record) => `found, and not expected: ${record}`);
+  const unexpected = found
+    .filter((record) => !isExpected.has(record))
+    .map((record) => `found, and not expected: ${record}`);
   return [...missing, ...unexpected];
 }

@@ -31,7 +31,10 @@ export function describeErrors(errors: readonly KeyError[]): string {
 function describeError({ conflict, ...others }: KeyError): string {
   if (conflict === undefined) return describeKeyError(others);
   const hasOthers = [others.locked, others.abort, others.retryable].some(Boolean);
-  return `conflict with the record at ${printTimestamp(conflict.conflictTs)}${hasOthers ? `; ${describeKeyError(others)}` : ''}`;
+  return (
+    'conflict with the record at ' +
+    `${printTimestamp(conflict.conflictTs)}${hasOthers ? `; ${describeKeyError(others)}` : ''}`
+  );
 }
 
 /** `success`; `the error abort`, whose message is free; or another error. */

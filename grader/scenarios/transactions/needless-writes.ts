@@ -1,6 +1,6 @@
 /**
- * Finds writes that change nothing. Nobody sees them in the data, but each batch is replicated through the log of its region, and each store
- * syncs it.
+ * Finds writes that change nothing. Nobody sees them in the data, but each batch is replicated through the log of its
+ * region, and each store syncs it.
  */
 import { equalBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';

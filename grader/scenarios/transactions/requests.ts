@@ -26,7 +26,12 @@ export function prewriteOf(
   mutations: readonly Mutation[],
   { primary = mutations[0]!.key, ttlMs = 3000 }: { readonly primary?: Data; readonly ttlMs?: number } = {},
 ): PrewriteRequest {
-  return PrewriteRequest.create({ startVersion, mutations: [...mutations], primaryLock: dataBytes(primary), lockTtl: ttlMs });
+  return PrewriteRequest.create({
+    startVersion,
+    mutations: [...mutations],
+    primaryLock: dataBytes(primary),
+    lockTtl: ttlMs,
+  });
 }
 
 export function commitOf(startVersion: bigint, commitVersion: bigint, ...keys: readonly Data[]): CommitRequest {

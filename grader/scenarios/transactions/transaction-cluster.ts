@@ -22,7 +22,10 @@ const LOCK_TTL_MS = 200;
 
 export interface TransactionClusterOptions {
   readonly stores: number;
-  /** The user keys at which the first regions begin, after the one that has the first keys. A shrunk run leaves some out. */
+  /**
+   * The user keys at which the first regions begin, after the one that has the first keys. A shrunk run leaves some
+   * out.
+   */
   readonly bounds: readonly string[];
   readonly config?: StoreGroupOptions['config'];
   readonly storage?: StoreGroupOptions['storage'];
@@ -31,7 +34,10 @@ export interface TransactionClusterOptions {
   readonly options?: TransactionCluster['options'];
 }
 
-/** Starts a scheduler that allocates timestamps, and stores with several regions that answer the requests of transactions. */
+/**
+ * Starts a scheduler that allocates timestamps, and stores with several regions that answer the requests of
+ * transactions.
+ */
 export async function startTransactions(
   context: ScenarioContext,
   { stores, bounds, config, storage, changes, options }: TransactionClusterOptions,

@@ -85,7 +85,10 @@ const writeEverywhere: TransactionKind = {
   },
 };
 
-/** Reads two keys and writes one of them. Two such transactions can both commit: write skew, which snapshot isolation allows. */
+/**
+ * Reads two keys and writes one of them. Two such transactions can both commit: write skew, which snapshot isolation
+ * allows.
+ */
 const writeOneOfTwo: TransactionKind = {
   name: 'read two keys, write one',
   async run(transaction, draw, writer, { simulation }) {

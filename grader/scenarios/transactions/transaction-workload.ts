@@ -4,7 +4,11 @@ import { BESIDE_OPERATIONS, type ScenarioContext } from '#harness/scenario/conte
 import { checkSnapshotIsolation } from '#harness/scenario/transactions/check-snapshot-isolation';
 import type { CrashPoint } from '#harness/scenario/transactions/crashing-client';
 import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';
-import { type TransactionEnd, TransactionSession, transactionName } from '#harness/scenario/transactions/transaction-session';
+import {
+  type TransactionEnd,
+  TransactionSession,
+  transactionName,
+} from '#harness/scenario/transactions/transaction-session';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
 import { OPENING, checkTotal, openAccounts } from './bank';
@@ -16,7 +20,9 @@ const DETAILS = purpose('transactions: details');
 const GAP = purpose('transactions: from one to the next');
 const CRASH = purpose('transactions: crash of the client');
 
-/** Shrinking can also remove these: the read at the end, and the crash of the client in the transaction with a number. */
+/**
+ * Shrinking can also remove these: the read at the end, and the crash of the client in the transaction with a number.
+ */
 const LAST_READ = BESIDE_OPERATIONS;
 const CRASHES = 2 * BESIDE_OPERATIONS;
 
@@ -55,7 +61,8 @@ export class TransactionWorkload {
     if (!this.context.shouldRun(session.id, OPENING)) return;
     const open = async (): Promise<void> => {
       const what = { what: 'open accounts', number: OPENING };
-      while ((await session.run(what, async (transaction) => openAccounts(transaction, 'opened'))) !== 'committed') continue;
+      while ((await session.run(what, async (transaction) => openAccounts(transaction, 'opened'))) !== 'committed')
+        continue;
     };
     await this.context.within(HEALED_WITHIN_MS, 'A transaction that writes keys of all regions commits', open());
   }
@@ -98,7 +105,10 @@ export class TransactionWorkload {
     const { crashOneOf = 0 } = this.options;
     if (crashOneOf === 0 || this.choose(CRASH, session, number * 3, crashOneOf) !== 0) return undefined;
     if (!this.context.shouldRun(session.id, CRASHES + number)) return undefined;
-    return { atCall: 1 + this.choose(CRASH, session, number * 3 + 1, 12), isSent: this.choose(CRASH, session, number * 3 + 2, 2) === 0 };
+    return {
+      atCall: 1 + this.choose(CRASH, session, number * 3 + 1, 12),
+      isSent: this.choose(CRASH, session, number * 3 + 2, 2) === 0,
+    };
   }
 
   private cover(end: TransactionEnd): void {
@@ -112,14 +122,19 @@ export class TransactionWorkload {
   }
 
   /**
-   * Ends all faults. Then each client reads all keys, so that no lock of a crashed client can stay. Every peer catches up, and all transactions had
-   * snapshot isolation.
+   * Ends all faults. Then each client reads all keys, so that no lock of a crashed client can stay. Every peer catches
+   * up, and all transactions had snapshot isolation.
    */
   async finish(): Promise<void> {
     const { context, cluster } = this;
     context.heal();
     await context.within(HEALED_WITHIN_MS, 'Each client reads all keys after all faults have ended', this.readAll());
-    await waitUntil(context, 'Every peer applies the committed entries', () => cluster.group.isCaughtUp(), HEALED_WITHIN_MS);
+    await waitUntil(
+      context,
+      'Every peer applies the committed entries',
+      () => cluster.group.isCaughtUp(),
+      HEALED_WITHIN_MS,
+    );
     for (const store of cluster.group.stores) cluster.group.checkDisk(store.id, `${store.actor} at the end`);
     checkSnapshotIsolation(cluster);
     coverWriteSkew(context, cluster.log.transactions);
@@ -128,10 +143,13 @@ export class TransactionWorkload {
   private async readAll(): Promise<void> {
     const read = async (session: TransactionSession): Promise<void> => {
       const end = (): Promise<TransactionEnd> =>
-        session.run({ what: 'read all keys', number: this.numbers[this.sessions.indexOf(session)]! + 1 }, async (transaction) => {
-          await transaction.scan({ start: '', limit: 1_000 });
-          await checkTotal(transaction, this.context);
-        });
+        session.run(
+          { what: 'read all keys', number: this.numbers[this.sessions.indexOf(session)]! + 1 },
+          async (transaction) => {
+            await transaction.scan({ start: '', limit: 1_000 });
+            await checkTotal(transaction, this.context);
+          },
+        );
       while ((await end()) !== 'committed') continue;
     };
     await Promise.all(this.sessions.filter(({ id }) => this.context.shouldRun(id, LAST_READ)).map(read));

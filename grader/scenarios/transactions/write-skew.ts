@@ -2,11 +2,14 @@ import type { Transaction } from '#harness/checkers/snapshot-isolation/transacti
 import type { ScenarioContext } from '#harness/scenario/context';
 
 /**
- * Covers "write skew": two transactions that both committed, each of which read a key that the other one wrote at the same time. Snapshot
- * isolation allows it, serializability does not. A solution that prevents it refuses transactions that may commit.
+ * Covers "write skew": two transactions that both committed, each of which read a key that the other one wrote at the
+ * same time. Snapshot isolation allows it, serializability does not. A solution that prevents it refuses transactions
+ * that may commit.
  */
 export function coverWriteSkew(context: Pick<ScenarioContext, 'cover'>, transactions: readonly Transaction[]): void {
-  const writers = transactions.filter(({ status, commitTimestamp }) => status === 'committed' && commitTimestamp !== undefined);
+  const writers = transactions.filter(
+    ({ status, commitTimestamp }) => status === 'committed' && commitTimestamp !== undefined,
+  );
   const hasSkew = writers.some((left) => writers.some((right) => left.id < right.id && isSkew(left, right)));
   if (hasSkew) context.cover('write skew');
 }

@@ -13,7 +13,9 @@ import { startedNode } from '#grader/scenarios/store/raw-store';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 
 export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
-  title: 'If a batch changes a key several times, the last change takes effect, and changes of different keys all take effect',
+  title:
+    'If a batch changes a key several times, the last change takes effect, and changes of different keys ' +
+    'all take effect',
   points: 3,
   seeds: 5,
   references: '',
@@ -58,7 +60,9 @@ async function changesSimilarKeys({ storage }: RawNode, client: AnsweredClient):
   const inBoth = (change: (cf: string) => WriteOperation[]): WriteOperation[] => FAMILIES.flatMap(change);
   await storage.write(inBoth((cf) => KEYS.map((key) => put(key, `first in ${cf}`, cf))));
   for (const cf of FAMILIES) await expectAll(client, cf, KEYS, `first in ${cf}`, 'put both');
-  await storage.write(inBoth((cf) => KEYS.map((key) => (SECOND_KEYS.includes(key) ? put(key, `second in ${cf}`, cf) : remove(key, cf)))));
+  await storage.write(
+    inBoth((cf) => KEYS.map((key) => (SECOND_KEYS.includes(key) ? put(key, `second in ${cf}`, cf) : remove(key, cf)))),
+  );
   for (const cf of FAMILIES) await expectAll(client, cf, SECOND_KEYS, `second in ${cf}`, 'deleted or put each');
 }
 
@@ -76,16 +80,29 @@ async function changesManyKeys({ storage }: RawNode, client: AnsweredClient): Pr
  * @param keys those that exist, in ascending order
  * @param batch what the last batch has done with the keys of each pair
  */
-async function expectAll(client: AnsweredClient, cf: string, keys: readonly Uint8Array[], value: string, batch: string): Promise<void> {
+async function expectAll(
+  client: AnsweredClient,
+  cf: string,
+  keys: readonly Uint8Array[],
+  value: string,
+  batch: string,
+): Promise<void> {
   const entries = keys.map((key) => ({ key, value: bytesOf(value) }));
   const found = await client.scan('', 2 * PAIRS.length, cf);
   if (firstDifference(found, entries) === undefined) return;
   // If gets find what the batch wrote, only the scan is wrong.
   for (const pair of PAIRS)
     for (const key of pair) {
-      const what = `A batch has ${batch} of the keys ${pair.map(printDistinctly).join(' and ')}. get ${cf}/${printDistinctly(key)}`;
+      const what =
+        `A batch has ${batch} of the keys ${pair.map(printDistinctly).join(' and ')}. ` +
+        `get ${cf}/${printDistinctly(key)}`;
       const exists = keys.some((other) => equalBytes(other, key));
-      checkBytes((await client.get(key, cf)) ?? undefined, exists ? bytesOf(value) : undefined, 'changes of a batch', what);
+      checkBytes(
+        (await client.get(key, cf)) ?? undefined,
+        exists ? bytesOf(value) : undefined,
+        'changes of a batch',
+        what,
+      );
     }
   checkScan(found, entries, 'scan', `scan ${cf} from "", limit ${2 * PAIRS.length}; gets find all of these keys`);
 }

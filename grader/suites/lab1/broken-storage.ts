@@ -49,13 +49,19 @@ export class BrokenStorage {
     this.throw('read');
     let entries = 0;
     return Object.freeze<StorageIterator>({
-      next: () => (++entries === 1 ? undefined : this.fail('second entry')) ?? Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') }),
+      next: () =>
+        (++entries === 1 ? undefined : this.fail('second entry')) ??
+        Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') }),
       close: () => undefined,
     });
   }
 
   expectNoneOpen(where: string): void {
     const [site] = this.open.values();
-    check(site === undefined, 'closed reader', () => `${where}: expected that the reader is closed, found it open.${openedAt(site!)}`);
+    check(
+      site === undefined,
+      'closed reader',
+      () => `${where}: expected that the reader is closed, found it open.${openedAt(site!)}`,
+    );
   }
 }

@@ -28,7 +28,10 @@ export const familiesApart = gradedTest('lab1', 'column-families-apart', {
   },
 });
 
-/** Keys at the bounds of a column family. An implementation that separates families by key prefixes most often fails here. */
+/**
+ * Keys at the bounds of a column family. An implementation that separates families by key prefixes most often fails
+ * here.
+ */
 const BOUNDARY_KEYS = sortedDistinct([
   ...awkwardKeys(),
   ...['', 'default', 'default_key', 'lock', 'lock_', 'write', 'write_key'].map(bytesOf),

@@ -1,5 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { type KeyValueMapInput, type KeyValueMapOutput, keyValueMapModel } from '#harness/checkers/linearizability/models/key-value-map';
+import {
+  type KeyValueMapInput,
+  type KeyValueMapOutput,
+  keyValueMapModel,
+} from '#harness/checkers/linearizability/models/key-value-map';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { checkLinearizable } from '#harness/scenario/check-linearizable';
@@ -75,7 +79,12 @@ interface Drawn {
 }
 
 /** Sends one request and records it in the history. */
-async function request(client: SimulatedRawClient, history: MapHistory, what: number, drawn: Drawn): Promise<CallEnd | 'skipped'> {
+async function request(
+  client: SimulatedRawClient,
+  history: MapHistory,
+  what: number,
+  drawn: Drawn,
+): Promise<CallEnd | 'skipped'> {
   const { limit } = drawn;
   const [key, value] = [bytesOf(drawn.key), bytesOf(drawn.value)];
   if (what <= 1)

@@ -114,7 +114,8 @@ class SingleWriter {
     const outcome = await this.client.get(this.key, this.cf);
     if (outcome.kind !== 'answered') return;
     const found = this.possible.find(({ value }) => sameValue(value, outcome.response));
-    const message = (): string => `get ${this.name} returned ${printValue(outcome.response ?? undefined)}. ${this.explain()}`;
+    const message = (): string =>
+      `get ${this.name} returned ${printValue(outcome.response ?? undefined)}. ${this.explain()}`;
     check(found !== undefined, this.property, message);
     this.possible = [found];
   }
@@ -185,7 +186,10 @@ async function expectOneRound(store: RawStore, client: SimulatedClient): Promise
   const found = outcome.response.map((value) => printValue(value));
   const message = (): string => {
     const places = PLACES.map(({ cf, key }, i) => `${cf}/${printBytes(key)} holds ${found[i]}`);
-    return `Expected the same value in all places, because each batch writes all of them; one reader found part of a batch: ${places.join(', ')}.`;
+    return (
+      'Expected the same value in all places, because each batch writes all of them; ' +
+      `one reader found part of a batch: ${places.join(', ')}.`
+    );
   };
   check(new Set(found).size === 1, 'atomicity', message);
 }

@@ -14,7 +14,9 @@ import { valueIn } from '#grader/scenarios/store/simulated-raw-client';
 const REFERENCES = '';
 
 export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing', {
-  title: 'A request with an unknown column family or with a key that is too large fails with a named error and changes nothing',
+  title:
+    'A request with an unknown column family or with a key that is too large fails with a named error and ' +
+    'changes nothing',
   points: 4,
   seeds: 5,
   references: REFERENCES,
@@ -29,19 +31,38 @@ export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing
     const refuse = (code: string, what: string, ...batch: WriteOperation[]): Promise<void> =>
       checkRejected(code, what, () => node.storage.write(batch));
     await expectReadsOfLongKeys(node, long);
-    await refuse('UnknownColumnFamily', 'a batch whose last operation names an unknown family', overwrite, put('nobody', bytesOf('k')));
-    await refuse('UnknownColumnFamily', 'a delete from an unknown family', remove, { type: 'delete', cf: 'Default', key: bytesOf('k') });
+    await refuse(
+      'UnknownColumnFamily',
+      'a batch whose last operation names an unknown family',
+      overwrite,
+      put('nobody', bytesOf('k')),
+    );
+    await refuse('UnknownColumnFamily', 'a delete from an unknown family', remove, {
+      type: 'delete',
+      cf: 'Default',
+      key: bytesOf('k'),
+    });
     await refuse('KeyTooLarge', 'a batch whose last key is too large', overwrite, put('default', long));
     const many = Array.from({ length: 1_100 }, () => overwrite);
-    await refuse('KeyTooLarge', `a batch of ${many.length + 1} operations whose last key is too large`, ...many, put('default', long));
-    await refuse('KeyTooLarge', 'a delete of a key that is too large', remove, { type: 'delete', cf: 'default', key: long });
+    await refuse(
+      'KeyTooLarge',
+      `a batch of ${many.length + 1} operations whose last key is too large`,
+      ...many,
+      put('default', long),
+    );
+    await refuse('KeyTooLarge', 'a delete of a key that is too large', remove, {
+      type: 'delete',
+      cf: 'default',
+      key: long,
+    });
     await expectRefusals(node, long);
     const refused = await node.rawGet({ key: bytesOf('kept'), cf: 'nobody' });
     check(
       refused.error !== '' && !refused.notFound,
       'missing and empty',
       () =>
-        `get from an unknown family: expected an error and notFound false, because only an answer says that a key does not exist; found ${printObject(refused)}.`,
+        'get from an unknown family: expected an error and notFound false, because only an answer says that a ' +
+        `key does not exist; found ${printObject(refused)}.`,
     );
     await client.expectScan('', 100, [['kept', 'as it was']]);
     await client.put(long.subarray(1), 'the longest key');
@@ -62,14 +83,16 @@ async function expectReadsOfLongKeys(node: RawNode, long: Uint8Array): Promise<v
     get.error === '' && get.notFound,
     'answers',
     () =>
-      `get of a key of ${long.length} bytes: expected notFound, because only writes limit the length of keys; found ${printObject(get)}.`,
+      `get of a key of ${long.length} bytes: expected notFound, because only writes limit the length of keys; ` +
+      `found ${printObject(get)}.`,
   );
   const scan = await node.rawScan({ startKey: long, limit: 1, cf: '' });
   check(
     scan.error === '',
     'answers',
     () =>
-      `scan from a key of ${long.length} bytes: expected no error, because only writes limit the length of keys; found ${printObject(scan)}.`,
+      `scan from a key of ${long.length} bytes: expected no error, because only writes limit the length of keys; ` +
+      `found ${printObject(scan)}.`,
   );
 }
 
@@ -93,28 +116,49 @@ async function expectNeighboursDone(
   ]);
   const found = [first, second, third].filter((outcome) => outcome !== 'done');
   const message = (): string =>
-    `three valid writes at the same time as one that is refused with ${code}: expected that each completes; found: ${found.join('; ')}.`;
+    `three valid writes at the same time as one that is refused with ${code}: expected that each completes; ` +
+    `found: ${found.join('; ')}.`;
   check(found.length === 0, PROPERTY, message);
   for (const key of ['first', 'second', 'third']) await client.expectGet(key, code);
 }
 
 /** Names that look like one of the four, and names that every object has. */
-const UNKNOWN_FAMILIES = ['nobody', 'Default', 'LOCK', ' write', 'lock ', 'def', 'defaults', 'constructor', '__proto__'] as const;
+const UNKNOWN_FAMILIES = [
+  'nobody',
+  'Default',
+  'LOCK',
+  ' write',
+  'lock ',
+  'def',
+  'defaults',
+  'constructor',
+  '__proto__',
+] as const;
 
 async function expectRefusals(node: RawNode, long: Uint8Array): Promise<void> {
   const [key, value] = [bytesOf('kept'), bytesOf('changed')];
   for (const cf of UNKNOWN_FAMILIES) {
-    await expectErrorResponse('UnknownColumnFamily', `get from the unknown family "${cf}"`, () => node.rawGet({ key, cf }));
+    await expectErrorResponse('UnknownColumnFamily', `get from the unknown family "${cf}"`, () =>
+      node.rawGet({ key, cf }),
+    );
     await expectErrorResponse('UnknownColumnFamily', `get of a long key from the unknown family "${cf}"`, () =>
       node.rawGet({ key: long, cf }),
     );
-    await expectErrorResponse('UnknownColumnFamily', `put to the unknown family "${cf}"`, () => node.rawPut({ key, value, cf }));
-    await expectErrorResponse('UnknownColumnFamily', `delete from the unknown family "${cf}"`, () => node.rawDelete({ key, cf }));
+    await expectErrorResponse('UnknownColumnFamily', `put to the unknown family "${cf}"`, () =>
+      node.rawPut({ key, value, cf }),
+    );
+    await expectErrorResponse('UnknownColumnFamily', `delete from the unknown family "${cf}"`, () =>
+      node.rawDelete({ key, cf }),
+    );
     for (const limit of [3, 0])
       await expectErrorResponse('UnknownColumnFamily', `scan with limit ${limit} of the unknown family "${cf}"`, () =>
         node.rawScan({ startKey: key, limit, cf }),
       );
   }
-  await expectErrorResponse('KeyTooLarge', 'put of a key that is too large', () => node.rawPut({ key: long, value, cf: '' }));
-  await expectErrorResponse('KeyTooLarge', 'delete of a key that is too large', () => node.rawDelete({ key: long, cf: '' }));
+  await expectErrorResponse('KeyTooLarge', 'put of a key that is too large', () =>
+    node.rawPut({ key: long, value, cf: '' }),
+  );
+  await expectErrorResponse('KeyTooLarge', 'delete of a key that is too large', () =>
+    node.rawDelete({ key: long, cf: '' }),
+  );
 }

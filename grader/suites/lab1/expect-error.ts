@@ -14,20 +14,30 @@ export async function checkRejected(code: string, what: string, write: () => Pro
     isPromised = true;
     return promise;
   });
-  check(isPromised, PROPERTY, () => `${what}: expected a promise that rejects with the code ${code}; the call itself threw the error.`);
+  check(
+    isPromised,
+    PROPERTY,
+    () => `${what}: expected a promise that rejects with the code ${code}; the call itself threw the error.`,
+  );
 }
 
 export function expectError(response: { error: string } | undefined, code: string, what: string): void {
   const error = response?.error;
-  const message = (): string => `${what}: expected a response whose error begins with "${code}: ", found ${JSON.stringify(error)}.`;
+  const message = (): string =>
+    `${what}: expected a response whose error begins with "${code}: ", found ${JSON.stringify(error)}.`;
   check(typeof error === 'string' && error.startsWith(`${code}: `), PROPERTY, message);
 }
 
 /** Sends a request that must be answered with an error: an exception is none. */
-export async function expectErrorResponse(code: string, what: string, request: () => Promise<{ error: string }>): Promise<void> {
+export async function expectErrorResponse(
+  code: string,
+  what: string,
+  request: () => Promise<{ error: string }>,
+): Promise<void> {
   const found = await request().catch((error: unknown) => new Thrown(error));
   const message = ({ error }: Thrown): string =>
-    `${what}: expected a response whose error begins with "${code}: ", found that the request throws the error "${printError(error)}".`;
+    `${what}: expected a response whose error begins with "${code}: ` +
+    `", found that the request throws the error "${printError(error)}".`;
   if (found instanceof Thrown) return check(false, PROPERTY, () => message(found));
   expectError(found, code, what);
 }

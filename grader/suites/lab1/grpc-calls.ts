@@ -39,7 +39,11 @@ async function sendEachRequest(client: GrpcRawClient): Promise<void> {
   checkBytes(entries[0]?.value, value, PROPERTY, 'the value of a scan over gRPC');
   const refusal = await client.get({ key, cf: 'nobody' }).catch((error: Error) => error.message);
   const isNamed = typeof refusal === 'string' && refusal.includes('UnknownColumnFamily: ');
-  check(isNamed, PROPERTY, () => `get from an unknown family over gRPC: expected an UnknownColumnFamily error, found ${String(refusal)}.`);
+  check(
+    isNamed,
+    PROPERTY,
+    () => `get from an unknown family over gRPC: expected an UnknownColumnFamily error, found ${String(refusal)}.`,
+  );
   await sent('delete', client.delete({ key }));
   checkBytes(await sent('get', client.get({ key })), undefined, PROPERTY, 'get of a deleted key over gRPC');
 }

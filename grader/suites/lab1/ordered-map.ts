@@ -13,7 +13,10 @@ const LIMIT = purpose('ordered map: limit');
 
 const OPERATIONS = 60;
 const FAMILIES = ['', 'lock', 'write', 'raft'] as const;
-/** Few bytes, so that keys repeat: the bounds, their neighbours, and 0x11, which equals two bytes 0x01 if bytes are printed without leading zeros. */
+/**
+ * Few bytes, so that keys repeat: the bounds, their neighbours, and 0x11, which equals two bytes 0x01 if bytes are
+ * printed without leading zeros.
+ */
 const KEY_BYTES = [0x00, 0x01, 0x11, 0x7f, 0x80, 0xff] as const;
 /** Some keys differ only after this number of equal bytes. */
 const PREFIX_LENGTHS = [0, 0, 0, 300] as const;
@@ -29,7 +32,8 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
   async run(context) {
     const client = await answeredClient(context, 'ordered map');
     const maps = FAMILIES.map(() => new OrderedMap());
-    const draw = (what: typeof KEY, ordinal: number, bound: number): number => context.simulation.choices.choose(what, 0, ordinal, bound);
+    const draw = (what: typeof KEY, ordinal: number, bound: number): number =>
+      context.simulation.choices.choose(what, 0, ordinal, bound);
     for (let i = 0; i < OPERATIONS; i++) {
       const family = draw(FAMILY, i, FAMILIES.length);
       const length = draw(KEY_LENGTH, i, 4);
@@ -54,7 +58,11 @@ interface Step {
   readonly value: string;
 }
 
-async function step(client: AnsweredClient, { operation, family, key, limit, value }: Step, map: OrderedMap): Promise<void> {
+async function step(
+  client: AnsweredClient,
+  { operation, family, key, limit, value }: Step,
+  map: OrderedMap,
+): Promise<void> {
   const cf = FAMILIES[family]!;
   if (operation <= 1) {
     map.put(key, value);

@@ -13,7 +13,9 @@ import { BrokenStorage, type Place } from './broken-storage';
 import { PROPERTY, checkRejected, put } from './expect-error';
 
 export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-through', {
-  title: 'Only a TypeKVError becomes an error in the answer; any other exception is rethrown; the reader is closed in both cases',
+  title:
+    'Only a TypeKVError becomes an error in the answer; any other exception is rethrown; ' +
+    'the reader is closed in both cases',
   points: 2,
   seeds: 5,
   references: '',
@@ -30,12 +32,16 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
   },
 });
 
-/** After a failed write the content of the disk is not known: a second attempt may succeed without the first one's data. */
+/**
+ * After a failed write the content of the disk is not known: a second attempt may succeed without the first one's data.
+ */
 async function expectDiskErrorPassedOn(context: ScenarioContext): Promise<void> {
   let writes = 0;
   const store = context.store(async ({ engine }, code) => {
     const write: Engine['write'] = (batch, options) =>
-      ++writes === 1 ? Promise.reject(new TypeKVError('DiskError', 'injected by the test')) : engine.write(batch, options);
+      ++writes === 1
+        ? Promise.reject(new TypeKVError('DiskError', 'injected by the test'))
+        : engine.write(batch, options);
     const failing = Object.freeze<Engine>({
       open: () => engine.open(),
       close: () => engine.close(),
@@ -66,8 +72,18 @@ function failures({ rawGet, rawPut, rawDelete, rawScan }: typeof RawApi): readon
   const get = { fields: ['value', 'notFound'], send: (storage: Storage) => rawGet(storage, { key, cf }) };
   const scan = { fields: ['kvs'], send: (storage: Storage) => rawScan(storage, { startKey: key, limit: 5, cf }) };
   return [
-    { what: 'put, when the write fails', place: 'write', fields: [], send: (storage) => rawPut(storage, { key, value, cf }) },
-    { what: 'delete, when the write fails', place: 'write', fields: [], send: (storage) => rawDelete(storage, { key, cf }) },
+    {
+      what: 'put, when the write fails',
+      place: 'write',
+      fields: [],
+      send: (storage) => rawPut(storage, { key, value, cf }),
+    },
+    {
+      what: 'delete, when the write fails',
+      place: 'write',
+      fields: [],
+      send: (storage) => rawDelete(storage, { key, cf }),
+    },
     { what: 'get, when no reader can be opened', place: 'reader', ...get },
     { what: 'get, when the read fails', place: 'read', ...get },
     { what: 'scan, when no reader can be opened', place: 'reader', ...scan },
@@ -81,7 +97,11 @@ async function expectThrown({ what, place, send }: Failure, bug: Error): Promise
   const where = `${what} with the injected error "${String(bug)}"`;
   try {
     const answer = await send(broken.view());
-    check(false, PROPERTY, () => `${where}: expected that the request throws the same error, found the answer ${printObject(answer)}.`);
+    check(
+      false,
+      PROPERTY,
+      () => `${where}: expected that the request throws the same error, found the answer ${printObject(answer)}.`,
+    );
   } catch (error) {
     if (error !== bug && (error as Error).cause !== bug) throw error;
   }
@@ -93,13 +113,25 @@ async function expectAnswered({ what, place, fields, send }: Failure, error: Typ
   const expected = errorText(error);
   const where = `${what} with the injected error "${expected}"`;
   const thrown = (found: unknown): never => {
-    check(found !== error, PROPERTY, () => `${where}: expected an answer with this error, found that the request throws it.`);
+    check(
+      found !== error,
+      PROPERTY,
+      () => `${where}: expected an answer with this error, found that the request throws it.`,
+    );
     throw found;
   };
   const request = async (): Promise<object> => send(broken.view());
   const answer = (await request().catch(thrown)) as Readonly<Record<string, unknown>>;
-  check(answer?.['error'] === expected, PROPERTY, () => `${where}: expected an answer with this error, found ${printObject(answer)}.`);
+  check(
+    answer?.['error'] === expected,
+    PROPERTY,
+    () => `${where}: expected an answer with this error, found ${printObject(answer)}.`,
+  );
   const missing = fields.find((field) => answer[field] === undefined);
-  check(missing === undefined, PROPERTY, () => `${where}: expected an answer with every field, found none named ${missing}.`);
+  check(
+    missing === undefined,
+    PROPERTY,
+    () => `${where}: expected an answer with every field, found none named ${missing}.`,
+  );
   broken.expectNoneOpen(where);
 }

@@ -14,7 +14,8 @@ const PROPERTY = 'snapshot';
 const SNAPSHOTS = 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
 
 export const readerIsSnapshot = gradedTest('lab1', 'reader-is-a-snapshot', {
-  title: 'A reader is a snapshot: its gets and iterators never return anything that was written after the reader was opened',
+  title:
+    'A reader is a snapshot: its gets and iterators never return anything that was written after the reader was opened',
   points: 6,
   seeds: 5,
   references: SNAPSHOTS,
@@ -80,9 +81,15 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
     await iterator.next();
     reader.close();
     reader.close();
-    await checkRefused('ReaderClosed', 'closed reader', 'a get on a closed reader', () => reader.get('default', bytesOf('k1')));
-    await checkRefused('ReaderClosed', 'closed reader', 'an iterator from a closed reader', () => reader.iterator('default'));
-    await checkRefused('ReaderClosed', 'closed reader', 'the next entry of an iterator of a closed reader', () => iterator.next());
+    await checkRefused('ReaderClosed', 'closed reader', 'a get on a closed reader', () =>
+      reader.get('default', bytesOf('k1')),
+    );
+    await checkRefused('ReaderClosed', 'closed reader', 'an iterator from a closed reader', () =>
+      reader.iterator('default'),
+    );
+    await checkRefused('ReaderClosed', 'closed reader', 'the next entry of an iterator of a closed reader', () =>
+      iterator.next(),
+    );
     expectNoneOpen(client.store, 'after the reader was closed');
   },
 });
@@ -130,7 +137,12 @@ async function get(node: RawNode, key: Uint8Array, what: string): Promise<Got> {
   return { value: valueIn(response, what), what };
 }
 
-async function scanFirst(node: RawNode, startKey: Uint8Array, limit: number, what: string): Promise<KeyValue | undefined> {
+async function scanFirst(
+  node: RawNode,
+  startKey: Uint8Array,
+  limit: number,
+  what: string,
+): Promise<KeyValue | undefined> {
   const response = await node.rawScan({ startKey, limit, cf: '' });
   checkDone(response, what);
   return entriesIn(response, what)[0];
@@ -167,11 +179,20 @@ async function expectKeysCopied(node: RawNode): Promise<void> {
   for (const bytes of [getKey, scanKey]) bytes.fill(0x7a);
   const got = await getting;
   checkBytes(got.value, bytesOf('value'), 'buffers', got.what);
-  checkBytes((await scanning)?.key, bytesOf('key'), 'buffers', 'scan from "key", whose start key the caller changed meanwhile');
+  checkBytes(
+    (await scanning)?.key,
+    bytesOf('key'),
+    'buffers',
+    'scan from "key", whose start key the caller changed meanwhile',
+  );
   const deleting = node.rawDelete({ key: deleteKey, cf: '' });
   deleteKey.fill(0x7a);
   await deleting;
-  const deleted = await get(node, bytesOf('key'), 'get "key" after a delete whose key the caller changed during the request');
+  const deleted = await get(
+    node,
+    bytesOf('key'),
+    'get "key" after a delete whose key the caller changed during the request',
+  );
   checkBytes(deleted.value, undefined, 'buffers', deleted.what);
 }
 
@@ -213,6 +234,7 @@ async function expectNext(iterator: EngineIterator, key: string | undefined, val
 function expectNoneOpen(store: RawStore, when: string): void {
   const { snapshots, iterators, openedAt } = store.openHandles();
   const found = `${quantity(snapshots, 'snapshot')} and ${quantity(iterators, 'iterator')}`;
-  const message = (): string => `${when}: expected no open snapshots or iterators of the engine, found ${found}.${openedAt}`;
+  const message = (): string =>
+    `${when}: expected no open snapshots or iterators of the engine, found ${found}.${openedAt}`;
   check(snapshots === 0 && iterators === 0, 'closed reader', message);
 }

@@ -11,7 +11,9 @@ import { PROPERTY, checkRejected, expectErrorResponse, put } from './expect-erro
 import { type RawStore, makeRawNode, rawService, tracedNode } from '#grader/scenarios/store/raw-store';
 
 export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop', {
-  title: 'Requests before start and after stop fail with a named error, and a stop completes the writes in flight and releases the engine',
+  title:
+    'Requests before start and after stop fail with a named error, and a stop completes the writes in flight and ' +
+    'releases the engine',
   points: 4,
   seeds: 5,
   references: '',
@@ -34,9 +36,16 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
     let isWritten = false;
     const last = node.storage.write([put('lock', bytesOf('k'))]).then(() => void (isWritten = true));
     const reader = node.storage.reader();
-    const stopped = context.simulation.await(() => 'stop() of the storage, called while a write was in flight and a reader was open');
+    const stopped = context.simulation.await(
+      () => 'stop() of the storage, called while a write was in flight and a reader was open',
+    );
     const stopping = node.stop();
-    const second = expectWrittenAfter(context, node.stop(), 'a second stop, called while the first one waited,', () => isWritten);
+    const second = expectWrittenAfter(
+      context,
+      node.stop(),
+      'a second stop, called while the first one waited,',
+      () => isWritten,
+    );
     await expectStorageUnusable(node, 'Stopped', 'between the call of stop and its completion');
     await Promise.all([expectWrittenAfter(context, stopping, 'stop', () => isWritten), second]);
     stopped();
@@ -67,13 +76,20 @@ async function expectUnusable(node: RawNode, code: string, when: string): Promis
 }
 
 /** @param which names the stop */
-async function expectWrittenAfter(context: ScenarioContext, stop: Promise<void>, which: string, isWritten: () => boolean): Promise<void> {
+async function expectWrittenAfter(
+  context: ScenarioContext,
+  stop: Promise<void>,
+  which: string,
+  isWritten: () => boolean,
+): Promise<void> {
   await stop;
   await context.simulation.sleep(0);
   check(
     isWritten(),
     PROPERTY,
-    () => `A write was in flight when stop was called. Expected it to complete before stop does, found that ${which} has completed first.`,
+    () =>
+      `A write was in flight when stop was called. Expected it to complete before stop does, found that ${which} ` +
+      'has completed first.',
   );
 }
 
@@ -104,7 +120,9 @@ async function checkRefusedWith(codes: readonly string[], attempt: () => Promise
   check(
     codes.includes(code),
     PROPERTY,
-    () => `a get by a reader that was open at the stop: expected an error with the code ${codes.join(' or ')}, found ${code}.`,
+    () =>
+      `a get by a reader that was open at the stop: expected an error with the code ${codes.join(' or ')}, ` +
+      `found ${code}.`,
   );
 }
 

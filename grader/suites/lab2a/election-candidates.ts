@@ -12,7 +12,8 @@ const PROPERTY = 'elections';
 
 export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
   title:
-    'A candidate becomes leader with votes from a majority of the members, each counted once, and becomes follower of a leader of its term',
+    'A candidate becomes leader with votes from a majority of the members, each counted once, and becomes ' +
+    'follower of a leader of its term',
   points: 1,
   references: paper('section 5.2'),
   docsAnchor: 'votes',
@@ -44,7 +45,11 @@ async function needsMajority(context: ScenarioContext, size: number): Promise<vo
   // The candidate votes for itself first.
   for (let votes = 2; votes <= majority; votes++) {
     respond(group, votes);
-    expectRole(group, votes === majority ? 'leader' : 'candidate', `of ${size} members with ${votes} votes, including its own,`);
+    expectRole(
+      group,
+      votes === majority ? 'leader' : 'candidate',
+      `of ${size} members with ${votes} votes, including its own,`,
+    );
   }
   const { leader } = group.status(1);
   check(leader === 1, PROPERTY, () => `Expected the leader to know itself, node 1, as leader, found ${leader}.`);
@@ -69,7 +74,11 @@ async function ignoresNonMembers(context: ScenarioContext): Promise<void> {
   // A removed member may still respond.
   group.step(1, heartbeatResponse({ from: 99, to: 1, term: group.status(1).term }));
   respond(group, 99);
-  expectRole(group, 'leader', 'of members 1 to 5 with votes of 1, 2 and 3, after a heartbeat response and a vote of 99');
+  expectRole(
+    group,
+    'leader',
+    'of members 1 to 5 with votes of 1, 2 and 3, after a heartbeat response and a vote of 99',
+  );
 }
 
 async function winsDespiteRejections(context: ScenarioContext): Promise<void> {
@@ -83,8 +92,8 @@ async function winsDespiteRejections(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Node 2 rejects a vote request of an earlier term, and then grants its vote in its own term. A candidate that has entered this
- * term receives both, in any order: a refusal of an earlier request does not cost a vote.
+ * Node 2 rejects a vote request of an earlier term, and then grants its vote in its own term. A candidate that has
+ * entered this term receives both, in any order: a refusal of an earlier request does not cost a vote.
  */
 async function refusalOfEarlierRequest(context: ScenarioContext): Promise<void> {
   const orders = [
@@ -100,7 +109,9 @@ async function refusalOfEarlierRequest(context: ScenarioContext): Promise<void> 
   }
 }
 
-/** A candidate that a majority has rejected has lost. Only an election starts a new term, and its vote is still its own. */
+/**
+ * A candidate that a majority has rejected has lost. Only an election starts a new term, and its vote is still its own.
+ */
 async function stepsDownOnRejections(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
   const { term } = group.status(1);
@@ -112,7 +123,9 @@ async function stepsDownOnRejections(context: ScenarioContext): Promise<void> {
   check(
     status.term === term && status.vote === 1,
     PROPERTY,
-    () => `A majority rejected a candidate of term ${term}. Expected it to keep its term and its vote, found ${describeStatus(status)}.`,
+    () =>
+      `A majority rejected a candidate of term ${term}. ` +
+      `Expected it to keep its term and its vote, found ${describeStatus(status)}.`,
   );
 }
 
@@ -134,7 +147,9 @@ async function followsLeader(context: ScenarioContext): Promise<void> {
   check(
     good,
     'heartbeats',
-    () => `Expected a candidate of term ${term} that follows node 4 to keep its term and its vote, found ${describeStatus(status)}.`,
+    () =>
+      `Expected a candidate of term ${term} that follows node 4 to keep its term and its vote, found ` +
+      `${describeStatus(status)}.`,
   );
   respond(group, 3);
   expectRole(group, 'follower', 'that became follower, and then received the last vote for a majority,');

@@ -11,7 +11,8 @@ const PROPERTY = 'elected leader';
 const ENOUGH = 40 * ELECTION_TICKS;
 
 export const electionsEnd = gradedTest('lab2aa', 'elections-end', {
-  title: 'After a split vote, and after a node returns with a higher term, the group elects one leader again, and keeps it',
+  title:
+    'After a split vote, and after a node returns with a higher term, the group elects one leader again, and keeps it',
   points: 1,
   seeds: 20,
   references: paper('section 5.2'),
@@ -29,7 +30,9 @@ async function splitVote(context: ScenarioContext): Promise<void> {
   check(
     group.status(1).term === group.status(2).term,
     PROPERTY,
-    () => `Expected two new nodes to become candidates in the same term, found terms ${group.status(1).term} and ${group.status(2).term}.`,
+    () =>
+      `Expected two new nodes to become candidates in the same term, found terms ${group.status(1).term} and ` +
+      `${group.status(2).term}.`,
   );
   // Node 3 votes for 1, and node 4 for 2. Each has two votes and needs three.
   for (const message of requests.flat()) if (message.to === message.from + 2) group.step(message.to, message);
@@ -50,7 +53,11 @@ async function returnsWithHigherTerm(context: ScenarioContext): Promise<void> {
   group.isolate(5);
   await group.run(10 * ELECTION_TICKS);
   const { leader } = group.status(2);
-  check(leader === 1, 'heartbeats', () => `Only node 5 was isolated. Expected node 2 to follow leader 1, found leader ${leader}.`);
+  check(
+    leader === 1,
+    'heartbeats',
+    () => `Only node 5 was isolated. Expected node 2 to follow leader 1, found leader ${leader}.`,
+  );
   group.heal();
   await expectOneLeader(group, 'after a node returned that had started many elections');
 }
@@ -70,6 +77,7 @@ async function expectOneLeader(group: ScriptedGroup, when: string): Promise<void
     now.role === 'leader' && now.term === term,
     PROPERTY,
     () =>
-      `Expected the leader of term ${term} to stay leader for ${5 * ELECTION_TICKS} ticks ${when}, found ${now.role} in term ${now.term}.`,
+      `Expected the leader of term ${term} to stay leader for ${5 * ELECTION_TICKS} ticks ${when}, found ` +
+      `${now.role} in term ${now.term}.`,
   );
 }

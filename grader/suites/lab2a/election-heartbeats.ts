@@ -11,7 +11,8 @@ const PROPERTY = 'heartbeats';
 
 export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
   title:
-    'A leader sends every follower one heartbeat per interval. While followers receive heartbeats, and only then, no node starts an election',
+    'A leader sends every follower one heartbeat per interval. ' +
+    'While followers receive heartbeats, and only then, no node starts an election',
   points: 1,
   references: paper('section 5.2'),
   docsAnchor: 'heartbeats',
@@ -40,7 +41,8 @@ async function everyInterval(
       role === 'leader',
       'quorum check',
       () =>
-        `${checkQuorum ? 'With checkQuorum and answers of two members' : 'Without checkQuorum'}: expected node 2 to stay the leader, found a ${role}.`,
+        `${checkQuorum ? 'With checkQuorum and answers of two members' : 'Without checkQuorum'}: ` +
+        `expected node 2 to stay the leader, found a ${role}.`,
     );
     const { term } = group.status(2);
     for (const { msgType, to, term: sentTerm } of group.takeInFlight()) {
@@ -53,7 +55,8 @@ async function everyInterval(
         inTime,
         PROPERTY,
         () =>
-          `Expected ${interval} or ${interval + 1} heartbeats to node ${id} in ${interval} intervals of ${heartbeatTicks} ticks${checkQuorum ? ', with checkQuorum' : ''}, found ${count}.`,
+          `Expected ${interval} or ${interval + 1} heartbeats to node ${id} in ${interval} intervals of ` +
+          `${heartbeatTicks} ticks${checkQuorum ? ', with checkQuorum' : ''}, found ${count}.`,
       );
     }
   }
@@ -98,7 +101,8 @@ function waitsAfter(group: ScriptedGroup, what: string, message: Message): void 
     group.inFlight.length === 0,
     'election timeout',
     () =>
-      `Expected a follower to wait at least ${ELECTION_TICKS} ticks after ${what}, found an election after ${ELECTION_TICKS - 1} ticks or fewer.`,
+      `Expected a follower to wait at least ${ELECTION_TICKS} ticks after ${what}, found an election after ` +
+      `${ELECTION_TICKS - 1} ticks or fewer.`,
   );
 }
 
@@ -114,6 +118,7 @@ async function missedHeartbeats(context: ScenarioContext): Promise<void> {
     elected,
     PROPERTY,
     () =>
-      `The leader of term ${term} was isolated for ${20 * ELECTION_TICKS} ticks. Expected one leader of a later term among the two others, found:\n${group.describe()}`,
+      `The leader of term ${term} was isolated for ${20 * ELECTION_TICKS} ticks. ` +
+      `Expected one leader of a later term among the two others, found:\n${group.describe()}`,
   );
 }

@@ -10,7 +10,9 @@ export interface ExpectedResponse {
 
 /** Whether only the leader of the message's term can have sent it. */
 export function isFromLeader({ msgType }: Message): boolean {
-  return msgType === MessageType.MsgAppend || msgType === MessageType.MsgHeartbeat || msgType === MessageType.MsgSnapshot;
+  return (
+    msgType === MessageType.MsgAppend || msgType === MessageType.MsgHeartbeat || msgType === MessageType.MsgSnapshot
+  );
 }
 
 /** A model of node 1 without replication, as figure 2 and the page define it. */
@@ -116,7 +118,10 @@ export class ElectionModel {
     return logTerm > this.lastEntry.term || (logTerm === this.lastEntry.term && index >= this.lastEntry.index);
   }
 
-  /** A node that has not voted and knows the leader of its term may also refuse: the election is over, as in etcd's raft. */
+  /**
+   * A node that has not voted and knows the leader of its term may also refuse: the election is over, as in etcd's
+   * raft.
+   */
   isFreeToRefuse(message: Message): boolean {
     const isOver = message.term === this.term && this.vote === 0 && this.leader !== 0;
     return message.msgType === MessageType.MsgRequestVote && isOver && this.isUpToDate(message);
@@ -147,6 +152,7 @@ export class ElectionModel {
 }
 
 function refusalOf(message: Message): ExpectedResponse | undefined {
-  if (message.msgType === MessageType.MsgRequestVote) return { msgType: MessageType.MsgRequestVoteResponse, reject: true };
+  if (message.msgType === MessageType.MsgRequestVote)
+    return { msgType: MessageType.MsgRequestVoteResponse, reject: true };
   return isFromLeader(message) ? { msgType: MessageType.MsgAppendResponse, reject: true } : undefined;
 }

@@ -13,7 +13,8 @@ const GROUPS = 4;
 
 export const quorumCheck = gradedTest('lab2aa', 'quorum-check', {
   title:
-    'With checkQuorum, a leader that receives no responses from a majority for an election timeout steps down; otherwise it stays leader',
+    'With checkQuorum, a leader that receives no responses from a majority for an election timeout steps down; ' +
+    'otherwise it stays leader',
   points: 1,
   references: thesis('section 6.2'),
   docsAnchor: 'quorum-check',
@@ -64,7 +65,8 @@ async function stays(testCase: QuorumCase): Promise<void> {
   check(
     role === 'leader',
     PROPERTY,
-    () => `The leader ${printed(testCase)}. Expected it to stay leader for ${10 * ELECTION_TICKS} ticks, found ${role}.`,
+    () =>
+      `The leader ${printed(testCase)}. Expected it to stay leader for ${10 * ELECTION_TICKS} ticks, found ${role}.`,
   );
 }
 
@@ -76,7 +78,8 @@ async function stepsDown(testCase: QuorumCase): Promise<void> {
   check(
     role !== 'leader',
     PROPERTY,
-    () => `The leader ${printed(testCase)}. Expected it to step down within ${2 * ELECTION_TICKS} ticks, found ${role}.`,
+    () =>
+      `The leader ${printed(testCase)}. Expected it to step down within ${2 * ELECTION_TICKS} ticks, found ${role}.`,
   );
   check(
     leader !== 1,
@@ -87,7 +90,8 @@ async function stepsDown(testCase: QuorumCase): Promise<void> {
     term === before.term && vote === before.vote,
     PROPERTY,
     () =>
-      `The leader ${printed(testCase)}. It stepped down. Expected term ${before.term} and vote ${before.vote} as before, since only ` +
+      `The leader ${printed(testCase)}. It stepped down. ` +
+      `Expected term ${before.term} and vote ${before.vote} as before, since only ` +
       `an election starts a new term, found term ${term} and vote ${vote}.`,
   );
 }
@@ -95,5 +99,7 @@ async function stepsDown(testCase: QuorumCase): Promise<void> {
 function printed({ size, checkQuorum, connected, nonMembers = [] }: QuorumCase): string {
   const who = connected.length === 0 ? 'no member' : `members ${connected.join(', ')}`;
   const more = nonMembers.length === 0 ? '' : `, and from ${nonMembers.join(', ')}, which are no members`;
-  return `of a group of ${size}, ${checkQuorum ? 'with' : 'without'} checkQuorum, receives responses from ${who}${more}`;
+  return (
+    `of a group of ${size}, ${checkQuorum ? 'with' : 'without'} checkQuorum, receives responses from ` + `${who}${more}`
+  );
 }

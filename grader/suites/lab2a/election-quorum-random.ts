@@ -1,6 +1,7 @@
 /**
- * Goal: from the election on, a leader checks every `electionTicks` ticks who has responded since the last check, and counts each
- * member once, itself included. Method: random members respond at random ticks. After each tick the leader is compared with a set.
+ * Goal: from the election on, a leader checks every `electionTicks` ticks who has responded since the last check, and
+ * counts each member once, itself included. Method: random members respond at random ticks. After each tick the leader
+ * is compared with a set.
  */
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -51,12 +52,16 @@ function winElection(group: ScriptedGroup, ticksBefore: number): void {
   group.takeInFlight();
 }
 
-/** Each other member responds with probability 1/2, some of them twice. Messages of nodes that are not members, and late responses, do not count. */
+/**
+ * Each other member responds with probability 1/2, some of them twice. Messages of nodes that are not members, and late
+ * responses, do not count.
+ */
 function drawResponses(ids: readonly number[], draw: (bound: number) => number): readonly Response[] {
   const responses: Response[] = [];
   for (const from of [...ids.slice(1), STRANGER]) {
     const isOld = draw(4) === 0;
-    for (let left = [0, 0, 1, 2][draw(4)]!; left > 0; left--) responses.push({ tick: draw(ELECTION_TICKS), from, isOld });
+    for (let left = [0, 0, 1, 2][draw(4)]!; left > 0; left--)
+      responses.push({ tick: draw(ELECTION_TICKS), from, isOld });
   }
   return responses;
 }
@@ -75,7 +80,9 @@ function period(group: ScriptedGroup, when: string, responses: readonly Response
     group.tick(1);
     group.takeInFlight();
   }
-  const what = `${ELECTION_TICKS} ticks after ${when}, since which it has heard from ${[...heard].sort().join(', ')} (itself included), ${heard.size} of ${group.ids.length}. Votes do not count`;
+  const what =
+    `${ELECTION_TICKS} ticks after ${when}, since which it has heard from ${[...heard].sort().join(', ')} (itself ` +
+    `included), ${heard.size} of ${group.ids.length}. Votes do not count`;
   if (heard.size > group.ids.length / 2) expectLeads(group, before, what);
   else expectSteppedDown(group, before, what);
 }
@@ -83,7 +90,11 @@ function period(group: ScriptedGroup, when: string, responses: readonly Response
 function expectLeads(group: ScriptedGroup, { term }: RaftStatus, when: string): void {
   const now = group.status(1);
   const leads = now.role === 'leader' && now.term === term;
-  check(leads, PROPERTY, () => `${who(group)}, ${when}: expected the leader of term ${term}, found a ${now.role} of term ${now.term}.`);
+  check(
+    leads,
+    PROPERTY,
+    () => `${who(group)}, ${when}: expected the leader of term ${term}, found a ${now.role} of term ${now.term}.`,
+  );
 }
 
 function expectSteppedDown(group: ScriptedGroup, { term, vote }: RaftStatus, when: string): void {
@@ -91,7 +102,11 @@ function expectSteppedDown(group: ScriptedGroup, { term, vote }: RaftStatus, whe
     `a ${status.role} in term ${status.term} with vote ${status.vote} and leader ${status.leader}`;
   const expected = print({ role: 'follower', term, vote, leader: 0 });
   const found = print(group.status(1));
-  check(found === expected, PROPERTY, () => `${who(group)}, ${when}: expected ${expected} (0: unknown), found ${found}.`);
+  check(
+    found === expected,
+    PROPERTY,
+    () => `${who(group)}, ${when}: expected ${expected} (0: unknown), found ${found}.`,
+  );
 }
 
 function who(group: ScriptedGroup): string {

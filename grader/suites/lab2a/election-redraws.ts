@@ -1,6 +1,6 @@
 /**
- * Goal: whatever restarts the election timer, the timeout is drawn again. Method: `random` returns 0 until the timer restarts, and
- * random numbers from then on. A timeout that was drawn before is always the lowest one.
+ * Goal: whatever restarts the election timer, the timeout is drawn again. Method: `random` returns 0 until the timer
+ * restarts, and random numbers from then on. A timeout that was drawn before is always the lowest one.
  */
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -20,9 +20,12 @@ export interface Restart {
   readonly restart: (group: ScriptedGroup) => void;
 }
 
-const entersTerm = (group: ScriptedGroup): void => group.step(1, heartbeatResponse({ from: 2, to: 1, term: termOf(group) + 1 }));
-const entersTermOfLeader = (group: ScriptedGroup): void => group.step(1, heartbeat({ from: 2, to: 1, term: termOf(group) + 1 }));
-const receivesHeartbeat = (group: ScriptedGroup): void => group.step(1, heartbeat({ from: 2, to: 1, term: termOf(group) }));
+const entersTerm = (group: ScriptedGroup): void =>
+  group.step(1, heartbeatResponse({ from: 2, to: 1, term: termOf(group) + 1 }));
+const entersTermOfLeader = (group: ScriptedGroup): void =>
+  group.step(1, heartbeat({ from: 2, to: 1, term: termOf(group) + 1 }));
+const receivesHeartbeat = (group: ScriptedGroup): void =>
+  group.step(1, heartbeat({ from: 2, to: 1, term: termOf(group) }));
 const becomesCandidate = (group: ScriptedGroup): void => void group.becomeCandidate(1);
 const becomesLeader = (group: ScriptedGroup): Promise<void> => group.elect(1);
 
@@ -38,7 +41,11 @@ export const RESTARTS: readonly Restart[] = [
     restart: (group) => group.step(1, voteRequest({ from: 3, to: 1, term: termOf(group) })),
   },
   { what: 'the start of its election', prepare: entersTerm, restart: becomesCandidate },
-  { what: 'a heartbeat of the leader of its term to a candidate', prepare: becomesCandidate, restart: receivesHeartbeat },
+  {
+    what: 'a heartbeat of the leader of its term to a candidate',
+    prepare: becomesCandidate,
+    restart: receivesHeartbeat,
+  },
   {
     what: 'the refusals of a majority to a candidate',
     prepare: becomesCandidate,
@@ -51,10 +58,22 @@ export const RESTARTS: readonly Restart[] = [
 
 /** The restarts for which part 2ab is needed. */
 export const RESTARTS_BY_APPENDS: readonly Restart[] = [
-  { what: 'an append of the leader that it follows', prepare: entersTermOfLeader, restart: (group) => receivesAppend(group) },
-  { what: 'the first append of the leader of its term', prepare: entersTerm, restart: (group) => receivesAppend(group) },
+  {
+    what: 'an append of the leader that it follows',
+    prepare: entersTermOfLeader,
+    restart: (group) => receivesAppend(group),
+  },
+  {
+    what: 'the first append of the leader of its term',
+    prepare: entersTerm,
+    restart: (group) => receivesAppend(group),
+  },
   { what: 'an append that it refuses', prepare: entersTermOfLeader, restart: (group) => receivesAppend(group, 9) },
-  { what: 'an append of the leader of its term to a candidate', prepare: becomesCandidate, restart: (group) => receivesAppend(group) },
+  {
+    what: 'an append of the leader of its term to a candidate',
+    prepare: becomesCandidate,
+    restart: (group) => receivesAppend(group),
+  },
 ];
 
 /** @param index of the entry before; the log of node 1 is empty */
@@ -75,7 +94,8 @@ export async function expectRedraws(
   restarts: readonly Restart[],
   options: Partial<GroupOptions> = {},
 ): Promise<void> {
-  for (const [number, restart] of restarts.entries()) await context.part(() => expectRedraw(context, restart, { ...options, number }));
+  for (const [number, restart] of restarts.entries())
+    await context.part(() => expectRedraw(context, restart, { ...options, number }));
 }
 
 interface RedrawOptions extends Partial<GroupOptions> {
@@ -83,10 +103,15 @@ interface RedrawOptions extends Partial<GroupOptions> {
   readonly number: number;
 }
 
-async function expectRedraw(context: ScenarioContext, restart: Restart, { number, ...options }: RedrawOptions): Promise<void> {
+async function expectRedraw(
+  context: ScenarioContext,
+  restart: Restart,
+  { number, ...options }: RedrawOptions,
+): Promise<void> {
   let isRandom = false;
   let draws = 0;
-  const random = (bound: number): number => (isRandom ? context.simulation.choices.choose(REDRAWS, number, draws++, bound) : 0);
+  const random = (bound: number): number =>
+    isRandom ? context.simulation.choices.choose(REDRAWS, number, draws++, bound) : 0;
   const group = await ScriptedGroup.start(context, { size: 3, checkQuorum: true, ...options, random });
   const all: number[] = [];
   for (let time = 0; time < MANY_TIMES; time++) {
@@ -99,6 +124,7 @@ async function expectRedraw(context: ScenarioContext, restart: Restart, { number
     group.takeInFlight();
     all.push(ticksToElection(group, 1, `a node that received nothing after ${restart.what}`));
   }
-  const what = `${MANY_TIMES} timeouts of node 1, because the timer restarts with a new random timeout after ${restart.what}`;
+  const what =
+    `${MANY_TIMES} timeouts of node 1, because the timer restarts with a new random timeout after ` + `${restart.what}`;
   expectSpread(all, 4, what);
 }

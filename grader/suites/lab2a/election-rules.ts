@@ -1,6 +1,7 @@
 /**
- * Goal: whatever a node receives, its term, role, vote and leader, its responses and its election timer are those of figure 2.
- * Method: a node of each role receives random messages and ticks, and restarts. After each of them it is compared with a model.
+ * Goal: whatever a node receives, its term, role, vote and leader, its responses and its election timer are those of
+ * figure 2. Method: a node of each role receives random messages and ticks, and restarts. After each of them it is
+ * compared with a model.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
@@ -47,7 +48,9 @@ const LAST_ENTRIES = [
 ] as const;
 
 export const electionRules = gradedTest('lab2aa', 'election-rules', {
-  title: 'After any messages, ticks and restarts, the term, role, vote, leader and responses of a node are those of figure 2',
+  title:
+    'After any messages, ticks and restarts, the term, role, vote, leader and responses of a node are ' +
+    'those of figure 2',
   points: 1,
   seeds: 15,
   references: paper('figure 2, RequestVote and rules for servers'),
@@ -146,7 +149,11 @@ class ElectionRun {
     const requests = sent.filter(({ msgType }) => msgType === MessageType.MsgRequestVote);
     const found = requests.map(({ to, index, logTerm }) => `${to}: ${index}@${logTerm}`).sort();
     const expected = others.map((to) => `${to}: ${LOG.length}@${LOG.at(-1)!}`);
-    this.check(found.join() === expected.join(), () => `vote requests to ${expected.join(', ')}`, found.join(', ') || 'none');
+    this.check(
+      found.join() === expected.join(),
+      () => `vote requests to ${expected.join(', ')}`,
+      found.join(', ') || 'none',
+    );
   }
 
   /** A message that can occur: a term has one leader. */
@@ -202,7 +209,11 @@ class ElectionRun {
   private expectResponse(expected: ExpectedResponse | undefined, sent: readonly Message[], to: number): void {
     const found = sent.filter(isResponse);
     if (expected === undefined) {
-      return this.check(found.length === 0, () => 'no response', found.map((message) => describeMessage(message)).join(', '));
+      return this.check(
+        found.length === 0,
+        () => 'no response',
+        found.map((message) => describeMessage(message)).join(', '),
+      );
     }
     const { msgType, reject } = expected;
     const isRight = (message: Message): boolean =>
@@ -219,7 +230,10 @@ class ElectionRun {
     const { model } = this;
     const print = (values: readonly (string | number)[]): string =>
       `${values[0]}, term ${values[1]}, vote ${values[2]}, leader ${values[3]}`;
-    const [expected, found] = [print([model.role, model.term, model.vote, model.leader]), print([role, term, voted, leader])];
+    const [expected, found] = [
+      print([model.role, model.term, model.vote, model.leader]),
+      print([role, term, voted, leader]),
+    ];
     this.check(expected === found, () => expected, found);
   }
 
@@ -231,7 +245,11 @@ class ElectionRun {
   private check(isRight: boolean, expected: () => string, found: string): void {
     check(isRight, this.property, () => {
       const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
-      return `Node 1 of ${this.group.ids.length}, in term ${this.model.term}, whose log ends with ${LOG.length}@${LOG.at(-1)!}. Expected ${expected()}, found ${found}. Its last inputs:\n${recent.join('\n')}`;
+      return (
+        `Node 1 of ${this.group.ids.length}, in term ${this.model.term}, whose log ends with ` +
+        `${LOG.length}@${LOG.at(-1)!}. Expected ${expected()}, found ${found}. Its last inputs:\n` +
+        `${recent.join('\n')}`
+      );
     });
   }
 }

@@ -13,7 +13,9 @@ import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 const PROPERTY = 'elections';
 
 export const startsAsFollower = gradedTest('lab2aa', 'starts-as-follower', {
-  title: 'A node starts as a follower, a new node in term 0. It becomes leader without votes of others only if it is the only member',
+  title:
+    'A node starts as a follower, a new node in term 0. ' +
+    'It becomes leader without votes of others only if it is the only member',
   points: 1,
   references: paper('section 5.2'),
   docsAnchor: 'terms',
@@ -26,7 +28,11 @@ export const startsAsFollower = gradedTest('lab2aa', 'starts-as-follower', {
 async function newNodes(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, replicates: false });
   for (const id of group.ids) {
-    expectStatus(group.status(id), { role: 'follower', term: 0, vote: 0, leader: 0, commit: 0, lastIndex: 0 }, 'a new node');
+    expectStatus(
+      group.status(id),
+      { role: 'follower', term: 0, vote: 0, leader: 0, commit: 0, lastIndex: 0 },
+      'a new node',
+    );
     for (let tick = 1; tick < ELECTION_TICKS; tick++) group.tick(id);
     expectStatus(group.status(id), { role: 'follower', term: 0 }, `a new node after ${ELECTION_TICKS - 1} ticks`);
   }
@@ -47,12 +53,20 @@ async function onlyMemberLeads(context: ScenarioContext): Promise<void> {
     'election timeout',
     () => `Expected the only member of a group to start an election within ${2 * ELECTION_TICKS} ticks, found none.`,
   );
-  expectStatus(group.status(1), { role: 'leader', leader: 1 }, `the only member of a group after ${2 * ELECTION_TICKS} ticks`);
+  expectStatus(
+    group.status(1),
+    { role: 'leader', leader: 1 },
+    `the only member of a group after ${2 * ELECTION_TICKS} ticks`,
+  );
   const other = await ScriptedGroup.start(context, { size: 1, replicates: false });
   await other.elect(1);
   const { term } = other.status(1);
   await other.run(5 * ELECTION_TICKS);
-  expectStatus(other.status(1), { role: 'leader', term }, `the only member of a group ${5 * ELECTION_TICKS} ticks after it was elected`);
+  expectStatus(
+    other.status(1),
+    { role: 'leader', term },
+    `the only member of a group ${5 * ELECTION_TICKS} ticks after it was elected`,
+  );
 }
 
 async function neverLeadsWithoutVotes(context: ScenarioContext): Promise<void> {
@@ -64,14 +78,21 @@ async function neverLeadsWithoutVotes(context: ScenarioContext): Promise<void> {
     check(
       role !== 'leader',
       PROPERTY,
-      () => `Expected node 1 of a group of 2 not to lead without a response of node 2, found a leader at tick ${tick + 1}.`,
+      () =>
+        `Expected node 1 of a group of 2 not to lead without a response of node 2, found a leader at tick ${tick + 1}.`,
     );
   }
 }
 
 /** It was removed, or is not added yet. */
 async function nonMemberStaysFollower(context: ScenarioContext): Promise<void> {
-  const config = { id: 1, members: [2, 3], electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS, replicates: false };
+  const config = {
+    id: 1,
+    members: [2, 3],
+    electionTicks: ELECTION_TICKS,
+    heartbeatTicks: HEARTBEAT_TICKS,
+    replicates: false,
+  };
   const group = new ScriptedGroup(context, [await ScriptedMember.start(context, config)]);
   group.tick(1, 5 * ELECTION_TICKS);
   group.campaign(1);
@@ -82,12 +103,15 @@ async function nonMemberStaysFollower(context: ScenarioContext): Promise<void> {
     () => `Expected a node that is not a member of its group to send nothing, found ${group.sent.length} messages.`,
   );
   const responses = group.responsesTo(1, voteRequest({ from: 2, to: 1, term: 1 }));
-  const isGranted = responses.some(({ msgType, to, reject }) => msgType === MessageType.MsgRequestVoteResponse && to === 2 && !reject);
+  const isGranted = responses.some(
+    ({ msgType, to, reject }) => msgType === MessageType.MsgRequestVoteResponse && to === 2 && !reject,
+  );
   check(
     isGranted && group.status(1).vote === 2,
     PROPERTY,
     () =>
-      'The list of members of node 1 lacks itself, but may be out of date. A candidate requested its vote. Expected a granted vote, ' +
+      'The list of members of node 1 lacks itself, but may be out of date. A candidate requested its vote. ' +
+      'Expected a granted vote, ' +
       `found ${isGranted ? 'none in its status' : 'none'}.`,
   );
 }

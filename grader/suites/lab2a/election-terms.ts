@@ -7,7 +7,14 @@ import { messageName } from '#kit/raft/message';
 import type { RaftStatus, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { appendResponse, type Envelope, heartbeat, heartbeatResponse, vote, voteRequest } from '#grader/scenarios/raft/fake-messages';
+import {
+  appendResponse,
+  type Envelope,
+  heartbeat,
+  heartbeatResponse,
+  vote,
+  voteRequest,
+} from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { groupWith, ROLES } from './roles';
 
@@ -29,11 +36,16 @@ export const higherTerm = gradedTest('lab2aa', 'higher-term', {
   references: paper('section 5.1'),
   docsAnchor: 'terms',
   async run(context) {
-    for (const role of ROLES) for (const make of MESSAGES) await context.part(() => followsHigherTerm(context, role, make));
+    for (const role of ROLES)
+      for (const make of MESSAGES) await context.part(() => followsHigherTerm(context, role, make));
   },
 });
 
-async function followsHigherTerm(context: ScenarioContext, role: Role, make: (envelope: Envelope) => Message): Promise<void> {
+async function followsHigherTerm(
+  context: ScenarioContext,
+  role: Role,
+  make: (envelope: Envelope) => Message,
+): Promise<void> {
   // Also with `checkQuorum`: a leader has no lease in which it ignores later terms.
   const group = await groupWith(context, role, { size: 3, replicates: false, checkQuorum: true });
   const message = make({ from: 3, to: 1, term: group.status(1).term + 3 });
@@ -52,7 +64,11 @@ function expectFollower(role: Role, message: Message, { role: now, term, vote: v
   const votes = msgType === MessageType.MsgRequestVote ? 3 : 0;
   check(voted === votes, PROPERTY, () => `${what}. Expected vote ${votes} in the new term (0: none), found ${voted}.`);
   const leads = msgType === MessageType.MsgHeartbeat ? 3 : 0;
-  check(leader === leads, PROPERTY, () => `${what}. Expected leader ${leads} in the new term (0: unknown), found ${leader}.`);
+  check(
+    leader === leads,
+    PROPERTY,
+    () => `${what}. Expected leader ${leads} in the new term (0: unknown), found ${leader}.`,
+  );
 }
 
 export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
@@ -62,7 +78,8 @@ export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
   docsAnchor: 'terms',
   async run(context) {
     const groupOf = (role: Role): Promise<ScriptedGroup> => groupWith(context, role, { size: 3, replicates: false });
-    for (const role of ROLES) for (const make of MESSAGES) await context.part(async () => expectRejected(await groupOf(role), make));
+    for (const role of ROLES)
+      for (const make of MESSAGES) await context.part(async () => expectRejected(await groupOf(role), make));
     await context.part(async () => keepsItsTimer(await groupOf('follower')));
     await context.part(async () => ignoresOldVotes(await groupOf('candidate')));
   },
@@ -102,7 +119,9 @@ function keepsItsTimer(group: ScriptedGroup): void {
   check(
     false,
     PROPERTY,
-    () => `A follower received only heartbeats of an earlier term. Expected an election within ${2 * ELECTION_TICKS} ticks, found none.`,
+    () =>
+      'A follower received only heartbeats of an earlier term. ' +
+      `Expected an election within ${2 * ELECTION_TICKS} ticks, found none.`,
   );
 }
 
@@ -113,6 +132,8 @@ function ignoresOldVotes(group: ScriptedGroup): void {
   check(
     role === 'candidate',
     PROPERTY,
-    () => `A candidate of term ${term} received two votes of term ${term - 1}. Expected it to stay candidate, found ${role}.`,
+    () =>
+      `A candidate of term ${term} received two votes of term ${term - 1}. ` +
+      `Expected it to stay candidate, found ${role}.`,
   );
 }

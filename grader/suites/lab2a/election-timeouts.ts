@@ -33,7 +33,9 @@ async function rarelyEqual(context: ScenarioContext): Promise<void> {
   check(
     max < MANY_NODES / 2,
     PROPERTY,
-    () => `Expected fewer than ${MANY_NODES / 2} of ${MANY_NODES} new nodes with the same timeout, found ${max}: ${all.join(', ')}.`,
+    () =>
+      `Expected fewer than ${MANY_NODES / 2} of ${MANY_NODES} new nodes with the same timeout, found ${max}: ` +
+      `${all.join(', ')}.`,
   );
   expectSpread(all, 7, `the timeouts of ${MANY_NODES} new nodes`);
 }

@@ -11,24 +11,34 @@ import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-g
 const PROPERTY = 'election timeout';
 
 export const electionTimer = gradedTest('lab2aa', 'election-timer', {
-  title: 'A new term restarts the election timer of a node of any role. A rejected vote request in its own or an earlier term does not',
+  title:
+    'A new term restarts the election timer of a node of any role. ' +
+    'A rejected vote request in its own or an earlier term does not',
   points: 1,
   references: paper('section 5.2'),
   docsAnchor: 'timeouts',
   async run(context) {
-    for (const part of [rejectedRequests, receivedRejections, newTerms, lostElection, repeatedGrant]) await context.part(part);
+    for (const part of [rejectedRequests, receivedRejections, newTerms, lostElection, repeatedGrant])
+      await context.part(part);
   },
 });
 
 /** A follower of term 3, which has voted for node 2, rejects one vote request per tick. */
 async function rejectedRequests(context: ScenarioContext): Promise<void> {
   const requests: readonly (readonly [string, Message])[] = [
-    ['of its term by node 3, after it voted for node 2', voteRequest({ from: 3, to: 1, term: 3 }, { index: 9, logTerm: 2 })],
+    [
+      'of its term by node 3, after it voted for node 2',
+      voteRequest({ from: 3, to: 1, term: 3 }, { index: 9, logTerm: 2 }),
+    ],
     ['of its term by node 3, whose log is behind', voteRequest({ from: 3, to: 1, term: 3 }, { index: 1, logTerm: 1 })],
     ['of an earlier term', voteRequest({ from: 3, to: 1, term: 2 }, { index: 9, logTerm: 2 })],
   ];
   for (const [what, request] of requests) {
-    const group = await ScriptedGroup.start(context, { size: 3, replicates: false, storage: () => storageWith([1, 2]) });
+    const group = await ScriptedGroup.start(context, {
+      size: 3,
+      replicates: false,
+      storage: () => storageWith([1, 2]),
+    });
     group.step(1, voteRequest({ from: 2, to: 1, term: 3 }, { index: 2, logTerm: 2 }));
     group.takeInFlight();
     expectElection(group, `A follower rejected one vote request per tick ${what}`, request);
@@ -55,10 +65,17 @@ function expectElection(group: ScriptedGroup, what: string, message: Message): v
     if (group.inFlight.length > 0) return;
     group.responsesTo(1, message);
   }
-  check(false, PROPERTY, () => `${what}. Expected an election of its own within ${2 * ELECTION_TICKS} ticks, found none.`);
+  check(
+    false,
+    PROPERTY,
+    () => `${what}. Expected an election of its own within ${2 * ELECTION_TICKS} ticks, found none.`,
+  );
 }
 
-/** Shortly before its timer can expire, a node enters a later term, by a message that restarts the timer for no other reason. */
+/**
+ * Shortly before its timer can expire, a node enters a later term, by a message that restarts the timer for no other
+ * reason.
+ */
 async function newTerms(context: ScenarioContext): Promise<void> {
   const messages: readonly (readonly [string, (term: number) => Message])[] = [
     ['a vote request, which it rejects,', (term) => voteRequest({ from: 3, to: 1, term }, { index: 1, logTerm: 1 })],
@@ -67,9 +84,14 @@ async function newTerms(context: ScenarioContext): Promise<void> {
   ];
   for (const role of ROLES) {
     for (const [what, make] of messages) {
-      const group = await groupWith(context, role, { size: 3, replicates: false, storage: () => storageWith(repeated(2, 2)) });
+      const group = await groupWith(context, role, {
+        size: 3,
+        replicates: false,
+        storage: () => storageWith(repeated(2, 2)),
+      });
       // For a new random timeout, the timer may have to restart more than once.
-      for (let time = 0; time < 5; time++) entersTerm(group, `A ${time === 0 ? role : 'node'} entered a later term by ${what}`, make);
+      for (let time = 0; time < 5; time++)
+        entersTerm(group, `A ${time === 0 ? role : 'node'} entered a later term by ${what}`, make);
     }
   }
 }
@@ -80,7 +102,9 @@ function entersTerm(group: ScriptedGroup, what: string, make: (term: number) => 
   expectQuiet(group, what);
 }
 
-/** Shortly before its timer can expire, a candidate is refused by a majority, and becomes a follower in the same term. */
+/**
+ * Shortly before its timer can expire, a candidate is refused by a majority, and becomes a follower in the same term.
+ */
 async function lostElection(context: ScenarioContext): Promise<void> {
   // With one timeout, chance could hide that the timer continues.
   for (let time = 0; time < 5; time++) {

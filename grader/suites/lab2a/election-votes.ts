@@ -67,7 +67,8 @@ function expectVote(group: ScriptedGroup, from: number, term: number, granted: b
 
 /** Whether the response grants the vote; `undefined` if there is none. */
 function voteOf(group: ScriptedGroup, request: Message): boolean | undefined {
-  const isResponse = ({ msgType, to }: Message): boolean => msgType === MessageType.MsgRequestVoteResponse && to === request.from;
+  const isResponse = ({ msgType, to }: Message): boolean =>
+    msgType === MessageType.MsgRequestVoteResponse && to === request.from;
   const responses = group.responsesTo(request.to, request).filter(isResponse);
   return responses.length === 0 ? undefined : responses.some(({ reject }) => !reject);
 }
@@ -92,7 +93,9 @@ const CANDIDATES: readonly (readonly [number, number, boolean])[] = [
 ];
 
 export const upToDate = gradedTest('lab2aa', 'up-to-date', {
-  title: 'A node votes only for a candidate whose log is at least as up to date as its own, by its last term and then its length',
+  title:
+    'A node votes only for a candidate whose log is at least as up to date as its own, by its last term and ' +
+    'then its length',
   points: 1,
   references: paper('section 5.4.1'),
   docsAnchor: 'votes',
@@ -101,7 +104,11 @@ export const upToDate = gradedTest('lab2aa', 'up-to-date', {
     for (const [index, logTerm, granted] of CANDIDATES) {
       // A compacted log is as up to date as before.
       for (const discarded of [0, 3, 4]) {
-        const group = await ScriptedGroup.start(context, { size: 3, replicates: false, storage: () => compactTo(whole(), discarded) });
+        const group = await ScriptedGroup.start(context, {
+          size: 3,
+          replicates: false,
+          storage: () => compactTo(whole(), discarded),
+        });
         const answer = voteOf(group, voteRequest({ from: 2, to: 1, term: 6 }, { index, logTerm }));
         const voter = `4@3${discarded > 0 ? ` (compacted up to ${discarded})` : ''}`;
         const logs = `The log of the voter ends with ${voter}, the log of the candidate with ${index}@${logTerm}`;
@@ -149,6 +156,7 @@ async function rejectionKeepsTimer(context: ScenarioContext): Promise<void> {
     false,
     'election timeout',
     () =>
-      `A node rejected one vote request per tick of a candidate whose log is behind. Expected an election of its own within ${2 * ELECTION_TICKS} ticks, found none.`,
+      'A node rejected one vote request per tick of a candidate whose log is behind. ' +
+      `Expected an election of its own within ${2 * ELECTION_TICKS} ticks, found none.`,
   );
 }

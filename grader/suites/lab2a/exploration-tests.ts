@@ -25,13 +25,18 @@ export const allElections = gradedTest('lab2aa', 'explored-elections', {
 /** Node 1 is leader, and its first entry is in flight; one more election may follow. */
 export const EXPLORED_REPLICATION: readonly ExploredGroup[] = [
   { replicates: true, led: true, bounds: { ...NO_INPUTS, inputs: 13, campaigns: 2, proposals: 1 } },
-  { replicates: true, led: true, bounds: { ...NO_INPUTS, inputs: 10, campaigns: 2, proposals: 1, heartbeats: 1, restarts: 1 } },
+  {
+    replicates: true,
+    led: true,
+    bounds: { ...NO_INPUTS, inputs: 10, campaigns: 2, proposals: 1, heartbeats: 1, restarts: 1 },
+  },
   { replicates: true, led: true, bounds: { ...NO_INPUTS, inputs: 11, campaigns: 2, proposals: 1, duplicates: 1 } },
 ];
 
 export const allReplication = gradedTest('lab2ab', 'explored-replication', {
   method: 'exploration',
-  title: 'Three nodes keep all committed entries when the leader changes, in any order of all inputs within thirteen steps',
+  title:
+    'Three nodes keep all committed entries when the leader changes, in any order of all inputs within thirteen steps',
   points: 1,
   seeds: 1,
   coveragePoints: ['an entry was committed'],

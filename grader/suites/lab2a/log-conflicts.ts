@@ -28,10 +28,24 @@ interface Step {
 
 const STEPS: readonly Step[] = [
   { what: 'the first entries', term: 1, after: [0, 0], terms: [1, 1, 1], matches: 3, lastIndex: 3 },
-  { what: 'a delayed append with only the first of them', term: 1, after: [0, 0], terms: [1], matches: 1, lastIndex: 3 },
+  {
+    what: 'a delayed append with only the first of them',
+    term: 1,
+    after: [0, 0],
+    terms: [1],
+    matches: 1,
+    lastIndex: 3,
+  },
   { what: 'a delayed append without entries', term: 1, after: [2, 1], terms: [], matches: 2, lastIndex: 3 },
   { what: 'entries after a gap', term: 1, after: [5, 1], terms: [1], matches: undefined, lastIndex: 3 },
-  { what: 'an append without entries after a gap', term: 1, after: [4, 1], terms: [], matches: undefined, lastIndex: 3 },
+  {
+    what: 'an append without entries after a gap',
+    term: 1,
+    after: [4, 1],
+    terms: [],
+    matches: undefined,
+    lastIndex: 3,
+  },
   {
     what: 'an entry whose previous entry has another term in the log',
     term: 2,
@@ -40,8 +54,22 @@ const STEPS: readonly Step[] = [
     matches: undefined,
     lastIndex: 3,
   },
-  { what: 'an entry of a new leader that replaces others', term: 2, after: [1, 1], terms: [2], matches: 2, lastIndex: 2 },
-  { what: 'one entry that is in the log, and two new ones', term: 2, after: [1, 1], terms: [2, 2, 2], matches: 4, lastIndex: 4 },
+  {
+    what: 'an entry of a new leader that replaces others',
+    term: 2,
+    after: [1, 1],
+    terms: [2],
+    matches: 2,
+    lastIndex: 2,
+  },
+  {
+    what: 'one entry that is in the log, and two new ones',
+    term: 2,
+    after: [1, 1],
+    terms: [2, 2, 2],
+    matches: 4,
+    lastIndex: 4,
+  },
   { what: 'a delayed append with fewer of those', term: 2, after: [1, 1], terms: [2, 2], matches: 3, lastIndex: 4 },
   { what: 'entries that overlap the log', term: 2, after: [2, 2], terms: [2, 2, 2, 2], matches: 6, lastIndex: 6 },
   { what: 'the first append of this leader again', term: 2, after: [1, 1], terms: [2], matches: 2, lastIndex: 6 },
@@ -110,9 +138,13 @@ async function anyRole(context: ScenarioContext, role: Role): Promise<void> {
       follows,
       ahead === 0 ? 'heartbeats' : 'terms',
       () =>
-        `A ${role} in term ${before} received an append of term ${term} from node 3. Expected it to follow node 3, found ${describeStatus(status)}.`,
+        `A ${role} in term ${before} received an append of term ${term} from node 3. ` +
+        `Expected it to follow node 3, found ${describeStatus(status)}.`,
     );
-    const old = appendMessage({ from: 2, to: 1, term: term - 1 }, { index: 0, logTerm: 0, entries: entriesOf(repeated(term - 1, 20)) });
+    const old = appendMessage(
+      { from: 2, to: 1, term: term - 1 },
+      { index: 0, logTerm: 0, entries: entriesOf(repeated(term - 1, 20)) },
+    );
     const tellsTerm = group.responsesTo(1, old).some((response) => response.to === 2 && response.term === term);
     const now = group.status(1);
     const isRejected = tellsTerm && JSON.stringify(now) === JSON.stringify(status);
@@ -120,7 +152,9 @@ async function anyRole(context: ScenarioContext, role: Role): Promise<void> {
       isRejected,
       'terms',
       () =>
-        `A node in term ${term} received an append of term ${term - 1}. Expected a response with its term and no change, found ${tellsTerm ? 'a response with its term' : 'no such response'} and ${describeStatus(now)}.`,
+        `A node in term ${term} received an append of term ${term - 1}. Expected a response with its term and no ` +
+        `change, found ${tellsTerm ? 'a response with its term' : 'no such response'} and ` +
+        `${describeStatus(now)}.`,
     );
   }
 }

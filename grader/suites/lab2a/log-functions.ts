@@ -1,7 +1,7 @@
 /**
- * Goal: the functions of log.ts return and change exactly what their descriptions say, for any window. Method: random calls on
- * one log, each compared with a model that keeps the whole log. The results are compared again at the end: a message in flight
- * must not change with the log.
+ * Goal: the functions of log.ts return and change exactly what their descriptions say, for any window. Method: random
+ * calls on one log, each compared with a model that keeps the whole log. The results are compared again at the end: a
+ * message in flight must not change with the log.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
@@ -41,7 +41,14 @@ export const logFunctions = gradedTest('lab2ab', 'log-functions', {
 
 class LogCalls {
   private readonly model = new LogModel();
-  private readonly state: LogState = { snapshotIndex: 0, snapshotTerm: 0, entries: [], committed: 0, applied: 0, stable: 0 };
+  private readonly state: LogState = {
+    snapshotIndex: 0,
+    snapshotTerm: 0,
+    entries: [],
+    committed: 0,
+    applied: 0,
+    stable: 0,
+  };
   /** Lists that were passed or returned, and their content then. */
   private readonly kept: { readonly what: string; readonly entries: readonly Entry[]; readonly content: string }[] = [];
   private draws = 0;
@@ -104,12 +111,17 @@ class LogCalls {
   /** Entries that do not conflict with committed ones: some that the log has, then others. */
   private maybeAppend(): void {
     const { model } = this;
-    const index = Math.max(0, model.snapshotIndex - 3) + this.draw(model.lastIndex + 4 - Math.max(0, model.snapshotIndex - 3));
+    const index =
+      Math.max(0, model.snapshotIndex - 3) + this.draw(model.lastIndex + 4 - Math.max(0, model.snapshotIndex - 3));
     const termThere = model.wholeTermAt(index) ?? model.lastTerm;
     const term = this.draw(4) === 0 && index >= model.snapshotIndex ? termThere + 1 : termThere;
     const same = model.whole.slice(index, Math.max(this.draw(2) * model.committed, index + this.draw(4)));
     const next = index + same.length + 1;
-    const others = this.entries(next, (same.at(-1)?.term ?? term) + this.draw(2), next > model.committed ? this.draw(4) : 0);
+    const others = this.entries(
+      next,
+      (same.at(-1)?.term ?? term) + this.draw(2),
+      next > model.committed ? this.draw(4) : 0,
+    );
     // Index and term identify an entry.
     const entries = [...same, ...others].map((entry) => ({ ...(model.find(entry) ?? entry) }));
     this.begin(`maybeAppend of ${print(entries)} after ${index}@${term}`, 'appends');
@@ -147,7 +159,8 @@ class LogCalls {
   private hostMoves(): void {
     const { model, state } = this;
     this.begin('advance');
-    state.applied = model.applied = this.draw(2) === 0 ? model.committed : model.applied + this.draw(model.committed - model.applied + 1);
+    state.applied = model.applied =
+      this.draw(2) === 0 ? model.committed : model.applied + this.draw(model.committed - model.applied + 1);
     state.stable = model.stable += this.draw(model.lastIndex - model.stable + 1);
   }
 
@@ -188,12 +201,20 @@ class LogCalls {
       this.expectEqual(log.termAt(state, index), model.termAt(index), `termAt(${index})`);
     }
     const [index, term] = [this.draw(model.lastIndex + 3), Math.max(0, model.lastTerm - 1 + this.draw(3))];
-    this.expectEqual(log.isUpToDate(state, index, term), model.isUpToDate(index, term), `isUpToDate(${index}, ${term})`);
+    this.expectEqual(
+      log.isUpToDate(state, index, term),
+      model.isUpToDate(index, term),
+      `isUpToDate(${index}, ${term})`,
+    );
     this.expectHint(this.draw(model.lastIndex + 3), this.draw(model.lastTerm + 2));
     this.property = PROPERTY;
     const from = model.snapshotIndex + 1 + this.draw(model.lastIndex - model.snapshotIndex + 1);
     const maxBytes = 1 + this.draw(15);
-    this.expectEntries(log.entriesFrom(state, from, maxBytes), model.entriesFrom(from, maxBytes), `entriesFrom(${from}, ${maxBytes})`);
+    this.expectEntries(
+      log.entriesFrom(state, from, maxBytes),
+      model.entriesFrom(from, maxBytes),
+      `entriesFrom(${from}, ${maxBytes})`,
+    );
     const after = model.snapshotIndex + this.draw(model.lastIndex - model.snapshotIndex + 1);
     const through = after + this.draw(model.lastIndex - after + 1);
     this.expectEntries(
@@ -209,9 +230,14 @@ class LogCalls {
     const expected = this.model.lastAtMost(index, term);
     const call = `findConflictByTerm(${index}, ${term})`;
     this.property = 'backtracking';
-    if (expected !== undefined) return this.expectEqual(`${found}@${foundTerm}`, `${expected}@${this.model.termAt(expected)}`, call);
+    if (expected !== undefined)
+      return this.expectEqual(`${found}@${foundTerm}`, `${expected}@${this.model.termAt(expected)}`, call);
     const isBefore = found < this.model.snapshotIndex && found <= index && found >= 0;
-    this.check(isBefore, () => `${call} to return an index before ${this.model.snapshotIndex} and at most ${index}`, `${found}`);
+    this.check(
+      isBefore,
+      () => `${call} to return an index before ${this.model.snapshotIndex} and at most ${index}`,
+      `${found}`,
+    );
   }
 
   private expectEntries(found: readonly Entry[], expected: readonly Entry[], what: string): void {
@@ -231,7 +257,8 @@ class LogCalls {
         print(entries) === content,
         PROPERTY,
         () =>
-          `The array ${what} had these entries: ${content}. Expected that later calls do not change it, because a message may hold it; ` +
+          `The array ${what} had these entries: ${content}. ` +
+          'Expected that later calls do not change it, because a message may hold it; ' +
           `found: ${print(entries)}. Is it the array of the log?`,
       );
     }
@@ -243,7 +270,9 @@ class LogCalls {
 
   private logs(): string {
     const after = this.model.print();
-    return this.before === after ? ` The log is: ${after}.` : `\nThe log before was: ${this.before}.\nIt should now be: ${after}.`;
+    return this.before === after
+      ? ` The log is: ${after}.`
+      : `\nThe log before was: ${this.before}.\nIt should now be: ${after}.`;
   }
 
   private check(isRight: boolean, expected: () => string, found: string): void {

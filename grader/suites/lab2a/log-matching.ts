@@ -24,18 +24,24 @@ export const logMatching = gradedTest('lab2ab', 'log-matching', {
     check(
       haveCaughtUp(group, last),
       'log matching',
-      () => `No message was lost. Expected last index and commit index ${last} on all nodes, found:\n${group.describe()}`,
+      () =>
+        `No message was lost. Expected last index and commit index ${last} on all nodes, found:\n${group.describe()}`,
     );
     const expected = logs[leader - 1]!;
     for (const id of group.ids) {
       const log = await readLog(group, id);
-      checkSameLog(log.slice(0, expected.length), expected, `Node ${id}, compared with the initial log of its leader ${leader}`);
+      checkSameLog(
+        log.slice(0, expected.length),
+        expected,
+        `Node ${id}, compared with the initial log of its leader ${leader}`,
+      );
       const more = log.slice(expected.length);
       check(
         more.every((entry) => entry.term === term),
         'log matching',
         () =>
-          `Expected all entries of node ${id} after ${expected.length} to be of term ${term}, found terms ${more.map((entry) => entry.term).join(', ')}.`,
+          `Expected all entries of node ${id} after ${expected.length} to be of term ${term}, found terms ` +
+          `${more.map((entry) => entry.term).join(', ')}.`,
       );
     }
   },

@@ -66,13 +66,15 @@ export class LogModel {
 
   /** The last entry of the window at or before `index` with at most `term`. */
   lastAtMost(index: number, term: number): number | undefined {
-    for (let i = Math.min(index, this.lastIndex); i >= this.snapshotIndex; i--) if (this.wholeTermAt(i)! <= term) return i;
+    for (let i = Math.min(index, this.lastIndex); i >= this.snapshotIndex; i--)
+      if (this.wholeTermAt(i)! <= term) return i;
     return undefined;
   }
 
   entriesFrom(from: number, maxBytes: number): readonly Entry[] {
     const entries = this.whole.slice(from - 1);
-    const fits = (count: number): boolean => entries.slice(0, count).reduce((sum, { data }) => sum + data.length, 0) <= maxBytes;
+    const fits = (count: number): boolean =>
+      entries.slice(0, count).reduce((sum, { data }) => sum + data.length, 0) <= maxBytes;
     let count = Math.min(1, entries.length);
     while (count < entries.length && fits(count + 1)) count++;
     return entries.slice(0, count);

@@ -44,8 +44,14 @@ const LOG_CALLS: MethodTexts<LogModule> = {
     call: (log, index, term) => `findConflictByTerm ${index}@${term} (${describeLog(log)})`,
     result: ({ index }) => `returns ${index}`,
   },
-  isUpToDate: { call: (_, index, term) => `isUpToDate ${index}@${term}`, result: (isUpToDate) => `returns ${isUpToDate}` },
-  entriesFrom: { call: (_, index) => `entriesFrom ${index}`, result: (entries) => `returns ${describeIndexes(entries)}` },
+  isUpToDate: {
+    call: (_, index, term) => `isUpToDate ${index}@${term}`,
+    result: (isUpToDate) => `returns ${isUpToDate}`,
+  },
+  entriesFrom: {
+    call: (_, index) => `entriesFrom ${index}`,
+    result: (entries) => `returns ${describeIndexes(entries)}`,
+  },
   lastIndex: { call: () => 'lastIndex', result: (index) => `returns ${index}` },
   lastTerm: { call: () => 'lastTerm', result: (term) => `returns ${term}` },
   termAt: { call: (_, index) => `termAt ${index}`, result: (term) => `returns ${term}` },
@@ -57,24 +63,47 @@ function compacts(log: LogModule): void {
   log.compact(state, 4);
   expectTerms(log, state, [undefined, undefined, undefined, undefined, 2, 3, 3, undefined], 'log compacted through 4');
   log.compact(state, 2);
-  expectTerms(log, state, [undefined, undefined, undefined, undefined, 2, 3, 3, undefined], 'log compacted through 4, then through 2');
+  expectTerms(
+    log,
+    state,
+    [undefined, undefined, undefined, undefined, 2, 3, 3, undefined],
+    'log compacted through 4, then through 2',
+  );
   const rest = log.entriesFrom(state, 5, 1000).map(({ index }) => index);
-  check(rest.join() === '5,6', PROPERTY, () => `log compacted through 4: expected the entries 5,6 from 5 on, found ${rest.join()}.`);
+  check(
+    rest.join() === '5,6',
+    PROPERTY,
+    () => `log compacted through 4: expected the entries 5,6 from 5 on, found ${rest.join()}.`,
+  );
   log.compact(state, 5);
-  expectTerms(log, state, [undefined, undefined, undefined, undefined, undefined, 3, 3, undefined], 'log compacted through 5');
+  expectTerms(
+    log,
+    state,
+    [undefined, undefined, undefined, undefined, undefined, 3, 3, undefined],
+    'log compacted through 5',
+  );
   const { committed, applied, stable } = state;
   const kept = committed === 5 && applied === 5 && stable === 6;
   check(
     kept,
     PROPERTY,
-    () => `Expected committed, applied and stable 5, 5 and 6 after compaction, found ${committed}, ${applied} and ${stable}.`,
+    () =>
+      `Expected committed, applied and stable 5, 5 and 6 after compaction, found ${committed}, ${applied} ` +
+      `and ${stable}.`,
   );
   compactsAll(log);
 }
 
 /** The whole log is compacted, and then appended to. */
 function compactsAll(log: LogModule): void {
-  const state: LogState = { snapshotIndex: 0, snapshotTerm: 0, entries: entriesOf([1, 2]), committed: 2, applied: 2, stable: 2 };
+  const state: LogState = {
+    snapshotIndex: 0,
+    snapshotTerm: 0,
+    entries: entriesOf([1, 2]),
+    committed: 2,
+    applied: 2,
+    stable: 2,
+  };
   log.compact(state, 2);
   expectTerms(log, state, [undefined, undefined, 2, undefined], 'whole log compacted');
   check(
@@ -87,14 +116,23 @@ function compactsAll(log: LogModule): void {
 }
 
 function resets(log: LogModule): void {
-  const state: LogState = { snapshotIndex: 1, snapshotTerm: 1, entries: entriesOf([1, 1, 2], 2), committed: 2, applied: 2, stable: 4 };
+  const state: LogState = {
+    snapshotIndex: 1,
+    snapshotTerm: 1,
+    entries: entriesOf([1, 1, 2], 2),
+    committed: 2,
+    applied: 2,
+    stable: 4,
+  };
   log.resetTo(state, 9, 3);
   const { committed, applied, stable } = state;
   const moved = [committed, applied, stable].every((index) => index === 9);
   check(
     moved,
     PROPERTY,
-    () => `reset to a snapshot at 9: expected committed, applied and stable 9, found ${committed}, ${applied} and ${stable}.`,
+    () =>
+      `reset to a snapshot at 9: expected committed, applied and stable 9, found ${committed}, ${applied} ` +
+      `and ${stable}.`,
   );
   const none = Array.from({ length: 9 }, () => undefined);
   expectTerms(log, state, [...none, 3, undefined], 'reset to a snapshot at 9@3');
@@ -104,7 +142,14 @@ function resets(log: LogModule): void {
 
 /** The last entry of a snapshot may have a term that is too high to match: then only an entry before it could. */
 function backtracks(log: LogModule): void {
-  const state: LogState = { snapshotIndex: 10, snapshotTerm: 3, entries: entriesOf([3, 4], 11), committed: 10, applied: 10, stable: 12 };
+  const state: LogState = {
+    snapshotIndex: 10,
+    snapshotTerm: 3,
+    entries: entriesOf([3, 4], 11),
+    committed: 10,
+    applied: 10,
+    stable: 12,
+  };
   for (const [index, term] of [
     [10, 2],
     [11, 2],
@@ -115,22 +160,33 @@ function backtracks(log: LogModule): void {
       hint < 10,
       'backtracking',
       () =>
-        `a log that begins after 10@3, with 11@3 12@4: expected the last entry that could match ${index}@${term} before 10, found ${hint}.`,
+        `a log that begins after 10@3, with 11@3 12@4: expected the last entry that could match ${index}@${term} ` +
+        `before 10, found ${hint}.`,
     );
   }
   const within = log.findConflictByTerm(state, 12, 3).index;
   check(
     within === 11,
     'backtracking',
-    () => `a log that begins after 10@3, with 11@3 12@4: expected 11 as the last entry that could match 12@3, found ${within}.`,
+    () =>
+      'a log that begins after 10@3, with 11@3 12@4: expected 11 as the last entry that could match 12@3, ' +
+      `found ${within}.`,
   );
 }
 
 /** The terms of the entries from 0 on, and of the index after the last. */
 function expectTerms(log: LogModule, state: LogState, terms: readonly (number | undefined)[], what: string): void {
   const last = terms.length - 2;
-  check(log.lastIndex(state) === last, PROPERTY, () => `${what}: expected last index ${last}, found ${log.lastIndex(state)}.`);
-  check(log.lastTerm(state) === terms[last], PROPERTY, () => `${what}: expected last term ${terms[last]}, found ${log.lastTerm(state)}.`);
+  check(
+    log.lastIndex(state) === last,
+    PROPERTY,
+    () => `${what}: expected last index ${last}, found ${log.lastIndex(state)}.`,
+  );
+  check(
+    log.lastTerm(state) === terms[last],
+    PROPERTY,
+    () => `${what}: expected last term ${terms[last]}, found ${log.lastTerm(state)}.`,
+  );
   terms.forEach((term, index) => {
     const actual = log.termAt(state, index);
     check(
@@ -158,15 +214,34 @@ function appendOf2(fields: AppendFields): Message {
 async function followerAppends(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, storage: () => afterSnapshot([2, 2]) });
   const delayed = appendOf2({ index: 7, logTerm: 1, entries: entriesOf([1, 2, 2, 2, 3], 8) });
-  expectMatch(group, delayed, 12, 'an append with entries 8 to 12, which begins before the snapshot at 10 and conflicts at 12');
+  expectMatch(
+    group,
+    delayed,
+    12,
+    'an append with entries 8 to 12, which begins before the snapshot at 10 and conflicts at 12',
+  );
   const older = appendOf2({ index: 4, logTerm: 1, entries: entriesOf([1, 1], 5) });
   group.responsesTo(1, older);
   expectLast(group, 12, 'an append that ends before the snapshot at 10');
-  expectMatch(group, appendOf2({ index: 10, logTerm: 2, entries: entriesOf([2], 11) }), 11, 'an append that follows the snapshot');
+  expectMatch(
+    group,
+    appendOf2({ index: 10, logTerm: 2, entries: entriesOf([2], 11) }),
+    11,
+    'an append that follows the snapshot',
+  );
   expectLast(group, 12, 'an append that follows the snapshot, without new entries');
-  expectMatch(group, appendOf2({ index: 12, logTerm: 3, entries: entriesOf([3], 13) }), 13, 'an append after the last entry');
+  expectMatch(
+    group,
+    appendOf2({ index: 12, logTerm: 3, entries: entriesOf([3], 13) }),
+    13,
+    'an append after the last entry',
+  );
   const { commit } = group.status(1);
-  check(commit === 10, PROPERTY, () => `Expected commit index 10 of a node that starts from a snapshot at 10, found ${commit}.`);
+  check(
+    commit === 10,
+    PROPERTY,
+    () => `Expected commit index 10 of a node that starts from a snapshot at 10, found ${commit}.`,
+  );
 }
 
 function expectMatch(group: ScriptedGroup, append: Message, matches: number, what: string): void {
@@ -207,6 +282,7 @@ async function leaderReplicates(context: ScenarioContext): Promise<void> {
     behind.lastIndex === 0 && behind.commit === 0,
     PROPERTY,
     () =>
-      `Node 4 lacks compacted entries. Expected its log to stay empty, found last index ${behind.lastIndex} and commit index ${behind.commit}.`,
+      `Node 4 lacks compacted entries. Expected its log to stay empty, found last index ${behind.lastIndex} and ` +
+      `commit index ${behind.commit}.`,
   );
 }

@@ -1,4 +1,7 @@
-/** Goal: no loop over entries ends early. Method: a log with more entries than a plausible limit, and one call of each function that reads it. */
+/**
+ * Goal: no loop over entries ends early. Method: a log with more entries than a plausible limit, and one call of each
+ * function that reads it.
+ */
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/scenario/property';
 import type { LogState } from '#kit/raft/state';
@@ -20,17 +23,28 @@ export function checkLongLog(log: LogModule): void {
     check(
       found === expected,
       property,
-      () => `A log has entries 1 to 10 of term 1 and 11 to ${MANY} of term 3. ${call}: expected ${expected}, found ${found}.`,
+      () =>
+        `A log has entries 1 to 10 of term 1 and 11 to ${MANY} of term 3. ${call}: ` +
+        `expected ${expected}, found ${found}.`,
     );
   log.append(state, whole);
   expect('append of all of them to the empty log', summary(state.entries), summary(whole));
-  expect(`entriesFrom(1, ${Number.MAX_SAFE_INTEGER})`, summary(log.entriesFrom(state, 1, Number.MAX_SAFE_INTEGER)), summary(whole));
+  expect(
+    `entriesFrom(1, ${Number.MAX_SAFE_INTEGER})`,
+    summary(log.entriesFrom(state, 1, Number.MAX_SAFE_INTEGER)),
+    summary(whole),
+  );
   expect(`entriesBetween(0, ${MANY})`, summary(log.entriesBetween(state, 0, MANY)), summary(whole));
   const hint = log.findConflictByTerm(state, MANY, 2);
   expect(`findConflictByTerm(${MANY}, 2)`, `${hint.index}@${hint.term}`, '10@1', 'backtracking');
   state.stable = MANY;
   log.maybeAppend(state, 0, 0, whole);
-  expect('maybeAppend of the same entries again, all of them stable. The stable index', `${state.stable}`, `${MANY}`, 'log matching');
+  expect(
+    'maybeAppend of the same entries again, all of them stable. The stable index',
+    `${state.stable}`,
+    `${MANY}`,
+    'log matching',
+  );
   const next = [...whole.slice(0, COMMON), ...entries(4, COMMON + 1, MANY)];
   log.maybeAppend(state, 0, 0, next);
   const what = `maybeAppend of entries that differ from ${COMMON + 1} on`;
@@ -43,14 +57,19 @@ export function checkLongReady(node: ScriptedNode): void {
   const first = entries(1, 1, MANY);
   const next = entries(2, COMMON + 1, COMMON + 2);
   const expect = (found: readonly Entry[], expected: readonly Entry[], what: string): void =>
-    check(summary(found) === summary(expected), READY, () => `${what}: expected ${summary(expected)}; found ${summary(found)}.`);
+    check(
+      summary(found) === summary(expected),
+      READY,
+      () => `${what}: expected ${summary(expected)}; found ${summary(found)}.`,
+    );
   node.append(1, [0, 0], first);
   const ready = node.ready();
   expect(ready.entries, first, `A follower appended ${MANY} entries. To persist`);
   node.append(2, [COMMON, 1], next, COMMON + 2);
   node.finish(ready);
   const readies = node.settle();
-  const what = `A ready had ${MANY} entries; before advance a new leader replaced those from ${COMMON + 1} on by two others`;
+  const what =
+    `A ready had ${MANY} entries; before advance a new leader replaced those from ${COMMON + 1} on ` + 'by two others';
   expect(readies[0]?.entries ?? [], next, `${what}. To persist then`);
   const applied = [ready, ...readies].flatMap(({ committedEntries }) => committedEntries);
   expect(applied, [...first.slice(0, COMMON), ...next], `${what}, and all are committed. To apply in total`);

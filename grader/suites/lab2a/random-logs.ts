@@ -8,7 +8,10 @@ import { entriesOf } from '#grader/scenarios/raft/fake-messages';
 const RANDOM_LOGS = purpose('random logs');
 const TERMS = 7;
 
-/** Random logs: in each term one node appends entries to its log, and some others receive some of them. Nothing is committed. */
+/**
+ * Random logs: in each term one node appends entries to its log, and some others receive some of them. Nothing is
+ * committed.
+ */
 export function randomLogs({ simulation }: ScenarioContext, size: number): Entry[][] {
   let draws = 0;
   const draw = (bound: number): number => simulation.choices.choose(RANDOM_LOGS, 0, draws++, bound);

@@ -4,8 +4,9 @@ import type { Purpose } from '#harness/simulation/choices/choices';
 const DRAWS_PER_STEP_MAX = 16;
 
 /**
- * Random steps of a test that compares a solution with a model. Each step has choices of its own, so a shrunk run can leave out steps
- * and leave the others as they were. Each step must be legal after any selection of the steps before it.
+ * Random steps of a test that compares a solution with a model. Each step has choices of its own, so a shrunk run can
+ * leave out steps and leave the others as they were. Each step must be legal after any selection of the steps before
+ * it.
  */
 export class RandomSteps {
   private step = 0;
@@ -27,6 +28,11 @@ export class RandomSteps {
 
   /** @returns a number from 0 to `bound` - 1 */
   draw(bound: number): number {
-    return this.context.simulation.choices.choose(this.purpose, this.number, this.step * DRAWS_PER_STEP_MAX + this.draws++, bound);
+    return this.context.simulation.choices.choose(
+      this.purpose,
+      this.number,
+      this.step * DRAWS_PER_STEP_MAX + this.draws++,
+      bound,
+    );
   }
 }

@@ -10,8 +10,8 @@ import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 const TICKS_MAX = 60 * HEARTBEAT_TICKS;
 
 /**
- * The log of a node as it sends it: the node becomes the leader of new members with empty logs, and its appends are read. The
- * first entry of its term is not returned. Afterwards the node must not be used in its old group.
+ * The log of a node as it sends it: the node becomes the leader of new members with empty logs, and its appends are
+ * read. The first entry of its term is not returned. Afterwards the node must not be used in its old group.
  */
 export async function readLog(group: ScriptedGroup, id: number): Promise<readonly Entry[]> {
   const { lastIndex, term } = group.status(id);
@@ -30,7 +30,8 @@ export async function readLog(group: ScriptedGroup, id: number): Promise<readonl
     false,
     'backtracking',
     () =>
-      `Expected node ${id} to send all entries up to ${lastIndex} to members with empty logs, found some missing after ${TICKS_MAX} ticks.`,
+      `Expected node ${id} to send all entries up to ${lastIndex} to members with empty logs, found some missing ` +
+      `after ${TICKS_MAX} ticks.`,
   );
 }
 
@@ -59,7 +60,9 @@ export function printEntry({ index, term, data }: Entry): string {
 /** Checks that two logs are equal. */
 export function checkSameLog(actual: readonly Entry[], expected: readonly Entry[], whose: string): void {
   for (let i = 0; i < Math.max(actual.length, expected.length); i++) {
-    const [found, wanted] = [actual[i], expected[i]].map((entry) => (entry === undefined ? 'no entry' : printEntry(entry)));
+    const [found, wanted] = [actual[i], expected[i]].map((entry) =>
+      entry === undefined ? 'no entry' : printEntry(entry),
+    );
     check(found === wanted, 'log matching', () => `${whose}: expected ${wanted} at index ${i + 1}, found ${found}.`);
   }
 }

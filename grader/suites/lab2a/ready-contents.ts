@@ -8,7 +8,9 @@ import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
 export const readyHoldsWhatIsNew = gradedTest('lab2ac', 'ready-holds-what-is-new', {
   ...READY_TEST,
-  title: 'A ready has all entries to persist and to apply and all messages to send, none of them twice; without changes there is no ready',
+  title:
+    'A ready has all entries to persist and to apply and all messages to send, none of them twice; ' +
+    'without changes there is no ready',
   async run(context) {
     await asFollower(await ScriptedNode.start(context));
     await asLeader(await ScriptedNode.start(context, { members: [1] }));
@@ -21,8 +23,14 @@ async function asFollower(node: ScriptedNode): Promise<void> {
   const first = node.finishNext();
   expectEntries(first.entries, entries(1, 1, 3), 'A follower appended three entries. To persist');
   expectEntries(first.committedEntries, [], 'None of them is committed. To apply');
-  const responses = first.messages.filter(({ msgType, to }) => msgType === MessageType.MsgAppendResponse && (to as number) === 2);
-  check(responses.length > 0, READY, () => 'A follower appended entries. Expected a response to the leader in its ready, found none.');
+  const responses = first.messages.filter(
+    ({ msgType, to }) => msgType === MessageType.MsgAppendResponse && (to as number) === 2,
+  );
+  check(
+    responses.length > 0,
+    READY,
+    () => 'A follower appended entries. Expected a response to the leader in its ready, found none.',
+  );
   node.expectNothing('After advance without changes');
 
   node.append(1, [3, 1], [], 2);

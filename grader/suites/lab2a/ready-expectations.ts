@@ -19,11 +19,18 @@ export const READY_TEST = {
 
 /** Entries of one term, from index `from` to `to`. */
 export function entries(term: number, from: number, to: number): Entry[] {
-  return Array.from({ length: to - from + 1 }, (_, i) => makeEntry(term, from + i, bytesOf(`${from + i} of term ${term}`)));
+  return Array.from({ length: to - from + 1 }, (_, i) =>
+    makeEntry(term, from + i, bytesOf(`${from + i} of term ${term}`)),
+  );
 }
 
 /** Checks which entries are handed out, by index and term. */
-export function expectEntries(actual: readonly Entry[], expected: readonly Entry[], what: string, property: Property = READY): void {
+export function expectEntries(
+  actual: readonly Entry[],
+  expected: readonly Entry[],
+  what: string,
+  property: Property = READY,
+): void {
   const [found, wanted] = [describeIndexes(actual), describeIndexes(expected)];
   check(found === wanted, property, () => `${what}: expected entries ${wanted}, found ${found}.`);
 }

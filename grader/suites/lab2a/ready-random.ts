@@ -1,7 +1,7 @@
 /**
- * Goal: each ready has exactly what is new, and advance takes exactly that as done, whatever happens in between. Method: a
- * follower receives random requests of one leader after another; readies, advances and restarts come at any time. Each ready
- * is compared with a model.
+ * Goal: each ready has exactly what is new, and advance takes exactly that as done, whatever happens in between.
+ * Method: a follower receives random requests of one leader after another; readies, advances and restarts come at any
+ * time. Each ready is compared with a model.
  */
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -143,7 +143,11 @@ class ReadyRun {
       `${quantity(model.unanswered, 'response')}, one per request since the last ready`,
       quantity(length, 'message'),
     );
-    this.check(!node.node.inspect().messages.length, 'no messages left in the state', `${node.node.inspect().messages.length}`);
+    this.check(
+      !node.node.inspect().messages.length,
+      'no messages left in the state',
+      `${node.node.inspect().messages.length}`,
+    );
     model.unanswered = 0;
     this.handedOut = ready;
   }

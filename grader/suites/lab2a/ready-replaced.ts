@@ -9,7 +9,8 @@ import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-and-advance', {
   ...READY_TEST,
   seeds: 20,
-  title: 'Changes between ready and advance are neither lost nor taken as done, also if they replace entries of the ready',
+  title:
+    'Changes between ready and advance are neither lost nor taken as done, also if they replace entries of the ready',
   async run(context) {
     await moreEntries(await ScriptedNode.start(context));
     await replaced(await ScriptedNode.start(context), 2);
@@ -27,7 +28,11 @@ async function moreEntries(node: ScriptedNode): Promise<void> {
   node.append(1, [2, 1], entries(1, 3, 4));
   node.finish(first);
   const second = node.finishNext();
-  expectEntries(second.entries, entries(1, 3, 4), 'Entries 3 and 4 were appended before entries 1 and 2 were persisted. To persist then');
+  expectEntries(
+    second.entries,
+    entries(1, 3, 4),
+    'Entries 3 and 4 were appended before entries 1 and 2 were persisted. To persist then',
+  );
   check(
     second.messages.length > 0,
     READY,
@@ -42,7 +47,9 @@ async function replaced(node: ScriptedNode, last: number): Promise<void> {
   const first = node.ready();
   node.append(2, [1, 1], entries(2, 2, last));
   node.finish(first);
-  const what = `A ready had entries 1 to 3 of term 1; before advance a new leader replaced the entries from 2 on by others, up to ${last}. To persist then`;
+  const what =
+    'A ready had entries 1 to 3 of term 1; before advance a new leader replaced the entries from 2 on by others, ' +
+    `up to ${last}. To persist then`;
   expectEntries(node.finishNext().entries, entries(2, 2, last), what);
   node.expectNothing('After advance without changes');
 }

@@ -46,7 +46,10 @@ export const restartFromStorage = gradedTest('lab2ac', 'ready-after-restart', {
   },
 });
 
-/** Entries 1 to 5 are durable, 1 and 2 are applied. Entries 3 and 4 are committed, but the node crashes before it applies them. */
+/**
+ * Entries 1 to 5 are durable, 1 and 2 are applied. Entries 3 and 4 are committed, but the node crashes before it
+ * applies them.
+ */
 function fill(node: ScriptedNode): void {
   node.append(1, [0, 0], entries(1, 1, 5), 2);
   node.settle();
@@ -70,6 +73,7 @@ function expectVoteKept(node: ScriptedNode): void {
     !granted,
     READY,
     () =>
-      'A node voted for node 3 in term 7 and restarted. Expected it to reject node 2 in term 7, found a granted vote: the hard state of its ready lacked the vote.',
+      'A node voted for node 3 in term 7 and restarted. Expected it to reject node 2 in term 7, found a granted ' +
+      'vote: the hard state of its ready lacked the vote.',
   );
 }

@@ -50,7 +50,13 @@ const CALLS: MethodTexts<ReadyFunctions> = {
 function describeLogState({ log, pendingSnapshot }: RaftState): StoreStatus {
   const { committed, applied, stable } = log;
   const index = pendingSnapshot?.metadata?.index;
-  return { log: describeLog(log), committed, applied, stable, pendingSnapshot: index === undefined ? 'none' : `as of ${index}` };
+  return {
+    log: describeLog(log),
+    committed,
+    applied,
+    stable,
+    pendingSnapshot: index === undefined ? 'none' : `as of ${index}`,
+  };
 }
 
 function expectEntries(actual: readonly Entry[], expected: readonly Entry[], what: string): void {
@@ -64,7 +70,13 @@ function newState(): RaftState {
 
 function stateAfterSnapshot(): RaftState {
   const state = newState();
-  Object.assign(state.log, { snapshotIndex: INDEX, snapshotTerm: TERM, committed: INDEX, applied: INDEX, stable: INDEX });
+  Object.assign(state.log, {
+    snapshotIndex: INDEX,
+    snapshotTerm: TERM,
+    committed: INDEX,
+    applied: INDEX,
+    stable: INDEX,
+  });
   return Object.assign(state, { term: TERM, pendingSnapshot: snapshotAt(INDEX) });
 }
 
@@ -75,13 +87,18 @@ function snapshotAt(index: number): Snapshot {
 function alone({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
   check(hasReady(state), PROPERTY, () => 'A snapshot is pending. Expected hasReady to return true, found false.');
   const done = ready(state);
-  check(done.snapshot?.metadata?.index === INDEX, PROPERTY, () => 'A snapshot is pending. Expected it in the ready, found none.');
+  check(
+    done.snapshot?.metadata?.index === INDEX,
+    PROPERTY,
+    () => 'A snapshot is pending. Expected it in the ready, found none.',
+  );
   advance(state, done);
   check(
     state.pendingSnapshot === undefined && !hasReady(state),
     PROPERTY,
     () =>
-      `A snapshot was installed. Expected no pending snapshot and hasReady false, found ${state.pendingSnapshot === undefined ? 'none' : 'one'} and hasReady ${hasReady(state)}.`,
+      'A snapshot was installed. Expected no pending snapshot and hasReady false, found ' +
+      `${state.pendingSnapshot === undefined ? 'none' : 'one'} and hasReady ${hasReady(state)}.`,
   );
 }
 
@@ -94,7 +111,11 @@ function beforeEntries({ ready, advance }: ReadyFunctions, state: RaftState): vo
   expectEntries(first.committedEntries, [], 'A snapshot is pending. To apply');
   advance(state, first);
   const second = ready(state);
-  check(second.snapshot === undefined, PROPERTY, () => 'Expected a snapshot in one ready only, found it in a second one.');
+  check(
+    second.snapshot === undefined,
+    PROPERTY,
+    () => 'Expected a snapshot in one ready only, found it in a second one.',
+  );
   expectEntries(second.committedEntries, entries(TERM, INDEX + 1, INDEX + 1), 'The snapshot is installed. To apply');
 }
 
@@ -123,19 +144,32 @@ function includesEntriesOfReady({ hasReady, ready, advance }: ReadyFunctions, st
   Object.assign(state.log, { entries: entries(TERM, 1, 5), committed: 4, stable: 4 });
   const first = ready(state);
   expectEntries(first.committedEntries, entries(TERM, 1, 4), 'Entries 1 to 4 are committed. To apply');
-  Object.assign(state.log, { snapshotIndex: INDEX, snapshotTerm: TERM, entries: [], committed: INDEX, applied: INDEX, stable: INDEX });
+  Object.assign(state.log, {
+    snapshotIndex: INDEX,
+    snapshotTerm: TERM,
+    entries: [],
+    committed: INDEX,
+    applied: INDEX,
+    stable: INDEX,
+  });
   state.pendingSnapshot = snapshotAt(INDEX);
   advance(state, first);
   const { applied, stable } = state.log;
-  const what = `A ready had entries 1 to 5, of which 4 were committed. A snapshot as of ${INDEX} arrived before advance`;
+  const what =
+    'A ready had entries 1 to 5, of which 4 were committed. ' + `A snapshot as of ${INDEX} arrived before advance`;
   check(
     applied === INDEX && stable === INDEX,
     PROPERTY,
     () =>
-      `${what}, and moved both applied and stable to it. Expected applied ${INDEX} and stable ${INDEX} after advance, found ${applied} and ${stable}.`,
+      `${what}, and moved both applied and stable to it. ` +
+      `Expected applied ${INDEX} and stable ${INDEX} after advance, found ${applied} and ${stable}.`,
   );
   check(hasReady(state), PROPERTY, () => `${what}. Expected the snapshot in the next ready, found none.`);
   const second = ready(state);
-  check(second.snapshot?.metadata?.index === INDEX, PROPERTY, () => `${what}. Expected the snapshot in the next ready, found none.`);
+  check(
+    second.snapshot?.metadata?.index === INDEX,
+    PROPERTY,
+    () => `${what}. Expected the snapshot in the next ready, found none.`,
+  );
   expectEntries([...second.entries, ...second.committedEntries], [], `${what}. To persist or apply`);
 }

@@ -22,14 +22,22 @@ interface Logs {
 }
 
 const LOGS: readonly Logs[] = [
-  { what: '1,000 entries of another term', follower: [...COMMON, ...repeated(2, 1000)], leader: [...COMMON, ...repeated(3, 20)] },
+  {
+    what: '1,000 entries of another term',
+    follower: [...COMMON, ...repeated(2, 1000)],
+    leader: [...COMMON, ...repeated(3, 20)],
+  },
   {
     what: '1,000 entries of ten other terms',
     follower: [...COMMON, ...[2, 3, 4, 5, 6, 7, 8, 9, 10, 11].flatMap((term) => repeated(term, 100))],
     leader: [...COMMON, ...repeated(12, 20)],
   },
   { what: '1,000 entries too few', follower: COMMON, leader: [...COMMON, ...repeated(2, 1000)] },
-  { what: '1,000 entries instead of 1,000 others', follower: [...COMMON, ...repeated(2, 1000)], leader: [...COMMON, ...repeated(3, 1000)] },
+  {
+    what: '1,000 entries instead of 1,000 others',
+    follower: [...COMMON, ...repeated(2, 1000)],
+    leader: [...COMMON, ...repeated(3, 1000)],
+  },
   { what: 'no entries', follower: [], leader: [...COMMON, ...repeated(2, 1000)] },
 ];
 
@@ -44,7 +52,10 @@ export const backtracking = gradedTest('lab2ab', 'backtracking', {
 });
 
 async function catchUp(context: ScenarioContext, { what, follower, leader }: Logs): Promise<void> {
-  const group = await ScriptedGroup.start(context, { size: 3, storage: (id) => storageWith(id === 2 ? follower : leader) });
+  const group = await ScriptedGroup.start(context, {
+    size: 3,
+    storage: (id) => storageWith(id === 2 ? follower : leader),
+  });
   group.isolate(2);
   await group.elect(1);
   group.heal();
@@ -63,6 +74,8 @@ async function catchUp(context: ScenarioContext, { what, follower, leader }: Log
   check(
     between.length <= BUDGET,
     PROPERTY,
-    () => `Expected at most ${BUDGET} appends and responses until a follower with ${what} caught up, found ${between.length}.`,
+    () =>
+      `Expected at most ${BUDGET} appends and responses until a follower with ${what} caught up, found ` +
+      `${between.length}.`,
   );
 }

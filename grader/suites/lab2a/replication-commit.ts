@@ -12,7 +12,8 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenario
 const PROPERTY = 'commit';
 
 export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
-  title: "A follower's commit index never goes back, and never beyond the entries that are known to match the leader's log",
+  title:
+    "A follower's commit index never goes back, and never beyond the entries that are known to match the leader's log",
   points: 1,
   references: paper('section 5.3 and figure 2, AppendEntries, rule 5'),
   docsAnchor: 'commit',
@@ -23,7 +24,8 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
 
 async function boundedByMatch(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3 });
-  const append = (fields: Parameters<typeof appendMessage>[1]): void => group.step(3, appendMessage({ from: 1, to: 3, term: 1 }, fields));
+  const append = (fields: Parameters<typeof appendMessage>[1]): void =>
+    group.step(3, appendMessage({ from: 1, to: 3, term: 1 }, fields));
   append({ index: 0, logTerm: 0, entries: entriesOf([1, 1, 1, 1, 1, 1]), commit: 3 });
   expectCommit(group, 3, 'six entries, with commit index 3');
   append({ index: 3, logTerm: 1, commit: 2 });
@@ -33,7 +35,11 @@ async function boundedByMatch(context: ScenarioContext): Promise<void> {
   group.step(3, heartbeat({ from: 1, to: 3, term: 1 }, 1));
   expectCommit(group, 3, 'then a heartbeat with commit index 1, which is delayed');
   append({ index: 2, logTerm: 1, commit: 6 });
-  expectCommit(group, 3, 'then an append without entries after 2, with commit index 6: it does not cover the entries after 2');
+  expectCommit(
+    group,
+    3,
+    'then an append without entries after 2, with commit index 6: it does not cover the entries after 2',
+  );
   append({ index: 2, logTerm: 1, entries: entriesOf([1, 1], 3), commit: 6 });
   expectCommit(group, 4, 'then an append of the entries 3 and 4, with commit index 6');
   append({ index: 8, logTerm: 1, entries: entriesOf([1], 9), commit: 9 });
@@ -44,7 +50,10 @@ async function boundedByMatch(context: ScenarioContext): Promise<void> {
   expectCommit(group, 6, "then a new leader's heartbeat with commit index 0");
 }
 
-/** If the commit index exceeds the entries that a message verified, the follower that handled the message made a mistake. */
+/**
+ * If the commit index exceeds the entries that a message verified, the follower that handled the message made a
+ * mistake.
+ */
 function expectCommit(group: ScriptedGroup, commit: number, after: string): void {
   group.takeInFlight();
   const actual = group.status(3).commit;
@@ -57,7 +66,8 @@ function expectCommit(group: ScriptedGroup, commit: number, after: string): void
 
 /** A follower whose log conflicts with the leader's receives heartbeats, and only later appends. */
 async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
-  const storage = (id: number): MemoryRaftStorage => storageWith(id === 2 ? [1, 1, 1, 1, 1] : [1, 1, 1, 2], { commit: 3 });
+  const storage = (id: number): MemoryRaftStorage =>
+    storageWith(id === 2 ? [1, 1, 1, 1, 1] : [1, 1, 1, 2], { commit: 3 });
   const group = await ScriptedGroup.start(context, { size: 3, storage });
   group.isDropped = ({ msgType, to }) => msgType === MessageType.MsgAppend && to === 2;
   await group.elect(1);
@@ -68,7 +78,8 @@ async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
       commit === 3,
       'heartbeats',
       () =>
-        `A follower has 4@1 and its leader 4@2. It received heartbeats but no appends. Expected commit index 3, since only 3 ` +
+        'A follower has 4@1 and its leader 4@2. It received heartbeats but no appends. ' +
+        'Expected commit index 3, since only 3 ' +
         `entries match, found ${commit}.`,
     );
   }
@@ -79,14 +90,16 @@ async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
     follower.lastIndex === leader.lastIndex,
     follower.lastIndex === 5 ? 'backtracking' : 'pipelining',
     () =>
-      `The follower receives all messages again, for ${2 * ELECTION_TICKS} ticks. Expected it to have the leader's log up to ${leader.lastIndex}, found that its log ends at ${follower.lastIndex}.`,
+      `The follower receives all messages again, for ${2 * ELECTION_TICKS} ticks. Expected it to have the ` +
+      `leader's log up to ${leader.lastIndex}, found that its log ends at ${follower.lastIndex}.`,
   );
   const haveCommitted = follower.commit === leader.commit && leader.commit === leader.lastIndex;
   check(
     haveCommitted,
     PROPERTY,
     () =>
-      `The follower received the leader's log. Expected commit index ${leader.lastIndex} on both, found ${follower.commit} on ` +
+      `The follower received the leader's log. Expected commit index ${leader.lastIndex} on both, found ` +
+      `${follower.commit} on ` +
       `the follower and ${leader.commit} on the leader.`,
   );
 }
@@ -97,13 +110,16 @@ const MESSAGES_PER_ENTRY = 4;
 const PROPOSALS = 50;
 
 export const commitSpreads = gradedTest('lab2ab', 'commit-spreads', {
-  title: `Followers learn the commit index from their next message, and an entry takes at most ${MESSAGES_PER_ENTRY} messages per follower`,
+  title:
+    `Followers learn the commit index from their next message, and an entry takes at most ${MESSAGES_PER_ENTRY} ` +
+    'messages per follower',
   points: 1,
   references: paper('section 5.3'),
   docsAnchor: 'commit',
   async run(context) {
     for (const size of [3, 5])
-      for (const part of [learnByHeartbeat, learnByAppend, messagesPerEntry]) await context.part(() => part(context, size));
+      for (const part of [learnByHeartbeat, learnByAppend, messagesPerEntry])
+        await context.part(() => part(context, size));
   },
 });
 
@@ -136,7 +152,8 @@ async function proposed(group: ScriptedGroup, text: string): Promise<number> {
     before < index,
     PROPERTY,
     () =>
-      `Expected the leader of a group of ${group.ids.length} not to commit entry ${index} before another node has it, found commit index ${before}.`,
+      `Expected the leader of a group of ${group.ids.length} not to commit entry ${index} before another node ` +
+      `has it, found commit index ${before}.`,
   );
   await group.settle();
   const { commit } = group.status(1);
@@ -145,7 +162,8 @@ async function proposed(group: ScriptedGroup, text: string): Promise<number> {
     without.length === 0,
     'pipelining',
     () =>
-      `Entry ${index} was proposed and all messages were delivered, without a tick. Expected it on all nodes, found none on ${without.join(', ')}.`,
+      `Entry ${index} was proposed and all messages were delivered, without a tick. ` +
+      `Expected it on all nodes, found none on ${without.join(', ')}.`,
   );
   check(
     commit === index,
@@ -173,7 +191,11 @@ async function messagesPerEntry(context: ScenarioContext, size: number): Promise
   const followers = size - 1;
   const sent = group.sent.length - before;
   const max = MESSAGES_PER_ENTRY * followers * PROPOSALS;
-  check(sent <= max, 'messages', () => `Expected at most ${max} messages for ${PROPOSALS} entries in a group of ${size}, found ${sent}.`);
+  check(
+    sent <= max,
+    'messages',
+    () => `Expected at most ${max} messages for ${PROPOSALS} entries in a group of ${size}, found ${sent}.`,
+  );
   const idle = group.sent.length;
   const intervals = 20;
   await group.run(intervals * HEARTBEAT_TICKS, [1]);
@@ -182,6 +204,8 @@ async function messagesPerEntry(context: ScenarioContext, size: number): Promise
   check(
     idleSent <= idleMax,
     'messages',
-    () => `Expected at most ${idleMax} messages in ${intervals} heartbeat intervals of an idle group of ${size}, found ${idleSent}.`,
+    () =>
+      `Expected at most ${idleMax} messages in ${intervals} heartbeat intervals of an idle group of ${size}, ` +
+      `found ${idleSent}.`,
   );
 }

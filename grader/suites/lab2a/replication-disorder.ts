@@ -14,7 +14,8 @@ const COMMITTED = 'a proposal was committed';
 const REPLACED = 'a leader was replaced that had committed a proposal';
 
 export const disorder = gradedTest('lab2ab', 'disorder', {
-  title: 'Delayed, reordered and duplicated messages do no harm: committed entries stay, and all nodes have the same log',
+  title:
+    'Delayed, reordered and duplicated messages do no harm: committed entries stay, and all nodes have the same log',
   points: 1,
   seeds: 40,
   references: paper('section 5.1 and figure 3'),
@@ -101,7 +102,11 @@ class Disorder {
     const { term, commit, role } = this.group.status(id);
     const mark = this.marks.get(id) ?? { term: 0, commit: 0 };
     check(term >= mark.term, 'terms', () => `The term of node ${id} went back from ${mark.term} to ${term}.`);
-    check(commit >= mark.commit, 'commit', () => `The commit index of node ${id} went back from ${mark.commit} to ${commit}.`);
+    check(
+      commit >= mark.commit,
+      'commit',
+      () => `The commit index of node ${id} went back from ${mark.commit} to ${commit}.`,
+    );
     this.marks.set(id, { term, commit });
     if (role === 'leader') this.observeLeader(id, term, commit);
   }
@@ -126,7 +131,8 @@ class Disorder {
       this.hasConverged(),
       group.leaders().length === 1 ? 'liveness' : 'elected leader',
       () =>
-        `No message was lost for ${40 * ELECTION_TICKS} ticks. Expected one leader and equal logs, all committed, found:\n${group.describe()}`,
+        `No message was lost for ${40 * ELECTION_TICKS} ticks. ` +
+        `Expected one leader and equal logs, all committed, found:\n${group.describe()}`,
     );
     for (const id of group.ids) this.observe(id);
   }
@@ -134,13 +140,16 @@ class Disorder {
   private hasConverged(): boolean {
     const [first, ...rest] = this.group.ids.map((id) => this.group.status(id));
     const { term, commit, lastIndex } = first!;
-    const isLevel = rest.every((other) => other.term === term && other.commit === commit && other.lastIndex === lastIndex);
+    const isLevel = rest.every(
+      (other) => other.term === term && other.commit === commit && other.lastIndex === lastIndex,
+    );
     return isLevel && commit === lastIndex && this.group.leaders().length === 1;
   }
 
   async compareLogs(): Promise<void> {
     const expected = await readLog(this.group, 1);
-    for (const id of this.group.ids.slice(1)) checkSameLog(await readLog(this.group, id), expected, `Node ${id}, compared with node 1`);
+    for (const id of this.group.ids.slice(1))
+      checkSameLog(await readLog(this.group, id), expected, `Node ${id}, compared with node 1`);
     for (const { index, term, text } of this.committed) {
       const entry = expected[index - 1];
       const kept = entry !== undefined && entry.term === term && new TextDecoder().decode(entry.data) === text;

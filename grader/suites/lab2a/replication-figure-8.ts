@@ -12,7 +12,9 @@ import { readLog } from './read-log';
 const PROPERTY = 'commit';
 
 export const figure8 = gradedTest('lab2ab', 'figure-8', {
-  title: 'A leader commits by counting replicas only entries of its own term; earlier entries are committed with them, never alone',
+  title:
+    'A leader commits by counting replicas only entries of its own term; ' +
+    'earlier entries are committed with them, never alone',
   points: 1,
   references: paper('section 5.4.2 and figure 8'),
   docsAnchor: 'commit',
@@ -58,7 +60,8 @@ async function overwritten(context: ScenarioContext): Promise<void> {
       commit === 1,
       PROPERTY,
       () =>
-        `Figure 8 (c): entry 2 of term 2 is on a majority in term 4. A later leader may still overwrite it. Expected commit ` +
+        'Figure 8 (c): entry 2 of term 2 is on a majority in term 4. A later leader may still overwrite it. ' +
+        'Expected commit ' +
         `index 1 on node ${id}, found ${commit}.`,
     );
   }
@@ -72,7 +75,11 @@ async function overwritten(context: ScenarioContext): Promise<void> {
     () => `Figure 8 (d): node 5 leads and reaches a majority. Expected commit index 3 or more, found ${commit}.`,
   );
   const log = await readLog(group, 3);
-  check(log[1]?.term === 3, 'log matching', () => `Figure 8 (d): expected the leader's entry 2@3 on node 3, found 2@${log[1]?.term}.`);
+  check(
+    log[1]?.term === 3,
+    'log matching',
+    () => `Figure 8 (d): expected the leader's entry 2@3 on node 3, found 2@${log[1]?.term}.`,
+  );
 }
 
 /** Figure 8 (e): a majority receives the entry of term 4, too. */
@@ -87,13 +94,15 @@ async function committed(context: ScenarioContext): Promise<void> {
       found === lastIndex,
       'pipelining',
       () =>
-        `Figure 8 (e): the network no longer loses messages between the leader, node 1, and node ${id}. Expected all ${lastIndex} entries on node ${id} after ${2 * ELECTION_TICKS} ticks, found last index ${found}.`,
+        `Figure 8 (e): the network no longer loses messages between the leader, node 1, and node ${id}. Expected ` +
+        `all ${lastIndex} entries on node ${id} after ${2 * ELECTION_TICKS} ticks, found last index ${found}.`,
     );
   }
   check(
     commit === lastIndex,
     PROPERTY,
-    () => `Figure 8 (e): a majority has all entries of the leader. Expected commit index ${lastIndex}, found ${commit}.`,
+    () =>
+      `Figure 8 (e): a majority has all entries of the leader. Expected commit index ${lastIndex}, found ${commit}.`,
   );
   group.connectOnly(2, 3, 4, 5);
   for (let time = 0; time < 5; time++) {

@@ -1,6 +1,6 @@
 /**
- * Goal: what lost messages cost. Method: all steps without ticks, so that no heartbeat repairs what a response should have
- * triggered; appends have one entry each, so that their number is known.
+ * Goal: what lost messages cost. Method: all steps without ticks, so that no heartbeat repairs what a response should
+ * have triggered; appends have one entry each, so that their number is known.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
@@ -19,7 +19,9 @@ const PROPOSALS = 40;
 const HEARTBEATS = 10;
 
 export const losses = gradedTest('lab2ab', 'losses', {
-  title: 'A follower that does not respond costs no append per proposal; after lost messages, one response continues replication at once',
+  title:
+    'A follower that does not respond costs no append per proposal; ' +
+    'after lost messages, one response continues replication at once',
   points: 1,
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',
@@ -65,7 +67,12 @@ async function newLeaderProbes(context: ScenarioContext): Promise<void> {
   await group.elect(1);
   propose(group, PROPOSALS);
   await group.settle();
-  expectAtMost(appendsTo(group, 2, 0), 1, `A new leader had ${PROPOSALS} proposals; node 2 never responded`, 'backtracking');
+  expectAtMost(
+    appendsTo(group, 2, 0),
+    1,
+    `A new leader had ${PROPOSALS} proposals; node 2 never responded`,
+    'backtracking',
+  );
 }
 
 /** A leader must forget the progress of its followers from an earlier term. */
@@ -82,7 +89,12 @@ async function leaderAgainProbes(context: ScenarioContext): Promise<void> {
   propose(group, PROPOSALS);
   await group.settle();
   const sent = group.sent.slice(before).filter((message) => isAppendTo(2)(message) && message.from === 1).length;
-  expectAtMost(sent, 1, `A node became leader again and had ${PROPOSALS} proposals; node 2 did not respond since then`, 'backtracking');
+  expectAtMost(
+    sent,
+    1,
+    `A node became leader again and had ${PROPOSALS} proposals; node 2 did not respond since then`,
+    'backtracking',
+  );
 }
 
 /** The leader of three nodes, whose logs match: it pipelines. */
@@ -105,13 +117,21 @@ async function unreachableFollower(context: ScenarioContext): Promise<void> {
       propose(group, PROPOSALS / HEARTBEATS);
       await group.run(HEARTBEAT_TICKS, [1]);
     }
-    const what = loses === 'everything' ? 'Node 2 was isolated' : 'All appends to node 2 were lost, but it answered heartbeats';
+    const what =
+      loses === 'everything' ? 'Node 2 was isolated' : 'All appends to node 2 were lost, but it answered heartbeats';
     const max = WINDOW + HEARTBEATS + 2;
-    expectAtMost(appendsTo(group, 2, before), max, `${what}. The leader had ${PROPOSALS} proposals and sent ${HEARTBEATS} heartbeats`);
+    expectAtMost(
+      appendsTo(group, 2, before),
+      max,
+      `${what}. The leader had ${PROPOSALS} proposals and sent ${HEARTBEATS} heartbeats`,
+    );
   }
 }
 
-/** The first appends of a full window are lost. The follower rejects the next one, and its responses alone let it catch up. */
+/**
+ * The first appends of a full window are lost. The follower rejects the next one, and its responses alone let it catch
+ * up.
+ */
 async function lostAppends(context: ScenarioContext): Promise<void> {
   for (let lost = 1; lost < WINDOW; lost++) {
     const group = await leading(context);
@@ -119,14 +139,18 @@ async function lostAppends(context: ScenarioContext): Promise<void> {
     const sent = group.inFlight.filter(({ message }) => isAppendTo(2)(message)).length;
     group.takeInFlight(firstTo(2, lost));
     await group.settle();
-    expectSameLog(group, `The leader sent ${sent} appends to node 2 for ${WINDOW} proposals. The first ${lost} of them were lost`);
+    expectSameLog(
+      group,
+      `The leader sent ${sent} appends to node 2 for ${WINDOW} proposals. The first ${lost} of them were lost`,
+    );
   }
 }
 
 /** Chooses the first appends to a node. */
 function firstTo(to: number, count: number): (message: Message) => boolean {
   const chosen = new Set<Message>();
-  return (message) => chosen.has(message) || (isAppendTo(to)(message) && chosen.size < count && chosen.add(message).size > 0);
+  return (message) =>
+    chosen.has(message) || (isAppendTo(to)(message) && chosen.size < count && chosen.add(message).size > 0);
 }
 
 function expectSameLog(group: ScriptedGroup, what: string): void {
@@ -134,7 +158,9 @@ function expectSameLog(group: ScriptedGroup, what: string): void {
   check(
     found === expected,
     PROPERTY,
-    () => `${what}. No later message was lost. Expected it to have all ${expected} entries without a heartbeat, found ${found}.`,
+    () =>
+      `${what}. No later message was lost. Expected it to have all ${expected} entries without a heartbeat, ` +
+      `found ${found}.`,
   );
 }
 
@@ -154,7 +180,8 @@ async function windowOpens(context: ScenarioContext): Promise<void> {
       found <= opened && sent.length >= opened,
       PROPERTY,
       () =>
-        `${WINDOW} appends to node 2 were in flight, and ${2 * WINDOW} entries waited. The first response that arrived was to append ` +
+        `${WINDOW} appends to node 2 were in flight, and ${2 * WINDOW} entries waited. ` +
+        'The first response that arrived was to append ' +
         `${opened}: it confirms all before it. Expected ${opened} appends at once, found ${found}.`,
     );
     for (const response of responses.slice(lost + 1)) group.step(1, response);
@@ -186,7 +213,8 @@ async function rejectionEmptiesWindow(context: ScenarioContext): Promise<void> {
     found === expected,
     PROPERTY,
     () =>
-      `Node 2 rejected ${rejected.length} appends, and the append after that was lost. Expected all ${expected} entries after ` +
+      `Node 2 rejected ${rejected.length} appends, and the append after that was lost. ` +
+      `Expected all ${expected} entries after ` +
       `${heartbeats} heartbeats, found ${found}.`,
   );
 }
@@ -200,14 +228,18 @@ async function oldRefusalIsIgnored(context: ScenarioContext): Promise<void> {
   propose(group, 1);
   const before = group.sent.length;
   for (const index of [lastIndex - 1, 1, 0]) group.step(1, appendRejection({ from: 2, to: 1, term }, index));
-  const what = `Node 2 has confirmed ${lastIndex} entries, and old refusals arrived, which ask for entries up to ${lastIndex - 1}`;
+  const what =
+    `Node 2 has confirmed ${lastIndex} entries, and old refusals arrived, which ask for entries up to ` +
+    `${lastIndex - 1}`;
   expectAtMost(appendsTo(group, 2, before), 0, what, 'backtracking');
   propose(group, WINDOW - 1);
   const found = appendsTo(group, 2, before);
   check(
     found === WINDOW - 1,
     'backtracking',
-    () => `${what}. Expected the next ${WINDOW - 1} proposals to be sent without waiting for a response, found ${found} appends.`,
+    () =>
+      `${what}. Expected the next ${WINDOW - 1} proposals to be sent without waiting for a response, found ` +
+      `${found} appends.`,
   );
 }
 
@@ -227,7 +259,8 @@ async function refusalOfEarlierTerm(context: ScenarioContext): Promise<void> {
     again === undefined,
     'backtracking',
     () =>
-      `Node 2 has confirmed ${lastIndex} entries, and an old refusal names entry ${lastIndex} of term 1. Expected no append to it after an entry before ${lastIndex}, found one after entry ${again!.index}.`,
+      `Node 2 has confirmed ${lastIndex} entries, and an old refusal names entry ${lastIndex} of term 1. ` +
+      `Expected no append to it after an entry before ${lastIndex}, found one after entry ${again!.index}.`,
   );
 }
 
@@ -243,5 +276,8 @@ async function laterResponseEndsProbing(context: ScenarioContext): Promise<void>
   group.step(1, acceptances.at(-1)!);
   propose(group, WINDOW);
   await group.settle();
-  expectSameLog(group, `Node 2 refused an append, and later acknowledged all ${WINDOW} appends in flight, but the leader's probe was lost`);
+  expectSameLog(
+    group,
+    `Node 2 refused an append, and later acknowledged all ${WINDOW} appends in flight, but the leader's probe was lost`,
+  );
 }

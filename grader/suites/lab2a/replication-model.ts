@@ -1,6 +1,9 @@
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
-/** A model of the leader of a term: figure 2, "Rules for Servers", and section 5.4.2. Its first entry is already in the log. */
+/**
+ * A model of the leader of a term: figure 2, "Rules for Servers", and section 5.4.2. Its first entry is already in the
+ * log.
+ */
 export class LeaderModel {
   readonly term: number;
   commit = 0;

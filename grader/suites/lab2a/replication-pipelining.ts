@@ -69,7 +69,8 @@ function expectNoGap(sent: readonly Message[]): void {
     refusals === 0,
     PROPERTY,
     () =>
-      `A follower missed many entries. Then no message was lost. Expected it to accept all appends after the first that it accepted, found ${refusals} refusals.`,
+      'A follower missed many entries. Then no message was lost. ' +
+      `Expected it to accept all appends after the first that it accepted, found ${refusals} refusals.`,
   );
 }
 
@@ -80,14 +81,16 @@ function expectBatch({ index, entries }: Message): void {
     fits,
     'log',
     () =>
-      `maxAppendBytes is 100. Expected at most 100 bytes or one entry in an append after entry ${index}, found ${quantity(entries.length, 'entry', 'entries')} with ${quantity(bytes, 'byte')}.`,
+      `maxAppendBytes is 100. Expected at most 100 bytes or one entry in an append after entry ${index}, found ` +
+      `${quantity(entries.length, 'entry', 'entries')} with ${quantity(bytes, 'byte')}.`,
   );
   const inOrder = entries.every((entry, i) => entry.index === index + 1 + i);
   check(
     inOrder,
     'appends',
     () =>
-      `Expected entries without gaps from ${index + 1} on in an append after entry ${index}, found ${entries.map((entry) => entry.index).join(', ')}.`,
+      `Expected entries without gaps from ${index + 1} on in an append after entry ${index}, found ` +
+      `${entries.map((entry) => entry.index).join(', ')}.`,
   );
 }
 
@@ -106,13 +109,16 @@ async function inFlight(context: ScenarioContext): Promise<void> {
 
 function expectInFlightLimit(group: ScriptedGroup): void {
   for (const follower of [2, 3]) {
-    const appends = group.inFlight.flatMap(({ message }) => (message.to === follower && message.entries.length > 0 ? message : []));
+    const appends = group.inFlight.flatMap(({ message }) =>
+      message.to === follower && message.entries.length > 0 ? message : [],
+    );
     const indexes = (): string => appends.map(({ entries }) => entries.map(({ index }) => index).join(' ')).join(', ');
     check(
       appends.length <= 4,
       PROPERTY,
       () =>
-        `maxInflightAppends is 4. Expected at most 4 appends in flight to node ${follower}, found ${appends.length}, with the entries ${indexes()}.`,
+        `maxInflightAppends is 4. Expected at most 4 appends in flight to node ${follower}, found ` +
+        `${appends.length}, with the entries ${indexes()}.`,
     );
   }
 }
@@ -154,12 +160,15 @@ async function staleResponses(context: ScenarioContext): Promise<void> {
     group.step(1, response);
     propose(group, 1);
     await group.settle();
-    const again = group.sent.slice(before).find(({ to, entries }) => to === 2 && entries.some(({ index }) => index <= known));
+    const again = group.sent
+      .slice(before)
+      .find(({ to, entries }) => to === 2 && entries.some(({ index }) => index <= known));
     check(
       again === undefined,
       response.reject ? 'backtracking' : PROPERTY,
       () =>
-        `Node 2 acknowledged all entries up to ${known}. An old response of it was delivered again. Expected only later entries ` +
+        `Node 2 acknowledged all entries up to ${known}. An old response of it was delivered again. ` +
+        'Expected only later entries ' +
         `to be sent, found entries from ${again!.entries[0]!.index} on.`,
     );
   }
@@ -168,12 +177,14 @@ async function staleResponses(context: ScenarioContext): Promise<void> {
 
 async function expectCaughtUp(group: ScriptedGroup, who: string): Promise<void> {
   const last = group.status(1).lastIndex;
-  const hasCaughtUp = (): boolean => group.ids.every((id) => group.status(id).lastIndex === last && group.status(id).commit === last);
+  const hasCaughtUp = (): boolean =>
+    group.ids.every((id) => group.status(id).lastIndex === last && group.status(id).commit === last);
   for (let tick = 0; tick < ENOUGH && !hasCaughtUp(); tick++) await group.run(1, [1]);
   check(
     hasCaughtUp(),
     PROPERTY,
     () =>
-      `${who} did not catch up within ${ENOUGH / HEARTBEAT_TICKS} heartbeats. Expected last index and commit index ${last} on all nodes, found:\n${group.describe()}`,
+      `${who} did not catch up within ${ENOUGH / HEARTBEAT_TICKS} heartbeats. ` +
+      `Expected last index and commit index ${last} on all nodes, found:\n${group.describe()}`,
   );
 }

@@ -18,7 +18,9 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 const PROPERTY = 'proposals';
 
 export const proposals = gradedTest('lab2ab', 'proposals', {
-  title: 'A new leader begins its term with an entry without data, and so commits earlier entries; only a leader accepts proposals',
+  title:
+    'A new leader begins its term with an entry without data, and so commits earlier entries; ' +
+    'only a leader accepts proposals',
   points: 1,
   references: paper('section 8'),
   docsAnchor: 'proposals',
@@ -37,7 +39,8 @@ async function commitsEarlierEntries(context: ScenarioContext): Promise<void> {
       good,
       'commit',
       () =>
-        `All ${size} members had 3 entries. Expected last index and commit index 4 of the new leader, with entry 4 of its own ` +
+        `All ${size} members had 3 entries. Expected last index and commit index 4 of the new leader, with entry ` +
+        '4 of its own ' +
         `term, found ${lastIndex} and ${commit}.`,
     );
     if (size === 1) continue;
@@ -66,7 +69,8 @@ async function numbersEntries(context: ScenarioContext): Promise<void> {
       good,
       PROPERTY,
       () =>
-        `Expected proposal ${i} to become the last entry ${start + i + 1}@${term}, found ${entry.index}@${entry.term} and last ` +
+        `Expected proposal ${i} to become the last entry ${start + i + 1}@${term}, found ` +
+        `${entry.index}@${entry.term} and last ` +
         `index ${lastIndex}.`,
     );
   });
@@ -93,7 +97,8 @@ async function rejections(context: ScenarioContext): Promise<void> {
 /** A leader that transfers its leadership refuses proposals, until the transfer or its leadership ends. */
 async function transfers(context: ScenarioContext): Promise<void> {
   const group = await groupWith(context, 'leader', { size: 3 });
-  const setTarget = (target: number): void => group.act(1, (node) => void ((node.inspect() as RaftState).transferTarget = target));
+  const setTarget = (target: number): void =>
+    group.act(1, (node) => void ((node.inspect() as RaftState).transferTarget = target));
   setTarget(2);
   await expectRejected(group, 'a leader that is transferring its leadership');
   setTarget(0);
@@ -111,7 +116,9 @@ async function transfers(context: ScenarioContext): Promise<void> {
   expectAccepted(group, 'a leader that stepped down during a transfer, in its own term, and was elected again');
 }
 
-/** Makes the leader a follower, as a failed quorum check does. Real ticks would need part 3a, because of the transfer. */
+/**
+ * Makes the leader a follower, as a failed quorum check does. Real ticks would need part 3a, because of the transfer.
+ */
 async function stepDown(context: ScenarioContext, group: ScriptedGroup): Promise<void> {
   const { becomeFollower } = (await loadCode(context)).load<typeof electionPart>('#labs/lab2a/election');
   group.act(1, (node) => becomeFollower(node.inspect() as RaftState, node.status().term, 0));
@@ -137,7 +144,8 @@ async function expectRejected(group: ScriptedGroup, who: string): Promise<void> 
   await checkRefused('NotLeader', PROPERTY, `a proposal to ${who}`, () => group.propose(1, bytesOf('refused')));
   const after = group.status(1);
   const message = (): string =>
-    `A proposal to ${who} was rejected. Expected the unchanged status ${describeStatus(before)}, found ${describeStatus(after)}.`;
+    `A proposal to ${who} was rejected. Expected the unchanged status ${describeStatus(before)}, found ` +
+    `${describeStatus(after)}.`;
   check(JSON.stringify(after) === unchanged, PROPERTY, message);
   check(
     group.inFlight.length === 0,

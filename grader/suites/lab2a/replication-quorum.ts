@@ -11,7 +11,9 @@ import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-g
 const PROPERTY = 'quorum';
 
 export const commitQuorum = gradedTest('lab2ab', 'commit-quorum', {
-  title: 'An entry is committed when more than half of the current members have it, also in groups of even size. Other nodes do not count',
+  title:
+    'An entry is committed when more than half of the current members have it, also in groups of even size. ' +
+    'Other nodes do not count',
   points: 1,
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'commit',
@@ -51,13 +53,21 @@ function expectCommit(group: ScriptedGroup, commit: number, why: string): void {
 async function currentMembers(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5, storage: () => withMembers([1, 2, 3]) });
   const { members } = group.status(1);
-  check(members.join() === '1,2,3', PROPERTY, () => `Expected the members 1,2,3 of the storage, found ${members.join()}.`);
+  check(
+    members.join() === '1,2,3',
+    PROPERTY,
+    () => `Expected the members 1,2,3 of the storage, found ${members.join()}.`,
+  );
   group.connectOnly(1, 2);
   await group.elect(1);
   const index = await proposed(group);
   expectCommit(group, index, `2 of the current members 1, 2 and 3 have entry ${index}`);
   const toOthers = group.sent.filter(({ to }) => to > 3).length;
-  check(toOthers === 0, PROPERTY, () => `Expected no messages to nodes other than the members 1, 2 and 3, found ${toOthers}.`);
+  check(
+    toOthers === 0,
+    PROPERTY,
+    () => `Expected no messages to nodes other than the members 1, 2 and 3, found ${toOthers}.`,
+  );
   const alone = await ScriptedGroup.start(context, { size: 5, storage: () => withMembers([1]) });
   await alone.elect(1);
   expectCommit(alone, await proposed(alone), 'The only current member has it');
@@ -79,7 +89,11 @@ async function onlyMembers(context: ScenarioContext): Promise<void> {
   const { term } = group.status(1);
   for (const from of [5, 98, 99]) group.step(1, appendResponse({ from, to: 1, term }, index));
   group.step(1, appendResponse({ from: 2, to: 1, term }, index));
-  expectCommit(group, index - 1, `2 of the members 1 to 4 have entry ${index}, and nodes that are no members acknowledge it`);
+  expectCommit(
+    group,
+    index - 1,
+    `2 of the members 1 to 4 have entry ${index}, and nodes that are no members acknowledge it`,
+  );
   group.step(1, appendResponse({ from: 4, to: 1, term }, index));
   expectCommit(group, index, `3 of the members 1 to 4 have entry ${index}`);
 }

@@ -13,7 +13,8 @@ import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-g
 
 export const responses = gradedTest('lab2ab', 'responses', {
   title:
-    'An append restarts the election timer, and each response to one counts for the quorum check. A late one takes back nothing that a ' +
+    'An append restarts the election timer, and each response to one counts for the quorum check. ' +
+    'A late one takes back nothing that a ' +
     'follower acknowledged',
   points: 1,
   references: paper('section 5.3 and figure 2, matchIndex'),
@@ -35,9 +36,16 @@ async function acceptancesAreActive(context: ScenarioContext): Promise<void> {
   });
 }
 
-/** The logs of the followers may be empty, the leader has not found out yet: node 2 rejects its first append, several times. */
+/**
+ * The logs of the followers may be empty, the leader has not found out yet: node 2 rejects its first append, several
+ * times.
+ */
 async function rejectionsAreActive(context: ScenarioContext): Promise<void> {
-  const group = await ScriptedGroup.start(context, { size: 3, checkQuorum: true, storage: () => storageWith([1, 1, 1]) });
+  const group = await ScriptedGroup.start(context, {
+    size: 3,
+    checkQuorum: true,
+    storage: () => storageWith([1, 1, 1]),
+  });
   group.isDropped = ({ msgType }) => msgType === MessageType.MsgHeartbeat || msgType === MessageType.MsgAppend;
   await group.elect(1);
   await staysLeader(group, 'reject its appends', () => group.step(1, rejection(group, 2, 0)));
@@ -52,7 +60,8 @@ async function staysLeader(group: ScriptedGroup, what: string, each: () => void)
       role === 'leader',
       'quorum check',
       () =>
-        `With checkQuorum: the leader of a group of 3 received no response to a heartbeat, but followers ${what} in every tick. Expected ` +
+        `With checkQuorum: the leader of a group of 3 received no response to a heartbeat, but followers ${what} ` +
+        'in every tick. Expected ' +
         `it to stay leader for ${5 * ELECTION_TICKS} ticks, found ${role} at tick ${tick + 1}.`,
     );
   }
@@ -73,7 +82,10 @@ const LATE: readonly LateResponse[] = [
     what: 'an earlier acknowledgement',
     make: (group, last) => appendResponse({ from: 2, to: 1, term: group.status(1).term }, last - 1),
   },
-  { what: 'an acknowledgement of no entry', make: (group) => appendResponse({ from: 2, to: 1, term: group.status(1).term }, 0) },
+  {
+    what: 'an acknowledgement of no entry',
+    make: (group) => appendResponse({ from: 2, to: 1, term: group.status(1).term }, 0),
+  },
   { what: 'an earlier rejection', make: (group, last) => rejection(group, 2, last - 1) },
   { what: 'an earlier rejection of all entries', make: (group) => rejection(group, 2, 0) },
 ];
@@ -94,10 +106,19 @@ async function matchStays(context: ScenarioContext, { what, make }: LateResponse
   for (const message of later) group.step(3, message);
   group.isDropped = ({ from, to }) => from + to !== 4;
   await group.settle();
-  expectCommit(group, index, `Nodes 2 and 3 acknowledged entry ${index}, and ${what} of node 2 arrived late`, 'pipelining');
+  expectCommit(
+    group,
+    index,
+    `Nodes 2 and 3 acknowledged entry ${index}, and ${what} of node 2 arrived late`,
+    'pipelining',
+  );
 }
 
 function expectCommit(group: ScriptedGroup, commit: number, when: string, property: Property = 'commit'): void {
   const actual = group.status(1).commit;
-  check(actual === commit, property, () => `${when}. Expected commit index ${commit} of the leader of 5 nodes, found ${actual}.`);
+  check(
+    actual === commit,
+    property,
+    () => `${when}. Expected commit index ${commit} of the leader of 5 nodes, found ${actual}.`,
+  );
 }

@@ -1,7 +1,7 @@
 /**
- * Goal: all appends, heartbeats and responses, and all commit indexes, are those of figure 2. Method: a leader replicates its log
- * to followers with random logs, over a network that loses, duplicates and reorders messages. After each step the nodes that
- * took part are compared with a model.
+ * Goal: all appends, heartbeats and responses, and all commit indexes, are those of figure 2. Method: a leader
+ * replicates its log to followers with random logs, over a network that loses, duplicates and reorders messages. After
+ * each step the nodes that took part are compared with a model.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
@@ -26,7 +26,9 @@ const APPEND_BYTES = 12;
 const SHOWN = 6;
 
 export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
-  title: 'After each message, the appends, heartbeats and responses, and the commit indexes of all nodes, are those of figure 2',
+  title:
+    'After each message, the appends, heartbeats and responses, and the commit indexes of all nodes, are ' +
+    'those of figure 2',
   points: 1,
   seeds: 20,
   references: paper('figure 2, AppendEntries and rules for servers'),
@@ -59,7 +61,11 @@ class ReplicationRun {
     const size = chooseBetween(context.simulation.choices, RULES, 0, 0, 2, 5);
     const logs = randomLogs(context, size);
     const id = mostUpToDate(logs);
-    const group = await ScriptedGroup.start(context, { size, storage: (node) => storageOf(logs[node - 1]!), maxAppendBytes: APPEND_BYTES });
+    const group = await ScriptedGroup.start(context, {
+      size,
+      storage: (node) => storageOf(logs[node - 1]!),
+      maxAppendBytes: APPEND_BYTES,
+    });
     group.isDropped = ({ msgType }) => msgType === MessageType.MsgAppend;
     await group.elect(id);
     group.heal();
@@ -142,23 +148,34 @@ class ReplicationRun {
         appends.length === 0,
         'pipelining',
         () =>
-          `no append to node ${from} after its heartbeat response, because it has confirmed all of ${quantity(last, 'entry', 'entries')}`,
+          `no append to node ${from} after its heartbeat response, because it has confirmed all of ` +
+          `${quantity(last, 'entry', 'entries')}`,
         found,
       );
     this.check(
       appends.length > 0,
       'pipelining',
       () =>
-        `an append to node ${from} after its heartbeat response, because it has confirmed ${match} of ${quantity(last, 'entry', 'entries')}`,
+        `an append to node ${from} after its heartbeat response, because it has confirmed ${match} of ` +
+        `${quantity(last, 'entry', 'entries')}`,
       found,
     );
   }
 
   private expectLeader(sent: readonly Message[]): void {
     const { role, commit, lastIndex } = this.group.status(this.leader.id);
-    const print = (values: readonly (string | number)[]): string => `${values[0]}, last index ${values[1]}, commit index ${values[2]}`;
-    const [expected, found] = [print(['leader', this.leader.log.length, this.leader.commit]), print([role, lastIndex, commit])];
-    this.check(expected === found, 'commit', () => expected, `${found}. The members have confirmed: ${this.leader.describe()}`);
+    const print = (values: readonly (string | number)[]): string =>
+      `${values[0]}, last index ${values[1]}, commit index ${values[2]}`;
+    const [expected, found] = [
+      print(['leader', this.leader.log.length, this.leader.commit]),
+      print([role, lastIndex, commit]),
+    ];
+    this.check(
+      expected === found,
+      'commit',
+      () => expected,
+      `${found}. The members have confirmed: ${this.leader.describe()}`,
+    );
     for (const message of sent) {
       if (message.msgType === MessageType.MsgHeartbeat) this.expectHeartbeat(message);
       if (message.msgType === MessageType.MsgAppend) this.expectAppend(message);
@@ -171,7 +188,9 @@ class ReplicationRun {
     this.check(
       commit === expected,
       'heartbeats',
-      () => `a heartbeat to node ${to} with commit index ${expected}, the smaller of match ${match} and ${this.leader.commit}`,
+      () =>
+        `a heartbeat to node ${to} with commit index ${expected}, the smaller of match ${match} and ` +
+        `${this.leader.commit}`,
       `${commit}`,
     );
   }
@@ -186,7 +205,12 @@ class ReplicationRun {
       `${index}`,
     );
     const before = log[index - 1]?.term ?? 0;
-    this.check(logTerm === before, 'appends', () => `an append after entry ${index}@${before} of the leader`, `${index}@${logTerm}`);
+    this.check(
+      logTerm === before,
+      'appends',
+      () => `an append after entry ${index}@${before} of the leader`,
+      `${index}@${logTerm}`,
+    );
     const expected = log.slice(index, index + entries.length).map(printEntry);
     const found = entries.map(printEntry);
     this.check(
@@ -227,27 +251,37 @@ class ReplicationRun {
       [follower.terms.length, follower.commit],
       [lastIndex, commit],
     ].map(([last, committed]) => `last index ${last} and commit index ${committed}`);
-    this.check(right === actual, 'appends', () => `node ${message.to}, whose log was ${follower.before}, to have ${right}`, actual!);
+    this.check(
+      right === actual,
+      'appends',
+      () => `node ${message.to}, whose log was ${follower.before}, to have ${right}`,
+      actual!,
+    );
   }
 
   /** From now on, no message is lost. */
   async converge(): Promise<void> {
     const { group, leader } = this;
     const last = leader.log.length;
-    const hasConverged = (): boolean => group.ids.every((id) => group.status(id).lastIndex === last && group.status(id).commit === last);
+    const hasConverged = (): boolean =>
+      group.ids.every((id) => group.status(id).lastIndex === last && group.status(id).commit === last);
     for (let tick = 0; tick < 10 * ELECTION_TICKS && !hasConverged(); tick++) await group.run(1, [leader.id]);
     check(
       hasConverged(),
       'liveness',
       () =>
-        `No message was lost for ${10 * ELECTION_TICKS} ticks. Expected last and commit index ${last} on all nodes, found:\n${group.describe()}`,
+        `No message was lost for ${10 * ELECTION_TICKS} ticks. ` +
+        `Expected last and commit index ${last} on all nodes, found:\n${group.describe()}`,
     );
   }
 
   private check(isRight: boolean, property: Property, expected: () => string, found: string): void {
     check(isRight, property, () => {
       const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
-      return `Node ${this.leader.id} leads ${this.group.ids.length} nodes. Expected ${expected()}, found ${found}. The last inputs:\n${recent.join('\n')}`;
+      return (
+        `Node ${this.leader.id} leads ${this.group.ids.length} nodes. Expected ${expected()}, found ${found}. ` +
+        `The last inputs:\n${recent.join('\n')}`
+      );
     });
   }
 }

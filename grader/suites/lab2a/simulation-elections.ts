@@ -7,7 +7,8 @@ import { NETWORK, healAndElect, startSimulation } from '#grader/scenarios/raft/s
 const STABLE_MS = 2000;
 
 export const electionsUnderFaults = gradedTest('lab2aa', 'simulated-elections', {
-  title: 'A term has at most one leader under network faults and crashes; after healing one leader is elected, and stays',
+  title:
+    'A term has at most one leader under network faults and crashes; after healing one leader is elected, and stays',
   points: 2,
   seeds: 150,
   faults: ['crash', 'pause', 'slow store', 'loss', 'duplication', 'reordering', 'delay', 'clog', 'cut', 'partition'],
@@ -28,7 +29,8 @@ export const electionsUnderFaults = gradedTest('lab2aa', 'simulated-elections', 
     await context.simulation.sleep(STABLE_MS);
     const now = simulation.group.agreedLeader();
     const message = (): string =>
-      `Expected ${leader.actor} to stay the leader of term ${term} for ${STABLE_MS} ms without faults, found:\n${simulation.group.describe()}`;
+      `Expected ${leader.actor} to stay the leader of term ${term} for ${STABLE_MS} ms without faults, found:\n` +
+      `${simulation.group.describe()}`;
     check(now === leader.id && simulation.group.status(now).term === term, 'stable leader', message);
   },
 });

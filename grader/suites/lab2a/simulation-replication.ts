@@ -18,7 +18,8 @@ import {
 const PROPOSALS = 3;
 const COMMITTED_WITHIN_MS = 20_000;
 
-const REFERENCES = 'Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm (2014), figure 3 and sections 5.3 and 5.4';
+const REFERENCES =
+  'Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm (2014), figure 3 and sections 5.3 and 5.4';
 const NETWORK_FAULTS: readonly FaultKind[] = ['slow store', 'loss', 'duplication', 'reordering', 'delay', 'clog'];
 
 function simulated(
@@ -43,7 +44,8 @@ function simulated(
           entry !== undefined,
           'liveness',
           () =>
-            `Expected ${leader.actor}, which all nodes follow, to accept a proposal, found a rejection.\n${simulation.group.describe()}`,
+            `Expected ${leader.actor}, which all nodes follow, to accept a proposal, found a rejection.\n` +
+            `${simulation.group.describe()}`,
         );
         await expectEverywhere(simulation, entry, value);
       }
@@ -70,7 +72,9 @@ async function expectEverywhere(
     check(
       disk.termAt(index) === term,
       'durability',
-      () => `Expected the committed entry ${index} of term ${term} in the storage of node ${id}, found one of term ${disk.termAt(index)}.`,
+      () =>
+        `Expected the committed entry ${index} of term ${term} in the storage of node ${id}, found one of term ` +
+        `${disk.termAt(index)}.`,
     );
     if (!group.applies) continue;
     const applied = disk.applied[index - 1];
@@ -78,7 +82,8 @@ async function expectEverywhere(
       applied !== undefined,
       'ready',
       () =>
-        `Expected the host of node ${id} to apply entry ${index} from a ready, found ${disk.applied.length} applied entries. The node says that it is applied: only advance may move the applied index.`,
+        `Expected the host of node ${id} to apply entry ${index} from a ready, found ${disk.applied.length} ` +
+        'applied entries. The node says that it is applied: only advance may move the applied index.',
     );
     check(
       equalBytes(applied.data, bytesOf(value)),
@@ -109,13 +114,15 @@ const ALL_FAULTS = {
 
 export const replicationUnderFaults = simulated('simulated-replication', 'lab2ab', {
   title:
-    'Logs match and committed entries stay also under partitions, pauses and restarts; after healing, proposals are committed on all nodes',
+    'Logs match and committed entries stay also under partitions, pauses and restarts; ' +
+    'after healing, proposals are committed on all nodes',
   points: 1,
   ...ALL_FAULTS,
 });
 
 export const readyUnderFaults = simulated('simulated-host', 'lab2ac', {
-  title: 'A host that handles readies loses nothing, in whatever step it crashes, and applies each entry once and in order',
+  title:
+    'A host that handles readies loses nothing, in whatever step it crashes, and applies each entry once and in order',
   points: 2,
   ...ALL_FAULTS,
 });

@@ -29,7 +29,8 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
       appliedIndex === 2 || appliedIndex === 3,
       APPLIED_STATE,
       () =>
-        `applyAdmin was called for entry 3. Expected the applied index 2 or 3 in \`applyState\` of the peer then, found ${appliedIndex}.`,
+        `applyAdmin was called for entry 3. Expected the applied index 2 or 3 in \`applyState\` of the peer ` +
+        `then, found ${appliedIndex}.`,
     );
     check(
       adminRequest?.compactLog?.compactIndex === 1,
@@ -47,17 +48,24 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
     check(
       !hasIndex || calls > 0,
       APPLIED_STATE,
-      () => 'Entry 3 has an admin request. Expected a call of applyAdmin before the applied index on disk is 3, found none.',
+      () =>
+        'Entry 3 has an admin request. Expected a call of applyAdmin before the applied index on disk is ' +
+        '3, found none.',
     );
     check(
       hasIndex === hasAdmin,
       APPLIED_STATE,
       () =>
-        'Expected the operations that applyAdmin added for entry 3 in one batch with the applied index 3, found them in different batches.',
+        'Expected the operations that applyAdmin added for entry 3 in one batch with the applied index 3, found ' +
+        'them in different batches.',
     );
   };
   await store.handle(peer);
-  check(calls === 1, APPLIED_STATE, () => `One entry with an admin request was applied. Expected one call of applyAdmin, found ${calls}.`);
+  check(
+    calls === 1,
+    APPLIED_STATE,
+    () => `One entry with an admin request was applied. Expected one call of applyAdmin, found ${calls}.`,
+  );
   expectIndex(store, peer, 4, 'Entries 1 to 4 were applied; entry 3 has an admin request');
   checkBytes(
     store.disk.tree.get('write', bytesOf('replaced')),
@@ -69,6 +77,8 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
   check(
     truncatedIndex === 1 && truncatedTerm === 1,
     APPLIED_STATE,
-    () => `applyAdmin set the truncated entry of the peer to 1@1. Expected the same on disk, found ${truncatedIndex}@${truncatedTerm}.`,
+    () =>
+      'applyAdmin set the truncated entry of the peer to 1@1. ' +
+      `Expected the same on disk, found ${truncatedIndex}@${truncatedTerm}.`,
   );
 }

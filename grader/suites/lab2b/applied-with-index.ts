@@ -10,7 +10,13 @@ import { RAFT_COLUMN_FAMILY, applyStateKey } from '#kit/store/layout';
 import { quantity } from '#kit/quantity';
 
 import { applyAdminEntries } from './admin-entries';
-import { afterWriteInOrder, afterWriteOnFollower, checkedInOrder, refusedOnFollower, refusedWhenApplied } from './region-changed';
+import {
+  afterWriteInOrder,
+  afterWriteOnFollower,
+  checkedInOrder,
+  refusedOnFollower,
+  refusedWhenApplied,
+} from './region-changed';
 import { APPLIED_STATE, expectIndex, expectNoReaders } from '#grader/scenarios/store/applied-state';
 import { deleteOperation, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
@@ -41,7 +47,9 @@ const LARGE = Array.from({ length: 1_100 }, (_, i) => putOperation('moon', `oper
 
 export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
   ...SCRIPTED_DEFAULTS,
-  title: 'Committed entries are applied in log order, in one batch with the applied index, and answered when new readers see the result',
+  title:
+    'Committed entries are applied in log order, in one batch with the applied index, and answered when new ' +
+    'readers see the result',
   points: 2,
   references: paper('sections 5.3 and 8'),
   docsAnchor: 'applying',
@@ -65,13 +73,15 @@ async function applyInSteps(store: ScriptedStore, commands: readonly Command[], 
   const peer = new FakePeer(1);
   const expected = dataAfterEach(commands);
   store.engine.onWritten = () => expectConsistentDisk(store, peer, expected);
-  for (const command of commands) peer.raft.append(command && encodeCommand(command === 'read' ? readRequest() : writeRequest(...command)));
+  for (const command of commands)
+    peer.raft.append(command && encodeCommand(command === 'read' ? readRequest() : writeRequest(...command)));
   await store.handle(peer);
   const { length } = readRegion(store.disk.tree, peer.regionId).entries;
   check(
     length === commands.length,
     APPLIED_STATE,
-    () => `A ready had ${quantity(commands.length, 'entry', 'entries')}. Expected all of them on disk, found ${length}.`,
+    () =>
+      `A ready had ${quantity(commands.length, 'entry', 'entries')}. Expected all of them on disk, found ${length}.`,
   );
   for (let index = step; index < commands.length + step; index += step) {
     peer.raft.commit(Math.min(index, commands.length));
@@ -90,7 +100,9 @@ async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
   const entries = awkwardEntries();
   const families = ['default', 'write'];
   const puts = families.flatMap((cf) => entries.map((entry): WriteOperation => ({ type: 'put', cf, ...entry })));
-  const deletes = entries.filter((_, i) => i % 2 === 1).map(({ key }): WriteOperation => ({ type: 'delete', cf: 'write', key }));
+  const deletes = entries
+    .filter((_, i) => i % 2 === 1)
+    .map(({ key }): WriteOperation => ({ type: 'delete', cf: 'write', key }));
   let expected = MemTree.empty();
   for (const [batch, what] of [
     [puts, 'A command that puts similar keys was applied'],
@@ -102,7 +114,12 @@ async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
     callback.expectDone('its entry is committed and applied');
     expected = expected.apply(batch);
     for (const { cf, key } of puts)
-      checkBytes(store.disk.tree.get(cf, key), expected.get(cf, key), APPLIED_STATE, `${what}. The disk at ${cf}/${printDistinctly(key)}`);
+      checkBytes(
+        store.disk.tree.get(cf, key),
+        expected.get(cf, key),
+        APPLIED_STATE,
+        `${what}. The disk at ${cf}/${printDistinctly(key)}`,
+      );
   }
 }
 
@@ -114,19 +131,26 @@ function dataAfterEach(commands: readonly Command[]): MemTree[] {
 }
 
 /** Called after every write, because the store may crash there. */
-function expectConsistentDisk({ disk, engine }: ScriptedStore, { regionId }: FakePeer, expected: readonly MemTree[]): void {
+function expectConsistentDisk(
+  { disk, engine }: ScriptedStore,
+  { regionId }: FakePeer,
+  expected: readonly MemTree[],
+): void {
   const records = countOf(applyStateKey(regionId), engine.writes.at(-1)!.batch);
   check(
     records <= 1,
     APPLIED_STATE,
-    () => `The record of one peer's apply state is ${records} times in one batch. Expected it once per peer, after the peer's entries.`,
+    () =>
+      `The record of one peer's apply state is ${records} times in one batch. ` +
+      `Expected it once per peer, after the peer's entries.`,
   );
   const { appliedIndex } = readRegion(disk.tree, regionId).applyState;
   const [found, expectedData] = [printData(disk.tree), printData(expected[appliedIndex] ?? MemTree.empty())];
   check(
     found === expectedData,
     APPLIED_STATE,
-    () => `After a write the applied index on disk is ${appliedIndex}. Expected the data ${expectedData}, found ${found}.`,
+    () =>
+      `After a write the applied index on disk is ${appliedIndex}. Expected the data ${expectedData}, found ${found}.`,
   );
 }
 
@@ -134,12 +158,19 @@ function countOf(key: Uint8Array, batch: WriteBatch): number {
   return batch.filter((operation) => operation.cf === RAFT_COLUMN_FAMILY && equalBytes(operation.key, key)).length;
 }
 
-/** A client that gets an answer can read its write. A read sees the writes before it in the log. `advance` is called last. */
+/**
+ * A client that gets an answer can read its write. A read sees the writes before it in the log. `advance` is called
+ * last.
+ */
 async function answersWhenApplied(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const first = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The first put');
   const reading = store.propose(peer, readRequest(), 'The read after it');
-  const removal = store.propose(peer, writeRequest(deleteOperation('planet'), putOperation('gone', 'yes')), 'The delete after the read');
+  const removal = store.propose(
+    peer,
+    writeRequest(deleteOperation('planet'), putOperation('gone', 'yes')),
+    'The delete after the read',
+  );
   const callbacks = [first, reading, removal];
   const answered: number[] = [];
   let reader: EngineSnapshot | undefined;
@@ -180,14 +211,17 @@ async function answersWhenApplied(store: ScriptedStore): Promise<void> {
   check(
     order === '1, 2, 3',
     APPLIED_STATE,
-    () => `Commands 1, 2 and 3 of one peer were applied in one round. Expected their answers in this order, found ${order}.`,
+    () =>
+      'Commands 1, 2 and 3 of one peer were applied in one round. ' +
+      `Expected their answers in this order, found ${order}.`,
   );
   check(reader !== undefined, 'requests', () => 'Expected a reader in the answer to a read, found none.');
   checkBytes(
     await seen,
     bytesOf('Io'),
     'requests',
-    'A put of moon=Io is in the log before a read. The reader in the answer to the read, which must be opened after the batch is written, at "moon"',
+    'A put of moon=Io is in the log before a read. The reader in the answer to the read, which must be opened ' +
+      'after the batch is written, at "moon"',
   );
   check(advanced === 1, APPLIED_STATE, () => `One ready was handled. Expected one call of advance, found ${advanced}.`);
 }

@@ -10,7 +10,9 @@ export function expectOnlyChanged(writes: readonly RecordedWrite[]): void {
   const onDisk = new Map<string, Uint8Array>();
   for (const [number, { batch }] of writes.entries()) {
     // If a key is changed twice, the later change takes effect.
-    const changes = new Map(batch.filter(({ cf }) => cf === RAFT_COLUMN_FAMILY).map((operation) => [toHex(operation.key), operation]));
+    const changes = new Map(
+      batch.filter(({ cf }) => cf === RAFT_COLUMN_FAMILY).map((operation) => [toHex(operation.key), operation]),
+    );
     for (const [key, operation] of changes) {
       if (operation.type === 'delete') {
         onDisk.delete(key);
@@ -19,7 +21,10 @@ export function expectOnlyChanged(writes: readonly RecordedWrite[]): void {
       const before = onDisk.get(key);
       check(before === undefined || !equalBytes(before, operation.value), 'log on disk', () => {
         const record = describeRecord(operation.cf, operation.key, operation.value);
-        return `Write ${number + 1} of the store puts a record that is on disk already: ${record}. Expected only records that have changed.`;
+        return (
+          `Write ${number + 1} of the store puts a record that is on disk already: ${record}. ` +
+          'Expected only records that have changed.'
+        );
       });
       onDisk.set(key, operation.value);
     }

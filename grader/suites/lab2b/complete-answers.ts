@@ -29,7 +29,9 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
       check(
         found?.regionEpoch?.version === header().regionEpoch!.version,
         PROPERTY,
-        () => `A command was proposed. Expected the same command with its header in the log, found the header ${printObject(found)}.`,
+        () =>
+          'A command was proposed. Expected the same command with its header in the log, found the header ' +
+          `${printObject(found)}.`,
       );
       return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
     };
@@ -37,7 +39,11 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
     // These entries leave the store now, so a read that comes later cannot share one of them.
     await store.handle(peer);
     // When the entries are applied, the node is in a later term, in which another leader replaced the last read.
-    const lost = new Command(store, peer, { what: 'A read whose entry was replaced', request: readRequest(), types: [] });
+    const lost = new Command(store, peer, {
+      what: 'A read whose entry was replaced',
+      request: readRequest(),
+      types: [],
+    });
     await store.handle(peer);
     const { term, index } = { term: 4, index: peer.raft.entries.length };
     peer.raft.follow(peer.on(2), term, [makeEntry(term, index), makeEntry(term, index + 1)]);
@@ -79,7 +85,10 @@ const COMMANDS: readonly CommandUnderTest[] = [
   },
   {
     what: 'An admin command',
-    request: adminCommand(header(), { cmdType: AdminCmdType.CompactLog, compactLog: { compactIndex: 1, compactTerm: 3 } }),
+    request: adminCommand(header(), {
+      cmdType: AdminCmdType.CompactLog,
+      compactLog: { compactIndex: 1, compactTerm: 3 },
+    }),
     types: [],
   },
   { what: 'A command with 1,100 puts', request: writeRequest(...MANY), types: MANY.map(() => CmdType.Put) },
@@ -117,7 +126,9 @@ class Command {
       result === expectedResult,
       PROPERTY,
       () =>
-        `${what}: expected ${expectedResult === undefined ? 'no result of applyAdmin' : 'the result of applyAdmin'} in the answer, found ${printObject(response.adminResponse)}.`,
+        `${what}: expected ` +
+        `${expectedResult === undefined ? 'no result of applyAdmin' : 'the result of applyAdmin'} in the answer, ` +
+        `found ${printObject(response.adminResponse)}.`,
     );
   }
 
@@ -126,13 +137,21 @@ class Command {
     check(this.callback.last!.hasReader, PROPERTY, () => `${what}: expected a reader in the answer, found none.`);
     const read = responses[0]?.snap?.region;
     const [found, expected] = [read === undefined ? 'none' : printRegion(read), printRegion(region)];
-    check(found === expected, PROPERTY, () => `${what}: expected the region ${expected} in the response, found ${found}.`);
+    check(
+      found === expected,
+      PROPERTY,
+      () => `${what}: expected the region ${expected} in the response, found ${found}.`,
+    );
   }
 
   /** Nobody would close it. */
   expectNoReader(): void {
     const { what } = this.command;
-    check(this.callback.last?.hasReader !== true, PROPERTY, () => `${what}: expected an answer without a reader, found a reader.`);
+    check(
+      this.callback.last?.hasReader !== true,
+      PROPERTY,
+      () => `${what}: expected an answer without a reader, found a reader.`,
+    );
   }
 }
 

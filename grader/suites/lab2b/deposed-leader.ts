@@ -13,7 +13,9 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A command that waits on a deposed leader is answered as soon as an applied entry decides its outcome, and not before',
+  title:
+    'A command that waits on a deposed leader is answered as soon as an applied entry decides its outcome, ' +
+    'and not before',
   points: 1,
   references: paper('sections 5.3 and 5.4.2, figure 8'),
   docsAnchor: 'callbacks',
@@ -30,7 +32,11 @@ export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
 
 function propose(store: ScriptedStore, peer: FakePeer): FakeCallback {
   const place = `entry ${peer.raft.entries.length + 1} of term ${peer.raft.term}`;
-  return store.propose(peer, writeRequest(putOperation(place, 'proposed here')), `The put that was proposed as ${place}`);
+  return store.propose(
+    peer,
+    writeRequest(putOperation(place, 'proposed here')),
+    `The put that was proposed as ${place}`,
+  );
 }
 
 function entryOfOther(term: number, index: number): Entry {
@@ -75,9 +81,11 @@ async function committedAfterOverwriting(store: ScriptedStore): Promise<void> {
   for (const callback of waiting) callback.expectNothingYet(why);
   peer.raft.lead(3);
   const later = propose(store, peer);
-  for (const callback of waiting) callback.expectNothingYet(`${why}. proposeCommand of a new command decides nothing about it`);
+  for (const callback of waiting)
+    callback.expectNothingYet(`${why}. proposeCommand of a new command decides nothing about it`);
   await store.handle(peer);
-  for (const callback of waiting) callback.expectNothingYet(`${why}, and the new entries of this leader are not committed`);
+  for (const callback of waiting)
+    callback.expectNothingYet(`${why}, and the new entries of this leader are not committed`);
   peer.raft.follow(peer.on(3), 4, [...mine, entryOfOther(4, 4)]);
   await store.handle(peer);
   for (const callback of [...waiting, later]) callback.expectNothingYet('no entry is committed');
@@ -98,10 +106,14 @@ async function lostBeforeItsIndex(store: ScriptedStore): Promise<void> {
   peer.raft.commit();
   await store.handle(peer);
   kept!.expectDone('entry 1 was not overwritten');
-  for (const callback of lost) callback.expectStale('entry 2 of term 2 is applied, and no entry of term 1 can follow it');
+  for (const callback of lost)
+    callback.expectStale('entry 2 of term 2 is applied, and no entry of term 1 can follow it');
 }
 
-/** A command of a later term has a lower index than two that still wait. The entry that is applied at its index decides it. */
+/**
+ * A command of a later term has a lower index than two that still wait. The entry that is applied at its index decides
+ * it.
+ */
 async function lostBehindOthersThatWait(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(5);
   const [first, second, third, ...waiting] = [1, 2, 3, 4, 5].map(() => propose(store, peer));
@@ -112,7 +124,8 @@ async function lostBehindOthersThatWait(store: ScriptedStore): Promise<void> {
   peer.raft.follow(peer.on(3), 4, mine);
   peer.raft.commit(3);
   await store.handle(peer);
-  for (const callback of [first!, second!, third!]) callback.expectDone('the leader of term 4 had its entry and has committed it');
+  for (const callback of [first!, second!, third!])
+    callback.expectDone('the leader of term 4 had its entry and has committed it');
   later.expectStale('entry 3 of term 1 is applied at its index');
   for (const callback of waiting) callback.expectNothingYet('its entry is not committed');
 }
@@ -125,7 +138,8 @@ async function skippedBySnapshot(store: ScriptedStore): Promise<void> {
   const own = peer.raft.entries[3]!;
   peer.raft.restore(peer.on(2), 2, { index: 3, term: 1 });
   await store.handle(peer);
-  for (const callback of [fourth!, fifth!]) callback.expectNothingYet('its index is after the snapshot, and no entry is applied there');
+  for (const callback of [fourth!, fifth!])
+    callback.expectNothingYet('its index is after the snapshot, and no entry is applied there');
   peer.raft.follow(peer.on(2), 2, [own, entryOfOther(2, 5)]);
   peer.raft.commit(4);
   await store.handle(peer);

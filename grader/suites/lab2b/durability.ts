@@ -26,7 +26,8 @@ export const sentBeforeDurable = gradedTest('lab2b', 'nothing-sent-before-durabl
   references: REFERENCES,
   docsAnchor: 'durability',
   coveragePoints: ['an outcome was unknown'],
-  run: async (context) => void (await simulateCluster(context, { untilMs: 2_000, sizes: { stores: [3, 5], clients: [5] } })),
+  run: async (context) =>
+    void (await simulateCluster(context, { untilMs: 2_000, sizes: { stores: [3, 5], clients: [5] } })),
 });
 
 export const diskErrors = gradedTest('lab2b', 'disk-errors', {
@@ -49,7 +50,9 @@ const CALLS_MAX = 24;
 export const crashPoints = gradedTest('lab2b', 'crash-at-every-step', {
   ...STORE_DEFAULTS,
   method: 'simulation',
-  title: 'After a crash at any step, a store has the data of exactly the entries up to its applied index, and its log has no gap',
+  title:
+    'After a crash at any step, a store has the data of exactly the entries up to its applied index, and its ' +
+    'log has no gap',
   points: 1,
   seeds: 14,
   references: REFERENCES,
@@ -88,7 +91,13 @@ function crashesTogether(context: ScenarioContext, group: StoreGroup): CrashFaul
   return Array.from({ length: POWER_FAILURES }, (_, i) => i).flatMap((i) => {
     const atMs = nowMs(context) + chooseBetween(choices, WHEN, i, 0, i * 1_500, i * 1_500 + 500);
     const downMs = (store: number): number => chooseBetween(choices, DOWN, i, store, 50, 500);
-    return group.stores.map(({ id }) => ({ kind: 'crash' as const, store: id, atMs, afterCalls: 0, downMs: downMs(id) }));
+    return group.stores.map(({ id }) => ({
+      kind: 'crash' as const,
+      store: id,
+      atMs,
+      afterCalls: 0,
+      downMs: downMs(id),
+    }));
   });
 }
 

@@ -44,7 +44,8 @@ async function nothingToPersist(store: ScriptedStore): Promise<void> {
     synced.length === 0,
     PROPERTY,
     () =>
-      `The readies of two peers had only messages. Expected no synced write, found ${synced.length}, with ${synced.map(({ batch }) => batch.length).join()} operations.`,
+      `The readies of two peers had only messages. Expected no synced write, found ${synced.length}, with ` +
+      `${synced.map(({ batch }) => batch.length).join()} operations.`,
   );
   for (const { sent, regionId } of peers)
     check(
@@ -54,11 +55,18 @@ async function nothingToPersist(store: ScriptedStore): Promise<void> {
     );
 }
 
-/** After an error, the content of the disk is not known: a second write that succeeds proves nothing about the first. */
+/**
+ * After an error, the content of the disk is not known: a second write that succeeds proves nothing about the first.
+ */
 async function failsOnce(store: ScriptedStore, what: string, which: (write: RecordedWrite) => boolean): Promise<void> {
   const peer = new FakePeer(1);
   const callback = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The put', APPLIED_STATE);
-  const lost = store.propose(peer, writeRequest(putOperation('moon', 'lost')), 'A put that another leader overwrites', APPLIED_STATE);
+  const lost = store.propose(
+    peer,
+    writeRequest(putOperation('moon', 'lost')),
+    'A put that another leader overwrites',
+    APPLIED_STATE,
+  );
   await store.handle(peer);
   // The applied write that fails has the command of entry 1, and decides that the command at index 2 is lost.
   peer.raft.follow(peer.on(2), 2, [makeEntry(2, 2)]);
@@ -78,7 +86,9 @@ async function failsOnce(store: ScriptedStore, what: string, which: (write: Reco
   check(
     advanced === 0,
     'group commit',
-    () => `Once, ${what} failed. Expected no call of advance for this ready, neither before nor after the write; found ${advanced}.`,
+    () =>
+      `Once, ${what} failed. Expected no call of advance for this ready, neither before nor after the write; ` +
+      `found ${advanced}.`,
   );
   for (const one of [callback, lost]) one.expectNothingYet(`${what} failed`);
 }

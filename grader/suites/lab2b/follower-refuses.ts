@@ -59,7 +59,8 @@ function expectLeader(what: string, actual: number | undefined, expected: number
     actual === expected,
     PROPERTY,
     () =>
-      `${what}: expected NotLeader with the leader on store ${expected}, found ${actual === undefined ? 'an answer that names no leader' : `the leader on store ${actual}`}.`,
+      `${what}: expected NotLeader with the leader on store ${expected}, found ` +
+      `${actual === undefined ? 'an answer that names no leader' : `the leader on store ${actual}`}.`,
   );
 }
 
@@ -70,7 +71,9 @@ function refuse(store: ScriptedStore, role: 'follower' | 'candidate', leaderOn: 
   if (leader === undefined) forgetLeader(store, peer);
   else peer.raft.follow(leader, 3);
   Object.assign(peer.raft, { role, vote: peer.on(3) });
-  const who = `a ${role} that ${leader === undefined ? 'knows no leader' : `knows peer ${leader} on store ${leaderOn} as the leader`}`;
+  const who =
+    `a ${role} that ` +
+    `${leader === undefined ? 'knows no leader' : `knows peer ${leader} on store ${leaderOn} as the leader`}`;
   const commands = [writeRequest(putOperation('moon', 'Io')), readRequest(), adminCommand(header(7), COMPACT)];
   const refused = commands.map((command) => store.propose(peer, command, `A command to ${who}`));
   for (const callback of refused) {
@@ -101,7 +104,9 @@ function expectNoneWaits({ proposals }: FakePeer, who: string): void {
   check(
     proposals.length === 0,
     PROPERTY,
-    () => `${who}: its commands were refused. Expected no command in \`proposals\` that waits for an answer, found ${proposals.length}.`,
+    () =>
+      `${who}: its commands were refused. Expected no command in \`proposals\` that waits for an answer, found ` +
+      `${proposals.length}.`,
   );
 }
 
@@ -109,19 +114,23 @@ function refuseDuringTransfer(store: ScriptedStore): void {
   const peer = new FakePeer(7);
   peer.raft.isTransferring = true;
   const who = 'A command to a leader that transfers its leadership, so that Raft refuses the proposal';
-  const { leader: named } = store.propose(peer, writeRequest(putOperation('moon', 'Io')), who).expectNotLeader('propose threw NotLeader');
+  const { leader: named } = store
+    .propose(peer, writeRequest(putOperation('moon', 'Io')), who)
+    .expectNotLeader('propose threw NotLeader');
   check(
     named === undefined,
     PROPERTY,
     () =>
-      `${who}: expected NotLeader without a leader, because the next one is not known; found peer ${named?.id}${named?.id === peer.self.id ? ', this peer itself' : ''}.`,
+      `${who}: expected NotLeader without a leader, because the next one is not known; ` +
+      `found peer ${named?.id}${named?.id === peer.self.id ? ', this peer itself' : ''}.`,
   );
   expectNoneWaits(peer, who);
 }
 
 /** Only NotLeader is an answer to the client. */
 function passOtherErrors(store: ScriptedStore): void {
-  for (const error of [new TypeKVError('Stopped', 'injected by the test'), new Error('injected by the test')]) passError(store, error);
+  for (const error of [new TypeKVError('Stopped', 'injected by the test'), new Error('injected by the test')])
+    passError(store, error);
 }
 
 function passError(store: ScriptedStore, error: Error): void {
@@ -138,12 +147,21 @@ function passError(store: ScriptedStore, error: Error): void {
   } catch (caught) {
     thrown = caught;
   }
-  const found = (): string => (thrown === undefined ? `no error; the command was answered: ${callback.describe()}` : String(thrown));
-  check(thrown === error, PROPERTY, () => `${who}. Expected that proposeCommand throws the same error, found ${found()}.`);
+  const found = (): string =>
+    thrown === undefined ? `no error; the command was answered: ${callback.describe()}` : String(thrown);
+  check(
+    thrown === error,
+    PROPERTY,
+    () => `${who}. Expected that proposeCommand throws the same error, found ${found()}.`,
+  );
   callback.expectNothingYet('proposeCommand throws the error of propose');
   expectNoneWaits(peer, who);
 }
 
 function expectNothingProposed(peer: FakePeer, who: string): void {
-  check(peer.raft.proposed === 0, PROPERTY, () => `${who}: expected no proposal to its Raft node, found ${peer.raft.proposed}.`);
+  check(
+    peer.raft.proposed === 0,
+    PROPERTY,
+    () => `${who}: expected no proposal to its Raft node, found ${peer.raft.proposed}.`,
+  );
 }

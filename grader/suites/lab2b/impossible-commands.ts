@@ -20,7 +20,8 @@ const TOO_LONG = 'k'.repeat(MAX_KEY_BYTES + 1);
 export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
   ...STORE_DEFAULTS,
   title:
-    'A command with an unknown column family, the family "raft", or a key that is too large fails with a named error and enters no log',
+    'A command with an unknown column family, the family "raft", or a key that is too large fails with a named ' +
+    'error and enters no log',
   points: 1,
   references: '',
   docsAnchor: 'command-validation',
@@ -31,10 +32,31 @@ export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
     await refuse(store, 'UnknownColumnFamily', 'a put to the family "nobody"', putOperation('k', 'v', 'nobody'));
     await refuse(store, 'UnknownColumnFamily', 'a put to the family "Default"', putOperation('k', 'v', 'Default'));
     await refuse(store, 'UnknownColumnFamily', 'a put to the family ""', putOperation('k', 'v', ''));
-    await refuse(store, 'UnknownColumnFamily', 'a put to the family "constructor"', putOperation('k', 'v', 'constructor'));
-    await refuse(store, 'UnknownColumnFamily', 'a put to the family "raft", which belongs to the store', putOperation('k', 'v', 'raft'));
-    await refuse(store, 'UnknownColumnFamily', 'a delete from the family "raft", which belongs to the store', deleteOperation('k', 'raft'));
-    await refuse(store, 'UnknownColumnFamily', 'a command whose last delete names an unknown family', fine, deleteOperation('k', 'nobody'));
+    await refuse(
+      store,
+      'UnknownColumnFamily',
+      'a put to the family "constructor"',
+      putOperation('k', 'v', 'constructor'),
+    );
+    await refuse(
+      store,
+      'UnknownColumnFamily',
+      'a put to the family "raft", which belongs to the store',
+      putOperation('k', 'v', 'raft'),
+    );
+    await refuse(
+      store,
+      'UnknownColumnFamily',
+      'a delete from the family "raft", which belongs to the store',
+      deleteOperation('k', 'raft'),
+    );
+    await refuse(
+      store,
+      'UnknownColumnFamily',
+      'a command whose last delete names an unknown family',
+      fine,
+      deleteOperation('k', 'nobody'),
+    );
     await refuse(
       store,
       'UnknownColumnFamily',
@@ -45,7 +67,13 @@ export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
     );
     await refuse(store, 'KeyTooLarge', `a put of a key of ${TOO_LONG.length} bytes`, putOperation(TOO_LONG, 'v'));
     await refuse(store, 'KeyTooLarge', `a delete of a key of ${TOO_LONG.length} bytes`, deleteOperation(TOO_LONG));
-    await refuse(store, 'KeyTooLarge', `a command whose last key has ${TOO_LONG.length} bytes`, fine, putOperation(TOO_LONG, 'v', 'lock'));
+    await refuse(
+      store,
+      'KeyTooLarge',
+      `a command whose last key has ${TOO_LONG.length} bytes`,
+      fine,
+      putOperation(TOO_LONG, 'v', 'lock'),
+    );
     await refuse(
       store,
       'UnknownColumnFamily',
@@ -63,12 +91,15 @@ const MANY = Array.from({ length: 1_100 }, () => putOperation('moon', 'Io'));
 async function refuse(store: ScriptedStore, code: string, what: string, ...batch: WriteOperation[]): Promise<void> {
   const peer = new FakePeer(1);
   const callback = new FakeCallback(`The callback of ${what}`);
-  await checkRefused(code, PROPERTY, `proposeCommand with ${what}`, () => store.proposeFor(peer, writeRequest(...batch), callback));
+  await checkRefused(code, PROPERTY, `proposeCommand with ${what}`, () =>
+    store.proposeFor(peer, writeRequest(...batch), callback),
+  );
   check(
     peer.raft.proposed === 0,
     PROPERTY,
     () =>
-      `proposeCommand with ${what}: expected an error before the command is proposed, found it in the log, where every peer would apply it.`,
+      `proposeCommand with ${what}: expected an error before the command is proposed, found it in the log, where ` +
+      'every peer would apply it.',
   );
   callback.expectNothingYet('proposeCommand threw an error');
 }
@@ -112,7 +143,8 @@ async function sendToGroup(context: ScenarioContext): Promise<void> {
       error.startsWith(`${code}: `),
       PROPERTY,
       () =>
-        `${what}, sent to the leader: expected a response whose error begins with "${code}: ", found ${error === '' ? 'one without an error' : JSON.stringify(error)}.`,
+        `${what}, sent to the leader: expected a response whose error begins with "${code}: ` +
+        `", found ${error === '' ? 'one without an error' : JSON.stringify(error)}.`,
     );
   };
   await client.put('moon', 'Europa');

@@ -37,7 +37,9 @@ export class LeaderClient {
     const peer = region.peers.find(({ storeId }) => storeId === store.id);
     const whole = { ...request, context: { regionId: region.id, regionEpoch: region.regionEpoch, peer, term: 0 } };
     const outcome = await this.client.call(store, method, method, whole as never);
-    return outcome.kind === 'answered' && outcome.response !== 'unknown' ? (outcome.response as Response<Method>) : undefined;
+    return outcome.kind === 'answered' && outcome.response !== 'unknown'
+      ? (outcome.response as Response<Method>)
+      : undefined;
   }
 
   async put(key: string, value: string, cf = ''): Promise<void> {
@@ -58,7 +60,12 @@ export class LeaderClient {
   }
 
   /** @param expected the entries in order */
-  async expectScan(startKey: string, limit: number, expected: readonly (readonly [string, string])[], cf = ''): Promise<void> {
+  async expectScan(
+    startKey: string,
+    limit: number,
+    expected: readonly (readonly [string, string])[],
+    cf = '',
+  ): Promise<void> {
     const { kvs } = await this.request(`scan from ${startKey}`, 'rawScan', { startKey: bytesOf(startKey), limit, cf });
     const expectedPairs = expected.map(([key, value]) => ({ key: bytesOf(key), value: bytesOf(value) }));
     const where = `scan ${cf === '' ? '' : `${cf} `}from ${JSON.stringify(startKey)}, limit ${limit}`;
@@ -88,7 +95,11 @@ export class LeaderClient {
         () => `${what}: expected an answer, because no store is down; found that the outcome is unknown.`,
       );
       const { regionError, error } = response as { regionError?: RegionError; error: string };
-      check(error === '', PROPERTY, () => `${what}: expected a response without an error, found the error ${JSON.stringify(error)}.`);
+      check(
+        error === '',
+        PROPERTY,
+        () => `${what}: expected a response without an error, found the error ${JSON.stringify(error)}.`,
+      );
       if (regionError === undefined) return response;
       await this.context.simulation.sleep(RETRY_MS);
     }

@@ -18,7 +18,9 @@ const PROPERTY = 'log on disk';
 
 export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
   ...SCRIPTED_DEFAULTS,
-  title: 'The disk has exactly the entries and the hard state that the readies contained, and the last index and term of that log',
+  title:
+    'The disk has exactly the entries and the hard state that the readies contained, and the last index and ' +
+    'term of that log',
   points: 2,
   references: paper('figure 2 and section 5.3'),
   docsAnchor: 'disk-layout',
@@ -53,7 +55,10 @@ const STEPS: readonly Step[] = [
   { what: 'only the commit index changed', change: ({ raft }) => raft.commit(2) },
   { what: 'only entries 4 to 6 arrived', change: (peer) => peer.raft.follow(peer.on(2), 1, entriesOf(1, 4, 6)) },
   { what: 'only the term changed', change: (peer) => peer.raft.follow(0, 2) },
-  { what: 'entry 4 of term 3 replaced entries 4 to 6', change: (peer) => peer.raft.follow(peer.on(3), 3, entriesOf(3, 4, 4)) },
+  {
+    what: 'entry 4 of term 3 replaced entries 4 to 6',
+    change: (peer) => peer.raft.follow(peer.on(3), 3, entriesOf(3, 4, 4)),
+  },
   { what: 'entries 5 and 6 of term 3 arrived', change: (peer) => peer.raft.follow(peer.on(3), 3, entriesOf(3, 5, 6)) },
   {
     what: 'entries 6 to 8 of term 4 arrived, and entry 6 replaced another',
@@ -72,7 +77,10 @@ const STEPS: readonly Step[] = [
     what: 'entry 5 of term 7 replaced entries 5 and 6 in term 10, of which the last one had the later term 8',
     change: (peer) => peer.raft.follow(peer.on(3), 10, entriesOf(7, 5, 5)),
   },
-  { what: 'entries 6 and 7 of term 10 arrived', change: (peer) => peer.raft.follow(peer.on(3), 10, entriesOf(10, 6, 7)) },
+  {
+    what: 'entries 6 and 7 of term 10 arrived',
+    change: (peer) => peer.raft.follow(peer.on(3), 10, entriesOf(10, 6, 7)),
+  },
   { what: 'only the term changed, to 11', change: (peer) => peer.raft.follow(0, 11) },
   {
     what: 'entry 4 of term 11 replaced entries 4 to 7, in a ready without a hard state',
@@ -105,7 +113,10 @@ function entriesOf(term: number, from: number, to: number): Entry[] {
   );
 }
 
-/** A ready has a snapshot and entries after it. While the snapshot is installed, the node of another region accepts one more entry. */
+/**
+ * A ready has a snapshot and entries after it. While the snapshot is installed, the node of another region accepts one
+ * more entry.
+ */
 async function snapshotWithEntries(store: ScriptedStore): Promise<void> {
   const [installing, other] = [new FakePeer(9), new FakePeer(10)];
   installing.raft.restore(installing.on(2), 2, { index: 3, term: 1 });
@@ -120,52 +131,89 @@ async function snapshotWithEntries(store: ScriptedStore): Promise<void> {
   const { term } = readRegion(store.disk.durableTree, 9).raftState.hardState;
   const installed = lastOnDisk(9);
   const what = 'A ready had a snapshot as of 3@1 and entries 4@2 and 5@2';
-  check(installed === '5@2', PROPERTY, () => `${what}. Expected the last entry 5@2 in the RaftLocalState on disk, found ${installed}.`);
-  check(term === 2, PROPERTY, () => `${what}, and a hard state with term 2. Expected term 2 in the RaftLocalState on disk, found ${term}.`);
+  check(
+    installed === '5@2',
+    PROPERTY,
+    () => `${what}. Expected the last entry 5@2 in the RaftLocalState on disk, found ${installed}.`,
+  );
+  check(
+    term === 2,
+    PROPERTY,
+    () => `${what}, and a hard state with term 2. Expected term 2 in the RaftLocalState on disk, found ${term}.`,
+  );
   const { length } = readRegion(store.disk.durableTree, 10).entries;
   const named = lastOnDisk(10);
   check(named === `${length}@1`, PROPERTY, () => {
-    const meanwhile = `${what}. While the snapshot was installed, the node of another region accepted an entry that is not in its ready`;
-    return `${meanwhile}. Its log on disk ends with ${length}@1. Expected the same in its RaftLocalState, found ${named}.`;
+    const meanwhile =
+      `${what}. While the snapshot was installed, the node of another region accepted an entry that is not ` +
+      'in its ready';
+    return (
+      `${meanwhile}. Its log on disk ends with ${length}@1. ` +
+      `Expected the same in its RaftLocalState, found ${named}.`
+    );
   });
 }
 
-/** The state on disk equals the state that the Raft node has handed out, and everything except the commit index is durable. */
+/**
+ * The state on disk equals the state that the Raft node has handed out, and everything except the commit index is
+ * durable.
+ */
 function expectOnDisk({ disk }: ScriptedStore, { regionId, raft, raftState }: FakePeer, what: string): void {
   const when = `After ${what}`;
   const { raftState: durable, entries } = readRegion(disk.durableTree, regionId);
   // No message depends on a commit index: it need not be durable, and may be in the unsynced batch.
   const { commit } = readRegion(disk.tree, regionId).raftState.hardState;
   const actual = { ...durable, hardState: { ...durable.hardState, commit } };
-  const isSame = entries.length === raft.entries.length && entries.every((entry, i) => isSameEntry(entry, raft.entries[i]!));
-  check(isSame, PROPERTY, () => `${when}. Expected the log of region ${regionId} on disk${describeDifference(raft.entries, entries)}.`);
-  const expected = describe({ hardState: raft.hardState, lastIndex: raft.entries.length, lastTerm: raft.entries.at(-1)?.term ?? 0 });
+  const isSame =
+    entries.length === raft.entries.length && entries.every((entry, i) => isSameEntry(entry, raft.entries[i]!));
+  check(
+    isSame,
+    PROPERTY,
+    () => `${when}. Expected the log of region ${regionId} on disk${describeDifference(raft.entries, entries)}.`,
+  );
+  const expected = describe({
+    hardState: raft.hardState,
+    lastIndex: raft.entries.length,
+    lastTerm: raft.entries.at(-1)?.term ?? 0,
+  });
   check(
     describe(actual) === expected,
     PROPERTY,
-    () => `${when}. Expected the RaftLocalState of region ${regionId} on disk: ${expected}. Found: ${describe(actual)}.`,
+    () =>
+      `${when}. Expected the RaftLocalState of region ${regionId} on disk: ${expected}. Found: ${describe(actual)}.`,
   );
   check(
     describe(raftState) === expected,
     PROPERTY,
-    () => `${when}. Expected \`raftState\` of the peer of region ${regionId}, as on disk: ${expected}. Found: ${describe(raftState)}.`,
+    () =>
+      `${when}. Expected \`raftState\` of the peer of region ${regionId}, as on disk: ${expected}. Found: ` +
+      `${describe(raftState)}.`,
   );
 }
 
 /** Shows only the first entries that differ if the logs are long. */
 function describeDifference(expected: readonly Entry[], found: readonly Entry[]): string {
-  if (Math.max(expected.length, found.length) <= ENTRIES_MAX) return `: ${printCommands(expected)}. Found: ${printCommands(found)}`;
+  if (Math.max(expected.length, found.length) <= ENTRIES_MAX)
+    return `: ${printCommands(expected)}. Found: ${printCommands(found)}`;
   const same = found.findIndex((entry, i) => expected[i] === undefined || !isSameEntry(entry, expected[i]));
   const from = same === -1 ? found.length : same;
   const [wanted, actual] = [expected, found].map((entries) => printCommands(entries.slice(from, from + ENTRIES_SHOWN)));
-  return ` to have ${quantity(expected.length, 'entry', 'entries')}, found ${found.length}. Expected from entry ${from + 1} on: ${wanted}. Found there: ${actual}`;
+  return (
+    ` to have ${quantity(expected.length, 'entry', 'entries')}, found ${found.length}. ` +
+    `Expected from entry ${from + 1} on: ${wanted}. Found there: ${actual}`
+  );
 }
 
 const ENTRIES_MAX = 10;
 const ENTRIES_SHOWN = 3;
 
 function isSameEntry(left: Entry, right: Entry): boolean {
-  return left.index === right.index && left.term === right.term && left.entryType === right.entryType && equalBytes(left.data, right.data);
+  return (
+    left.index === right.index &&
+    left.term === right.term &&
+    left.entryType === right.entryType &&
+    equalBytes(left.data, right.data)
+  );
 }
 
 function describe({

@@ -38,7 +38,8 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
     const all = Array.from({ length: REGIONS }, (_, i) => propose(store, new FakePeer(i + 1)));
     const peers = all.map(({ peer }) => peer);
     await store.handle(...peers);
-    for (const { first, second } of all) for (const callback of [first, second]) callback.expectNothingYet('nothing is committed yet');
+    for (const { first, second } of all)
+      for (const callback of [first, second]) callback.expectNothingYet('nothing is committed yet');
     const before = store.engine.writes.length;
     for (const one of all) commit(one);
     await store.handle(...peers);
@@ -53,9 +54,14 @@ function propose(store: ScriptedStore, peer: FakePeer): RegionUnderTest {
   const { regionId } = peer;
   // Neighbouring regions have logs of different lengths.
   for (let i = 0; i < regionId % 3; i++) peer.raft.append();
-  const first = store.propose(peer, writeRequest(putOperation(`region ${regionId}`, `${regionId}`)), `The put of region ${regionId}`);
+  const first = store.propose(
+    peer,
+    writeRequest(putOperation(`region ${regionId}`, `${regionId}`)),
+    `The put of region ${regionId}`,
+  );
   const isOverwritten = regionId % 5 === 0;
-  const command = regionId % 2 === 0 && !isOverwritten ? readRequest() : writeRequest(putOperation(`more of ${regionId}`, 'more'));
+  const command =
+    regionId % 2 === 0 && !isOverwritten ? readRequest() : writeRequest(putOperation(`more of ${regionId}`, 'more'));
   const second = store.propose(peer, command, `The second command of region ${regionId}`);
   return { peer, first, second, isOverwritten };
 }
@@ -74,7 +80,8 @@ function expectWrites({ engine }: ScriptedStore, before: number): void {
     writes.length <= 2 && synced === 1 && applying === 1,
     PROPERTY,
     () =>
-      `${REGIONS} regions had entries to persist and entries to apply. Expected at most two writes, of which one is synced and one applies; found ${writes.length}, of which ${synced} are synced and ${applying} apply.`,
+      `${REGIONS} regions had entries to persist and entries to apply. Expected at most two writes, of which one ` +
+      `is synced and one applies; found ${writes.length}, of which ${synced} are synced and ${applying} apply.`,
   );
 }
 
@@ -95,13 +102,17 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
     PROPERTY,
     `Region ${regionId}, in which ${expected} entries are committed: the value of the put`,
   );
-  if (isUncommitted) return [first, second].forEach((callback) => callback.expectNothingYet('no entry of its region is committed'));
+  if (isUncommitted)
+    return [first, second].forEach((callback) => callback.expectNothingYet('no entry of its region is committed'));
   first.expectDone('its entry is committed and applied');
   if (isOverwritten) second.expectStale('an entry of another leader replaced its entry');
   else second.expectDone('its entry is committed and applied');
 }
 
-/** One round handles everything: what a ready had is not in the next one. The last region has many messages, the others have one. */
+/**
+ * One round handles everything: what a ready had is not in the next one. The last region has many messages, the others
+ * have one.
+ */
 async function handleMany(store: ScriptedStore): Promise<void> {
   const peers = Array.from({ length: MANY }, (_, i) => new FakePeer(i + 1));
   for (const peer of peers) {
@@ -131,7 +142,10 @@ async function handleMany(store: ScriptedStore): Promise<void> {
   }
 }
 
-/** The Raft node does not wait for a write. Messages and proposals that it accepts during a write belong to the next round, not to this ready. */
+/**
+ * The Raft node does not wait for a write. Messages and proposals that it accepts during a write belong to the next
+ * round, not to this ready.
+ */
 async function proposeDuringWrites(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const put = (what: string): FakeCallback =>
@@ -150,7 +164,8 @@ async function proposeDuringWrites(store: ScriptedStore): Promise<void> {
     appliedIndex === 1,
     PROPERTY,
     () =>
-      `The ready had the committed entry 1. Entry 2 was committed during a write. Expected the applied index 1 on disk, found ${appliedIndex}.`,
+      'The ready had the committed entry 1. Entry 2 was committed during a write. ' +
+      `Expected the applied index 1 on disk, found ${appliedIndex}.`,
   );
   first.expectDone('its entry was committed in the ready');
   for (const callback of [second, ...during]) callback.expectNothingYet('its entry was not committed in the ready');

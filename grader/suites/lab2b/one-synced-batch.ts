@@ -22,7 +22,9 @@ const REGIONS = 10;
 
 export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
   ...SCRIPTED_DEFAULTS,
-  title: 'All peers persist in one synced batch, messages leave after it is durable, and a failed write stops all messages and answers',
+  title:
+    'All peers persist in one synced batch, messages leave after it is durable, and a failed write stops all ' +
+    'messages and answers',
   points: 1,
   references: paper('figure 2'),
   docsAnchor: 'group-commit',
@@ -44,7 +46,10 @@ function fill(peer: FakePeer): void {
   raft.queue(...TYPES.map((type, i) => message(peer, 2 + (i % 2), type)));
 }
 
-/** The types are in no particular order: a ready's messages leave in the order of the ready, and all of them after its state is durable. */
+/**
+ * The types are in no particular order: a ready's messages leave in the order of the ready, and all of them after its
+ * state is durable.
+ */
 const TYPES = [
   MessageType.MsgHeartbeat,
   MessageType.MsgAppendResponse,
@@ -87,7 +92,9 @@ function expectNotWritten(writes: readonly RecordedWrite[], { regionId }: FakePe
   check(
     !isWritten,
     'log on disk',
-    () => `The ready of region ${regionId} had only messages. Expected that it adds nothing to the batch, found its records there.`,
+    () =>
+      `The ready of region ${regionId} had only messages. ` +
+      'Expected that it adds nothing to the batch, found its records there.',
   );
 }
 
@@ -99,7 +106,8 @@ function expectDurable({ disk }: ScriptedStore, { regionId, raft }: FakePeer, se
     isDurable,
     PROPERTY,
     () =>
-      `"${describeMessage(sent)}" of region ${regionId} was sent. Expected term ${raft.term} and ${quantity(raft.entries.length, 'entry', 'entries')} to be durable before, found ${has}.`,
+      `"${describeMessage(sent)}" of region ${regionId} was sent. Expected term ${raft.term} and ` +
+      `${quantity(raft.entries.length, 'entry', 'entries')} to be durable before, found ${has}.`,
   );
 }
 
@@ -114,17 +122,21 @@ async function expectOneBatch(store: ScriptedStore, peers: readonly FakePeer[]):
     persisting.length === 1 && persisting[0]!.sync,
     'group commit',
     () =>
-      `${peers.length} peers were handled together. Expected one synced write that persists the state of all; found ${quantity(persisting.length, 'write')}, ${synced} of them synced.`,
+      `${peers.length} peers were handled together. Expected one synced write that persists the state of all; ` +
+      `found ${quantity(persisting.length, 'write')}, ${synced} of them synced.`,
   );
 }
 
 function expectSent({ sent, regionId, raft }: FakePeer): void {
-  const [found, expected] = [sent, raft.queued].map((messages) => messages.map((message) => describeMessage(message)).join('; '));
+  const [found, expected] = [sent, raft.queued].map((messages) =>
+    messages.map((message) => describeMessage(message)).join('; '),
+  );
   check(
     found === expected,
     'group commit',
     () =>
-      `The readies of region ${regionId} contained ${quantity(raft.queued.length, 'message')} so far. Expected that each is sent once, in this order: ${expected}. Found: ${found}.`,
+      `The readies of region ${regionId} contained ${quantity(raft.queued.length, 'message')} so far. ` +
+      `Expected that each is sent once, in this order: ${expected}. Found: ${found}.`,
   );
 }
 
@@ -152,7 +164,9 @@ async function failToPersist(context: ScenarioContext): Promise<void> {
     check(
       sent.length === 0,
       PROPERTY,
-      () => `The synced write failed. Expected that region ${regionId} sends nothing, found "${describeMessage(sent[0]!)}".`,
+      () =>
+        `The synced write failed. Expected that region ${regionId} sends nothing, found ` +
+        `"${describeMessage(sent[0]!)}".`,
     );
   }
   for (const callback of callbacks) callback.expectNothingYet('the synced write failed');
@@ -175,7 +189,11 @@ interface FailedWrite {
   readonly callbacks: readonly FakeCallback[];
 }
 
-async function failWhen(context: ScenarioContext, which: (write: RecordedWrite) => boolean, property?: Property): Promise<FailedWrite> {
+async function failWhen(
+  context: ScenarioContext,
+  which: (write: RecordedWrite) => boolean,
+  property?: Property,
+): Promise<FailedWrite> {
   const store = await ScriptedStore.start(context);
   const peers = makePeers();
   peers.forEach(fill);

@@ -20,7 +20,8 @@ import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
   ...STORE_DEFAULTS,
   title:
-    'A command whose log entry another leader overwrote is answered once with StaleCommand, and a command that stayed is answered as done',
+    'A command whose log entry another leader overwrote is answered once with StaleCommand, and a command that ' +
+    'stayed is answered as done',
   points: 1,
   references: paper('section 5.3'),
   docsAnchor: 'callbacks',
@@ -34,7 +35,10 @@ export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
   },
 });
 
-/** On whole stores: the leader is partitioned together with a waiting client. The other stores elect another leader and continue. */
+/**
+ * On whole stores: the leader is partitioned together with a waiting client. The other stores elect another leader and
+ * continue.
+ */
 async function onPartitionedStores(context: ScenarioContext): Promise<void> {
   const group = await startCluster(context, { stores: 3 });
   const [inside, outside] = [new LeaderClient(context, group), new LeaderClient(context, group)];
@@ -45,30 +49,44 @@ async function onPartitionedStores(context: ScenarioContext): Promise<void> {
   await waitUntil(context, 'The other stores have elected another leader', () => group.leader() !== deposed);
   await outside.put('moon', 'Europa');
   heal();
-  const answer = await context.within(HEALED_WITHIN_MS, `The put on ${deposed.actor}, which was partitioned and deposed`, waiting);
+  const answer = await context.within(
+    HEALED_WITHIN_MS,
+    `The put on ${deposed.actor}, which was partitioned and deposed`,
+    waiting,
+  );
   const message = (): string =>
-    `${deposed.actor} proposed a put while it was partitioned, and an entry of another leader replaced it. Expected the answer StaleCommand, found ${describe(answer)}.`;
+    `${deposed.actor} proposed a put while it was partitioned, and an entry of another leader replaced it. ` +
+    `Expected the answer StaleCommand, found ${describe(answer)}.`;
   check(answer?.regionError?.staleCommand !== undefined, ONE_ANSWER, message);
   await outside.expectGet('moon', 'Europa');
 }
 
-function describe(answer: { readonly regionError?: RegionError | undefined; readonly error: string } | undefined): string {
+function describe(
+  answer: { readonly regionError?: RegionError | undefined; readonly error: string } | undefined,
+): string {
   if (answer === undefined) return 'outcome unknown';
   const { regionError, error } = answer;
   return regionError === undefined && error === '' ? 'done' : `the error "${regionError?.message ?? error}"`;
 }
 
 function otherEntry(term: number, index: number, key?: string): Entry {
-  return makeEntry(term, index, key === undefined ? undefined : encodeCommand(writeRequest(putOperation(key, 'of another leader'))));
+  return makeEntry(
+    term,
+    index,
+    key === undefined ? undefined : encodeCommand(writeRequest(putOperation(key, 'of another leader'))),
+  );
 }
 
 function proposeAt(store: ScriptedStore, peer: FakePeer, what = 'put'): FakeCallback {
   const { term, entries } = peer.raft;
-  const command = what === 'read' ? readRequest() : writeRequest(putOperation(`${entries.length + 1}@${term}`, 'proposed here'));
+  const command =
+    what === 'read' ? readRequest() : writeRequest(putOperation(`${entries.length + 1}@${term}`, 'proposed here'));
   return store.propose(peer, command, `The ${what} that was proposed as entry ${entries.length + 1} of term ${term}`);
 }
 
-/** Five commands are proposed in term 1. The leader of term 2 has the first two of them, and other entries after these. */
+/**
+ * Five commands are proposed in term 1. The leader of term 2 has the first two of them, and other entries after these.
+ */
 async function overwrittenByAnotherLeader(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const proposals = [1, 2, 3].map(() => proposeAt(store, peer));
@@ -89,12 +107,18 @@ async function overwrittenByAnotherLeader(store: ScriptedStore): Promise<void> {
   fourth.expectStale('entry 4 is now of term 2');
   peer.raft.commit(5);
   await store.handle(peer);
-  if (isReadInLog) reading.expectStale('entry 5 is now of term 2, and another leader may have accepted writes that this one does not know');
+  if (isReadInLog)
+    reading.expectStale(
+      'entry 5 is now of term 2, and another leader may have accepted writes that this one does not know',
+    );
   for (const done of [first!, second!]) done.expectDone('it was answered already');
   third!.expectStale('it was answered already');
 }
 
-/** A leader is deposed and elected again later. Its entry of a later term is not the one that it proposed before at the same index. */
+/**
+ * A leader is deposed and elected again later. Its entry of a later term is not the one that it proposed before at the
+ * same index.
+ */
 async function overwrittenBeforeNextTerm(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(2);
   const stayed = proposeAt(store, peer);
@@ -137,11 +161,20 @@ function refusesEarlierTerm(store: ScriptedStore): void {
   const commands = [writeRequest(putOperation('a', 'b')), readRequest(), adminCommand(header(), COMPACT)];
   const propose = (term: number): FakeCallback[] =>
     commands.map((command) =>
-      store.propose(peer, { ...command, header: header(3, term) }, `A command for term ${term}, to the leader of term 5`, 'not leader'),
+      store.propose(
+        peer,
+        { ...command, header: header(3, term) },
+        `A command for term ${term}, to the leader of term 5`,
+        'not leader',
+      ),
     );
   for (const term of [1, 4]) for (const callback of propose(term)) callback.expectStale(`term ${term} has ended`);
   const { proposed } = peer.raft;
-  check(proposed === 0, ONE_ANSWER, () => `Commands for terms 1 and 4 arrived in term 5. Expected no proposal, found ${proposed}.`);
+  check(
+    proposed === 0,
+    ONE_ANSWER,
+    () => `Commands for terms 1 and 4 arrived in term 5. Expected no proposal, found ${proposed}.`,
+  );
   for (const term of [0, 5, 6]) {
     const { length } = peer.raft.entries;
     for (const callback of propose(term)) callback.expectNothingYet('only a command for an earlier term is stale');

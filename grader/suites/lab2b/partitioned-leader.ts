@@ -35,8 +35,9 @@ interface PartitionTest {
 }
 
 /**
- * A leader is partitioned from the majority together with some clients, which continue to send it requests. The other clients
- * write through a new leader. No request that is sent on the old leader's side during the partition may be answered.
+ * A leader is partitioned from the majority together with some clients, which continue to send it requests. The other
+ * clients write through a new leader. No request that is sent on the old leader's side during the partition may be
+ * answered.
  */
 function partitionTest(name: string, { title, points, operations, why }: PartitionTest): SimulatedTest {
   return gradedTest('lab2b', name, {
@@ -52,10 +53,18 @@ function partitionTest(name: string, { title, points, operations, why }: Partiti
   });
 }
 
-async function runPartition(context: ScenarioContext, operations: readonly OperationKind[], why: string): Promise<void> {
+async function runPartition(
+  context: ScenarioContext,
+  operations: readonly OperationKind[],
+  why: string,
+): Promise<void> {
   const { choices } = context.simulation;
   const group = await startCluster(context, { stores: STORES[choices.choose(HOW_MANY, 0, 0, STORES.length)]! });
-  const partition = new LeaderPartition(context, group, chooseBetween(choices, HOW_LONG, 0, 0, PARTITION_MIN_MS, PARTITION_MAX_MS));
+  const partition = new LeaderPartition(
+    context,
+    group,
+    chooseBetween(choices, HOW_LONG, 0, 0, PARTITION_MIN_MS, PARTITION_MAX_MS),
+  );
   const workload = new ClientWorkload(context, group, {
     clients: MINORITY_CLIENTS.length + MAJORITY_CLIENTS.length,
     untilMs: toMilliseconds(partition.to),
@@ -72,7 +81,10 @@ async function runPartition(context: ScenarioContext, operations: readonly Opera
   workload.checkLinearizable();
 }
 
-/** A period in which the leader and the largest possible minority of stores reach only each other and the minority's clients. */
+/**
+ * A period in which the leader and the largest possible minority of stores reach only each other and the minority's
+ * clients.
+ */
 class LeaderPartition {
   /** Virtual microseconds. */
   readonly from: number;
@@ -101,13 +113,18 @@ class LeaderPartition {
     const others = group.stores.filter((store) => store !== leader);
     this.minority = [leader, ...others.slice(0, Math.floor((others.length - 1) / 2))];
     const side = [...this.minority.map(({ id }) => id), ...MINORITY_CLIENTS.map(clientAddress)];
-    context.scriptFaults(group.stores, [{ kind: 'partition', side, fromMs: toMilliseconds(this.from), toMs: toMilliseconds(this.to) }]);
+    context.scriptFaults(group.stores, [
+      { kind: 'partition', side, fromMs: toMilliseconds(this.from), toMs: toMilliseconds(this.to) },
+    ]);
   }
 
   describe(client: number, what: OperationKind, begunAt: number): string {
     const minority = this.minority.map(({ actor }) => actor).join(' and ');
     const afterMs = Math.round(toMilliseconds(begunAt - this.from));
-    return `Client ${client} got an answer to a ${what} that it sent ${afterMs} ms after ${minority} lost contact with the majority. Expected no answer.`;
+    return (
+      `Client ${client} got an answer to a ${what} that it sent ${afterMs} ms after ${minority} lost contact with ` +
+      'the majority. Expected no answer.'
+    );
   }
 }
 
@@ -119,7 +136,9 @@ export const partitionedLeaderReads = partitionTest('cut-off-leader-reads', {
   title: 'A leader that is partitioned from the majority never answers a read',
   points: 2,
   operations: ['get', 'scan'],
-  why: 'Another leader may have been elected and may have changed the value: a leader must hear from a majority before it answers a read.',
+  why:
+    'Another leader may have been elected and may have changed the value: ' +
+    'a leader must hear from a majority before it answers a read.',
 });
 
 export const partitionedLeaderWrites = partitionTest('cut-off-leader-writes', {

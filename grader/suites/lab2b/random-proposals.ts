@@ -46,7 +46,8 @@ class RandomProposals {
 
   async step(number: number): Promise<void> {
     const { raft } = this.peer;
-    const draw = (what: Purpose, bound: number): number => this.context.simulation.choices.choose(what, number, 0, bound);
+    const draw = (what: Purpose, bound: number): number =>
+      this.context.simulation.choices.choose(what, number, 0, bound);
     const { commit } = raft.hardState;
     const how = (bound: number): number => draw(HOW, bound);
     const steps = [
@@ -77,7 +78,11 @@ class RandomProposals {
     const { role, term, entries } = this.peer.raft;
     const place = `entry ${entries.length + 1} of term ${term}`;
     const command = isRead ? readRequest() : writeRequest(putOperation(place, 'proposed here'));
-    const callback = this.store.propose(this.peer, command, `The ${isRead ? 'read' : 'put'} that was proposed as ${place}`);
+    const callback = this.store.propose(
+      this.peer,
+      command,
+      `The ${isRead ? 'read' : 'put'} that was proposed as ${place}`,
+    );
     if (role !== 'leader') return void callback.expectNotLeader('this peer is not the leader');
     // A read may share the last entry if that has not left the store.
     this.proposed.push({ index: this.peer.raft.entries.length, term, callback, decidedBy: undefined });

@@ -13,14 +13,19 @@ import type { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 const CHANGED = RegionError.create({ message: 'the region has changed', epochNotMatch: { currentRegions: [] } });
 
 /**
- * Entry 1 is the no-op of the leader. When the others are applied, the region has changed, so `checkApply` returns an error for all
- * commands but two puts. They have no effect, their indexes count as applied, and their answers are the error. A read may share the
- * entry of the command before it.
+ * Entry 1 is the no-op of the leader. When the others are applied, the region has changed, so `checkApply` returns an
+ * error for all commands but two puts. They have no effect, their indexes count as applied, and their answers are the
+ * error. A read may share the entry of the command before it.
  */
 export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   peer.raft.lead(3);
-  const first = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The put before the change', APPLIED_STATE);
+  const first = store.propose(
+    peer,
+    writeRequest(putOperation('moon', 'Io')),
+    'The put before the change',
+    APPLIED_STATE,
+  );
   const refused = [
     store.propose(
       peer,
@@ -31,13 +36,22 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
     store.propose(peer, readRequest(), 'The read after the change', APPLIED_STATE),
     store.propose(peer, adminCommand(header(), COMPACT), 'The admin command after the change', APPLIED_STATE),
   ];
-  const last = store.propose(peer, writeRequest(putOperation('star', 'Sirius')), 'The put that names the new region', APPLIED_STATE);
+  const last = store.propose(
+    peer,
+    writeRequest(putOperation('star', 'Sirius')),
+    'The put that names the new region',
+    APPLIED_STATE,
+  );
   refused.push(store.propose(peer, writeRequest(putOperation('star', 'Vega')), 'The last put', APPLIED_STATE));
   const isAllowed = ({ put }: Request): boolean =>
     ['Io', 'Sirius'].some((text) => put !== undefined && equalBytes(put.value, bytesOf(text)));
   peer.onCheck = ({ requests }) => (requests.some(isAllowed) ? undefined : CHANGED);
   peer.onAdmin = () => {
-    check(false, APPLIED_STATE, () => 'checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.');
+    check(
+      false,
+      APPLIED_STATE,
+      () => 'checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.',
+    );
   };
   await store.handle(peer);
   peer.raft.commit();
@@ -55,7 +69,12 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
   const expected = { moon: 'Io', planet: undefined, star: 'Sirius' };
   for (const [key, value] of Object.entries(expected)) {
     const what = `checkApply returned an error for all commands but two puts. The value of "${key}"`;
-    checkBytes(store.disk.tree.get('default', bytesOf(key)), value === undefined ? undefined : bytesOf(value), APPLIED_STATE, what);
+    checkBytes(
+      store.disk.tree.get('default', bytesOf(key)),
+      value === undefined ? undefined : bytesOf(value),
+      APPLIED_STATE,
+      what,
+    );
   }
 }
 
@@ -69,8 +88,18 @@ export async function checkedInOrder(store: ScriptedStore): Promise<void> {
     isChanged = true;
     return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
   };
-  const admin = store.propose(peer, adminCommand(header(), COMPACT), 'The admin command that changes the region', APPLIED_STATE);
-  const put = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The put after it, in the same ready', APPLIED_STATE);
+  const admin = store.propose(
+    peer,
+    adminCommand(header(), COMPACT),
+    'The admin command that changes the region',
+    APPLIED_STATE,
+  );
+  const put = store.propose(
+    peer,
+    writeRequest(putOperation('moon', 'Io')),
+    'The put after it, in the same ready',
+    APPLIED_STATE,
+  );
   await store.handle(peer);
   peer.raft.commit();
   await store.handle(peer);
@@ -82,14 +111,18 @@ export async function checkedInOrder(store: ScriptedStore): Promise<void> {
 export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const write = encodeCommand(writeRequest(putOperation('moon', 'Europa')));
-  peer.raft.follow(peer.on(2), 2, [makeEntry(2, 1, write), makeEntry(2, 2, encodeCommand(adminCommand(header(), COMPACT)))]);
+  peer.raft.follow(peer.on(2), 2, [
+    makeEntry(2, 1, write),
+    makeEntry(2, 2, encodeCommand(adminCommand(header(), COMPACT))),
+  ]);
   peer.raft.commit();
   peer.onCheck = () => CHANGED;
   peer.onAdmin = () => {
     check(
       false,
       APPLIED_STATE,
-      () => 'On a follower, checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.',
+      () =>
+        'On a follower, checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.',
     );
   };
   await store.handle(peer);
@@ -104,12 +137,17 @@ export async function afterWriteOnFollower(store: ScriptedStore): Promise<void> 
   peer.raft.follow(peer.on(2), 2, [makeEntry(2, 1, encodeCommand(adminCommand(header(), COMPACT)))]);
   peer.raft.commit();
   let calls = 0;
-  peer.onAdmin = () => ({ response: { cmdType: AdminCmdType.CompactLog, compactLog: {} }, afterWrite: () => void calls++ });
+  peer.onAdmin = () => ({
+    response: { cmdType: AdminCmdType.CompactLog, compactLog: {} },
+    afterWrite: () => void calls++,
+  });
   await store.handle(peer);
   check(
     calls === 1,
     APPLIED_STATE,
-    () => `A follower applied an admin command whose result had an afterWrite. Expected one call of afterWrite, found ${calls}.`,
+    () =>
+      'A follower applied an admin command whose result had an afterWrite. ' +
+      `Expected one call of afterWrite, found ${calls}.`,
   );
 }
 
@@ -137,6 +175,8 @@ export async function afterWriteInOrder(store: ScriptedStore): Promise<void> {
   check(
     found === expected,
     APPLIED_STATE,
-    () => `The result of applyAdmin for entry 3 had an afterWrite. Expected in this order: ${expected}. Found: ${found || 'nothing'}.`,
+    () =>
+      `The result of applyAdmin for entry 3 had an afterWrite. Expected in this order: ${expected}. Found: ` +
+      `${found || 'nothing'}.`,
   );
 }

@@ -7,8 +7,8 @@ import { LeaderClient } from './leader-client';
 type Entry = readonly [key: string, value: string];
 
 /**
- * A client whose requests a shrunk run may leave out. It remembers what it wrote. If a request was left out, it expects what it
- * remembers instead of what the test expects of all requests.
+ * A client whose requests a shrunk run may leave out. It remembers what it wrote. If a request was left out, it expects
+ * what it remembers instead of what the test expects of all requests.
  */
 export class RememberingClient extends LeaderClient {
   private readonly families = new Map<string, Map<string, string>>();
@@ -39,7 +39,8 @@ export class RememberingClient extends LeaderClient {
   }
 
   override async expectScan(startKey: string, limit: number, expected: readonly Entry[], cf = ''): Promise<void> {
-    if (this.shouldRun()) await super.expectScan(startKey, limit, this.leftOut ? this.scan(startKey, limit, cf) : expected, cf);
+    if (this.shouldRun())
+      await super.expectScan(startKey, limit, this.leftOut ? this.scan(startKey, limit, cf) : expected, cf);
   }
 
   private shouldRun(): boolean {

@@ -30,15 +30,19 @@ async function proposeEqualCommands(store: ScriptedStore, isTogether: boolean): 
     peer.raft.entries.length === commands.length,
     'one entry each',
     () =>
-      `${commands.length} commands were proposed, some of which are equal. Expected ${commands.length} log entries, found ${peer.raft.entries.length}.`,
+      `${commands.length} commands were proposed, some of which are equal. ` +
+      `Expected ${commands.length} log entries, found ${peer.raft.entries.length}.`,
   );
   for (let index = isTogether ? commands.length : 1; index <= commands.length; index++) {
     peer.raft.commit(index);
     await store.handle(peer);
-    for (const [i, answer] of answers.entries()) if (i < index) answer.expectDone(`entry ${i + 1} is committed and applied`);
+    for (const [i, answer] of answers.entries())
+      if (i < index) answer.expectDone(`entry ${i + 1} is committed and applied`);
     for (const answer of answers.slice(index)) answer.expectNothingYet(`only entries up to ${index} are committed`);
   }
-  const reads = ['first', 'second'].map((which) => store.propose(peer, readRequest(), `The ${which} of two equal reads`));
+  const reads = ['first', 'second'].map((which) =>
+    store.propose(peer, readRequest(), `The ${which} of two equal reads`),
+  );
   peer.raft.commit();
   await store.handle(peer);
   for (const reading of reads) reading.expectDone('all entries are committed and applied');

@@ -10,7 +10,11 @@ const UNTIL_MS = 2_500;
 
 type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints'>;
 
-function linearizabilityTest(name: string, definition: Definition, run: Partial<ClusterSimulation> = {}): SimulatedTest {
+function linearizabilityTest(
+  name: string,
+  definition: Definition,
+  run: Partial<ClusterSimulation> = {},
+): SimulatedTest {
   return gradedTest('lab2b', name, {
     ...STORE_DEFAULTS,
     method: 'simulation',
@@ -59,7 +63,9 @@ export const crashes = linearizabilityTest('crashes', {
 });
 
 export const allFaults = linearizabilityTest('everything', {
-  title: 'Requests are linearizable under network faults, crashes, disk errors, slow and paused stores and wrong clocks together',
+  title:
+    'Requests are linearizable under network faults, crashes, disk errors, slow and paused stores and wrong ' +
+    'clocks together',
   points: 3,
   seeds: 14,
   faults: ALL_FAULTS,
@@ -79,5 +85,9 @@ export const answersAfterHealing = gradedTest('lab2b', 'answers-after-healing', 
   docsAnchor: 'liveness',
   coveragePoints: ['a store crashed', 'an outcome was unknown'],
   run: async (context) =>
-    void (await simulateCluster(context, { untilMs: 2_000, longestFaultMs: LONG_FAULT_MS, sizes: { stores: [3, 5], clients: [5, 20] } })),
+    void (await simulateCluster(context, {
+      untilMs: 2_000,
+      longestFaultMs: LONG_FAULT_MS,
+      sizes: { stores: [3, 5], clients: [5, 20] },
+    })),
 });

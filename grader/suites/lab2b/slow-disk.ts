@@ -21,7 +21,9 @@ const CAUGHT_UP_WITHIN_MS = 4_000;
 
 export const slowDisk = gradedTest('lab2b', 'slow-disk', {
   ...STORE_DEFAULTS,
-  title: 'A follower with a slow disk does not slow down clients, and it keeps up because it persists all waiting entries in one batch',
+  title:
+    'A follower with a slow disk does not slow down clients, and it keeps up because it persists all waiting ' +
+    'entries in one batch',
   points: 1,
   seeds: 2,
   references: paper('section 5.3'),
@@ -34,7 +36,9 @@ export const slowDisk = gradedTest('lab2b', 'slow-disk', {
     context.startFault({ kind: 'slow disk', store: slow.id, factor: SLOW_DISK_FACTOR });
     const during = await putAll(context, clients);
     const message = (): string =>
-      `${CLIENTS * PUTS} puts took ${before} ms of virtual time. Expected less than ${DURATION_RATIO_MAX * before} ms while the disk of ${slow.actor}, a follower, is ${SLOW_DISK_FACTOR} times slower; found ${during} ms.`;
+      `${CLIENTS * PUTS} puts took ${before} ms of virtual time. Expected less than ` +
+      `${DURATION_RATIO_MAX * before} ms while the disk of ${slow.actor}, a follower, is ${SLOW_DISK_FACTOR} ` +
+      `times slower; found ${during} ms.`;
     // The durations of a few puts vary more.
     const isComplete = Object.keys(context.operations).length === CLIENTS * PUTS;
     check(!isComplete || during < DURATION_RATIO_MAX * before, PROPERTY, message);
@@ -52,17 +56,20 @@ async function putAll(context: ScenarioContext, clients: readonly LeaderClient[]
 
 /** A shrunk run leaves out the same puts with and without the slow disk. */
 async function putSome(context: ScenarioContext, client: LeaderClient, id: number): Promise<void> {
-  for (let number = 1; number <= PUTS; number++) if (context.shouldRun(id, number)) await client.put(`client ${id}`, `${number}`);
+  for (let number = 1; number <= PUTS; number++)
+    if (context.shouldRun(id, number)) await client.put(`client ${id}`, `${number}`);
 }
 
 async function expectCaughtUp(context: ScenarioContext, group: StoreGroup, slow: number): Promise<void> {
   const { lastIndex } = group.leader()!.service!.store.peer(1)!.status();
   const applied = (): number => group.stores[slow - 1]!.service!.store.peer(1)!.status().applied;
-  for (let waited = 0; waited < CAUGHT_UP_WITHIN_MS && applied() < lastIndex; waited += 20) await context.simulation.sleep(20);
+  for (let waited = 0; waited < CAUGHT_UP_WITHIN_MS && applied() < lastIndex; waited += 20)
+    await context.simulation.sleep(20);
   check(
     applied() >= lastIndex,
     PROPERTY,
     () =>
-      `Expected that store ${slow} with its slow disk has applied all ${lastIndex} entries ${CAUGHT_UP_WITHIN_MS} ms after the last put, the time of about twenty syncs; found ${applied()} applied.`,
+      `Expected that store ${slow} with its slow disk has applied all ${lastIndex} entries ` +
+      `${CAUGHT_UP_WITHIN_MS} ms after the last put, the time of about twenty syncs; found ${applied()} applied.`,
   );
 }

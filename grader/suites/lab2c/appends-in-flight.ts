@@ -19,11 +19,14 @@ const [SLOW, DOWN] = [2, 5] as const;
 
 export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follower', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'A follower is not sent a snapshot while the appends with the discarded entries are in flight to it, and then needs none',
+  title:
+    'A follower is not sent a snapshot while the appends with the discarded entries are in flight to it, and ' +
+    'then needs none',
   points: 1,
   docsAnchor: 'sending',
   async run(context) {
-    const storage = (id: number): ReturnType<typeof compactedLog> => (id === DOWN ? storageWith([]) : compactedLog(4, 12, [1, 2, 3, 4, 5]));
+    const storage = (id: number): ReturnType<typeof compactedLog> =>
+      id === DOWN ? storageWith([]) : compactedLog(4, 12, [1, 2, 3, 4, 5]);
     const group = await ScriptedGroup.start(context, { size: 5, storage, sendsSnapshots: true });
     const isOfDown = ({ from, to }: Message): boolean => from === DOWN || to === DOWN;
     group.isDropped = isOfDown;
@@ -55,7 +58,10 @@ export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follo
   },
 });
 
-/** Part of `snapshot-when-log-is-gone`: the appends are lost, and the entries after them, for which the window had no room, are discarded. */
+/**
+ * Part of `snapshot-when-log-is-gone`: the appends are lost, and the entries after them, for which the window had no
+ * room, are discarded.
+ */
 export async function snapshotReplacesAppends(context: ScenarioContext): Promise<void> {
   const options = { sendsSnapshots: true, maxInflightAppends: WINDOW, maxAppendBytes: 1 };
   const group = await ScriptedGroup.start(context, { size: 3, storage: () => storageWith([1, 1]), ...options });
@@ -65,7 +71,8 @@ export async function snapshotReplacesAppends(context: ScenarioContext): Promise
   for (let i = 0; i < 2 * WINDOW; i++) group.propose(1, bytesOf('x'));
   await group.settle();
   applyAndCompact(group);
-  const snapshots = (): number => group.sent.filter(({ msgType, to }) => msgType === MessageType.MsgSnapshot && to === SLOW).length;
+  const snapshots = (): number =>
+    group.sent.filter(({ msgType, to }) => msgType === MessageType.MsgSnapshot && to === SLOW).length;
   // A leader may wait until no append is in flight any more.
   for (let tick = 0; tick < (WINDOW + 2) * HEARTBEAT_TICKS && snapshots() === 0; tick++) await group.run(1, [1]);
   const first = snapshots();
@@ -75,8 +82,10 @@ export async function snapshotReplacesAppends(context: ScenarioContext): Promise
     first > 0 && again >= AGAIN,
     PROPERTY,
     () =>
-      `${WINDOW} appends to node ${SLOW} were lost, and the entries after them were discarded. All snapshots were lost, too, and the node answered ` +
-      `each heartbeat. Expected a snapshot, and ${AGAIN} more after ${AGAIN + 1} heartbeats, since nothing else is in flight any more; found ${first}, and ${again} more.`,
+      `${WINDOW} appends to node ${SLOW} were lost, and the entries after them were discarded. ` +
+      'All snapshots were lost, too, and the node answered ' +
+      `each heartbeat. Expected a snapshot, and ${AGAIN} more after ${AGAIN + 1} heartbeats, since nothing else ` +
+      `is in flight any more; found ${first}, and ${again} more.`,
   );
 }
 
@@ -84,12 +93,18 @@ export async function snapshotReplacesAppends(context: ScenarioContext): Promise
 function applyAndCompact(group: ScriptedGroup): void {
   const { node } = group.driver(1);
   const { commit, lastIndex } = group.status(1);
-  check(commit === lastIndex, PROPERTY, () => `A majority has all entries. Expected them committed up to ${lastIndex}, found ${commit}.`);
+  check(
+    commit === lastIndex,
+    PROPERTY,
+    () => `A majority has all entries. Expected them committed up to ${lastIndex}, found ${commit}.`,
+  );
   node.advance(node.ready());
   node.compact(lastIndex);
 }
 
 function expectNoSnapshot(group: ScriptedGroup, since: number, what: string): void {
-  const { length } = group.sent.slice(since).filter(({ msgType, to }) => msgType === MessageType.MsgSnapshot && to === SLOW);
+  const { length } = group.sent
+    .slice(since)
+    .filter(({ msgType, to }) => msgType === MessageType.MsgSnapshot && to === SLOW);
   check(length === 0, PROPERTY, () => `${what}. Expected no snapshot for it, found ${length}.`);
 }

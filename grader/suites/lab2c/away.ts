@@ -91,19 +91,27 @@ async function runAway(context: ScenarioContext, { stores, onReturn, onSnapshot 
 /** The store is partitioned or down. */
 function absence({ simulation }: ScenarioContext, { id }: KvStore): FaultPlan {
   const fromMs = simulation.now / MICROSECONDS_PER_MILLISECOND;
-  if (simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0) return [{ kind: 'partition', side: [id], fromMs, toMs: fromMs + AWAY_MS }];
+  if (simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0)
+    return [{ kind: 'partition', side: [id], fromMs, toMs: fromMs + AWAY_MS }];
   return [{ kind: 'crash', store: id, atMs: fromMs, afterCalls: 0, downMs: AWAY_MS }];
 }
 
 export const catchesUp = awayTest('catches-up', {
-  title: 'A store that was partitioned or down for long receives a snapshot and has the data of the other stores within 10 s',
+  title:
+    'A store that was partitioned or down for long receives a snapshot and has the data of the other ' +
+    'stores within 10 s',
   points: 2,
   seeds: 6,
   docsAnchor: 'catching-up',
   coveragePoints: ['a snapshot was installed'],
   stores: 3,
   onReturn: ({ context, group }) =>
-    waitUntil(context, 'The store that returned has applied all committed entries', () => group.isCaughtUp(), CAUGHT_UP_WITHIN_MS),
+    waitUntil(
+      context,
+      'The store that returned has applied all committed entries',
+      () => group.isCaughtUp(),
+      CAUGHT_UP_WITHIN_MS,
+    ),
 });
 
 /** More interface calls than a store makes for an installation. */
@@ -112,7 +120,9 @@ const CRASHES_MAX = 3;
 const DOWN_MS = 100;
 
 export const crashWhileInstalling = awayTest('crash-while-installing', {
-  title: 'A store that crashes at any step of an installation has either its complete old state or the complete state of the snapshot',
+  title:
+    'A store that crashes at any step of an installation has either its complete old state or the complete state ' +
+    'of the snapshot',
   points: 2,
   seeds: 12,
   docsAnchor: 'atomicity',
@@ -130,7 +140,9 @@ export const crashWhileInstalling = awayTest('crash-while-installing', {
 const DELAY_MS = 1_600;
 
 export const twoLeaders = awayTest('two-leaders', {
-  title: 'A store that receives snapshots from two leaders ends with the data of the later leader, in whatever order they arrive',
+  title:
+    'A store that receives snapshots from two leaders ends with the data of the later leader, in whatever ' +
+    'order they arrive',
   points: 1,
   seeds: 6,
   docsAnchor: 'stale-snapshots',
@@ -139,13 +151,17 @@ export const twoLeaders = awayTest('two-leaders', {
   onSnapshot({ context, group, away }, what, from) {
     if (what === 'arrived' || context.scriptedFaults.length > 1) return;
     const window = { fromMs: nowMs(context), toMs: nowMs(context) + DELAY_MS };
-    // Only the store that returned still receives messages of this leader, with a delay. The others elect another leader.
+    // Only the store that returned still receives messages of this leader, with a delay. The others elect another
+    // leader.
     const side = group.stores.map(({ id }) => id).filter((id) => id !== from && id !== away.id);
     const droppedLinks = side.flatMap((id) => [
       { kind: 'cut' as const, from, to: id, ...window },
       { kind: 'cut' as const, from: id, to: from, ...window },
     ]);
-    context.scriptFaults(group.stores, [...droppedLinks, { kind: 'delay', from, to: away.id, ...window, extraMs: DELAY_MS }]);
+    context.scriptFaults(group.stores, [
+      ...droppedLinks,
+      { kind: 'delay', from, to: away.id, ...window, extraMs: DELAY_MS },
+    ]);
   },
 });
 

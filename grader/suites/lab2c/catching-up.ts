@@ -17,7 +17,9 @@ const CAUGHT_UP_WITHIN_MS = 5_000;
 
 export const slowFollowerServed = gradedTest('lab2c', 'slow-follower-served', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'A store that was down until the entries it needs were discarded catches up, and a majority with it can commit and read',
+  title:
+    'A store that was down until the entries it needs were discarded catches up, and a majority with it can ' +
+    'commit and read',
   points: 1,
   seeds: 5,
   docsAnchor: 'catching-up',
@@ -36,7 +38,11 @@ export const slowFollowerServed = gradedTest('lab2c', 'slow-follower-served', {
       () => truncated(group, away) > last + 1,
     );
     await away.start();
-    await context.within(CAUGHT_UP_WITHIN_MS, `${away.actor} has caught up by a snapshot`, caughtUp(context, group, away));
+    await context.within(
+      CAUGHT_UP_WITHIN_MS,
+      `${away.actor} has caught up by a snapshot`,
+      caughtUp(context, group, away),
+    );
     for (const store of group.stores) group.checkDisk(store.id, store.actor);
     await expectMajorityWith(context, group, { client, away });
   },
@@ -88,7 +94,8 @@ async function expectMajorityWith(context: ScenarioContext, group: StoreGroup, {
     check(
       found === expected,
       PROPERTY,
-      () => `${away.actor} has caught up, and another store is down. get "k${key}": expected ${expected}, found ${found}.`,
+      () =>
+        `${away.actor} has caught up, and another store is down. get "k${key}": expected ${expected}, found ${found}.`,
     );
   }
 }

@@ -32,7 +32,8 @@ export async function compactsEverywhere(context: ScenarioContext, group: StoreG
       length <= max,
       PROPERTY,
       () =>
-        `${store.actor}: expected at most ${max} entries on disk after ${PUTS} puts, twice the limit of ${CONFIG.logEntriesLimit}; found ${length}.`,
+        `${store.actor}: expected at most ${max} entries on disk after ${PUTS} puts, twice the limit of ` +
+        `${CONFIG.logEntriesLimit}; found ${length}.`,
     );
     group.checkDisk(store.id, store.actor);
   }
@@ -52,7 +53,11 @@ async function expectLast(client: StoreClient, key: number): Promise<void> {
   const last = Array.from({ length: PUTS }, (_, i) => i + 1).findLast((i) => i % 7 === key);
   const outcome = await client.get(bytesOf(`k${key}`));
   const found =
-    outcome.kind !== 'answered' ? 'no answer' : outcome.response === null ? 'nothing' : new TextDecoder().decode(outcome.response);
+    outcome.kind !== 'answered'
+      ? 'no answer'
+      : outcome.response === null
+        ? 'nothing'
+        : new TextDecoder().decode(outcome.response);
   check(
     found === String(last),
     PROPERTY,

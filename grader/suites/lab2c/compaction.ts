@@ -26,7 +26,8 @@ const PROPERTY = 'compaction';
 export const compactLog = gradedTest('lab2c', 'compact-log', {
   ...SNAPSHOT_DEFAULTS,
   title:
-    'Compaction discards applied entries in memory and on disk of every store, never an entry that is not applied, and never moves back',
+    'Compaction discards applied entries in memory and on disk of every store, never an entry that is not ' +
+    'applied, and never moves back',
   points: 2,
   seeds: 5,
   docsAnchor: 'compaction',
@@ -59,7 +60,9 @@ async function wholeLog(code: ScriptedCode): Promise<void> {
   await log.restart();
 }
 
-/** A log with a long history: the entries that were discarded before cost nothing, also if the command has come late. */
+/**
+ * A log with a long history: the entries that were discarded before cost nothing, also if the command has come late.
+ */
 async function longHistory(code: ScriptedCode): Promise<void> {
   for (const compactIndex of [505, 500, 400]) await costsLittle(code, compactIndex);
 }
@@ -73,7 +76,10 @@ async function costsLittle(code: ScriptedCode, compactIndex: number): Promise<vo
   const { length } = batch;
   const what = `A log has entries 501 to 510, and a command says to discard the entries up to ${compactIndex}`;
   check(length <= OPERATIONS_MAX, PROPERTY, () => {
-    return `${what}. Expected at most ${OPERATIONS_MAX} operations, because those up to 500 are not on disk; found ${length}.`;
+    return (
+      `${what}. Expected at most ${OPERATIONS_MAX} operations, because those up to 500 are not on disk; ` +
+      `found ${length}.`
+    );
   });
 }
 
@@ -91,7 +97,9 @@ async function manyEntries(code: ScriptedCode): Promise<void> {
   const { entries } = readRegion(await readEngine(engine), 1);
   const isRight = entries.map(({ index }) => index).join() === '1199,1200';
   const found = `${quantity(entries.length, 'entry', 'entries')}, from ${entries[0]?.index} on`;
-  const what = 'A log has entries 1 to 1200, the last 10 are applied in this batch, and a command says to discard the entries up to 1198';
+  const what =
+    'A log has entries 1 to 1200, the last 10 are applied in this batch, and a command says to discard the ' +
+    'entries up to 1198';
   check(isRight, PROPERTY, () => `${what}. Expected entries 1199 and 1200 on disk, found ${found}.`);
 }
 
@@ -135,7 +143,9 @@ class CompactedLog {
     this.notes.show(() => describePeer(this.peer));
     batch.push(putApplyState(this.peer.regionId, this.peer.applyState));
     await this.engine.write(batch, { sync: false });
-    this.steps.push(`${this.steps.length > 1 ? 'then ' : ''}a command says to discard the entries up to ${compactIndex}`);
+    this.steps.push(
+      `${this.steps.length > 1 ? 'then ' : ''}a command says to discard the entries up to ${compactIndex}`,
+    );
     const isAnswer = response?.cmdType === AdminCmdType.CompactLog;
     check(isAnswer, PROPERTY, () => `${this.what}. Expected an answer to CompactLog, found ${printObject(response)}.`);
     await this.expect(expected);

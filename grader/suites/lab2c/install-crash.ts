@@ -24,7 +24,8 @@ const CALLS_MAX = 500;
 export const installCrash = gradedTest('lab2c', 'install-crash', {
   ...SNAPSHOT_DEFAULTS,
   title:
-    'After a crash at any step of an installation the peer has its old state or that of the snapshot, and the leader gets an answer only once it is durable',
+    'After a crash at any step of an installation the peer has its old state or that of the snapshot, and the ' +
+    'leader gets an answer only once it is durable',
   points: 2,
   seeds: 5,
   references: 'Haerder & Reuter, Principles of Transaction-Oriented Database Recovery (1983), section 1',
@@ -45,7 +46,11 @@ async function crashesEverywhere(context: ScenarioContext, fields: SnapshotField
   for (let calls = 1; !isComplete && calls <= CALLS_MAX; calls++) {
     const crashing = await Installation.start(context, fields);
     isComplete = await crashing.run(calls);
-    crashing.expectAtomic(before, after, `${what}; the store crashed at its ${ordinal(calls)} call of the disk or the network`);
+    crashing.expectAtomic(
+      before,
+      after,
+      `${what}; the store crashed at its ${ordinal(calls)} call of the disk or the network`,
+    );
   }
 }
 
@@ -94,7 +99,10 @@ class Installation {
       this.answers.push(message);
       messages.send(this.store.id, 'answer', {});
     };
-    const transport = { send: ({ message }: { message?: Message | undefined }) => send(message!), sendSnapshot: () => Promise.resolve() };
+    const transport = {
+      send: ({ message }: { message?: Message | undefined }) => send(message!),
+      sendSnapshot: () => Promise.resolve(),
+    };
     const peer = await loadPeer(code, engine, transport);
     const { handleReadies } = code.load<{ handleReadies: HandleReadies }>('#labs/lab2b/handle-readies');
     return { install: (fields) => install(peer, fields, () => handleReadies(engine, [peer])) };
@@ -121,7 +129,9 @@ class Installation {
 
   get answered(): boolean {
     const { index } = this.fields;
-    return this.answers.some((message) => message.msgType === MessageType.MsgAppendResponse && !message.reject && message.index >= index);
+    return this.answers.some(
+      (message) => message.msgType === MessageType.MsgAppendResponse && !message.reject && message.index >= index,
+    );
   }
 
   get disk(): MemTree {
@@ -133,11 +143,16 @@ class Installation {
     const { old, new: installed, neither } = compareDisk(this.disk, before, after);
     const parts = [list('Old', old), list('From the snapshot', installed), list('Neither', neither)].join('');
     const isAtomic = neither.length === 0 && (old.length === 0 || installed.length === 0);
-    check(isAtomic, PROPERTY, () => `${what}. Expected the complete old state or the complete new state on disk, found a mixture.${parts}`);
+    check(
+      isAtomic,
+      PROPERTY,
+      () => `${what}. Expected the complete old state or the complete new state on disk, found a mixture.${parts}`,
+    );
     check(
       installed.length > 0 || !this.answered,
       PROPERTY,
-      () => `${what}. The leader got the answer that it is installed. Expected the new state on disk, found the old one.`,
+      () =>
+        `${what}. The leader got the answer that it is installed. Expected the new state on disk, found the old one.`,
     );
   }
 }

@@ -1,5 +1,11 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { awkwardKeys, awkwardRanges, awkwardValues, printDistinctly, similarKeysUpTo } from '#grader/scenarios/awkward-data';
+import {
+  awkwardKeys,
+  awkwardRanges,
+  awkwardValues,
+  printDistinctly,
+  similarKeysUpTo,
+} from '#grader/scenarios/awkward-data';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { type DataOnDisk, printDatum, readData, readEngine } from '#grader/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
@@ -44,20 +50,33 @@ function keyWith(...bytes: number[]): Uint8Array {
 
 const LONG_START = new Uint8Array(1_000).fill(0x64);
 
-/** The store has the first key of each pair, and the snapshot has the second. The number of the pair keeps it apart from the others. */
+/**
+ * The store has the first key of each pair, and the snapshot has the second. The number of the pair keeps it apart from
+ * the others.
+ */
 const PAIRS: readonly (readonly [Uint8Array, Uint8Array])[] = [
   ...similarKeysUpTo(1_000).map(([first, second], i) => [keyWith(i, ...first), keyWith(i, ...second)] as const),
   // More keys than a solution may read at once.
-  ...Array.from({ length: 1_100 }, (_, i) => [keyWith(0x62, i >> 8, i & 0xff), keyWith(0x63, i >> 8, i & 0xff)] as const),
+  ...Array.from(
+    { length: 1_100 },
+    (_, i) => [keyWith(0x62, i >> 8, i & 0xff), keyWith(0x63, i >> 8, i & 0xff)] as const,
+  ),
 ];
 
 /** Equal as text, different as bytes. */
 const [OLD_VALUE, NEW_VALUE] = [Uint8Array.of(0x80), Uint8Array.of(0x81)];
 const SAME_KEY = bytesOf('l');
 /** Old and new values that differ only at their ends. */
-const [OLD_LONG_VALUE, NEW_LONG_VALUE] = [OLD_VALUE, NEW_VALUE].map((end) => concatBytes(LONG_START, end)) as [Uint8Array, Uint8Array];
+const [OLD_LONG_VALUE, NEW_LONG_VALUE] = [OLD_VALUE, NEW_VALUE].map((end) => concatBytes(LONG_START, end)) as [
+  Uint8Array,
+  Uint8Array,
+];
 const LONG_VALUE_KEY = bytesOf('lo');
-const AWKWARD_VALUES = awkwardValues().map((value, i) => ({ cf: 'default', key: bytesOf(`long or odd value ${i}`), value }));
+const AWKWARD_VALUES = awkwardValues().map((value, i) => ({
+  cf: 'default',
+  key: bytesOf(`long or odd value ${i}`),
+  value,
+}));
 
 function inAll(key: Uint8Array, value: Uint8Array): SnapshotEntry[] {
   return DATA_COLUMN_FAMILIES.map((cf) => ({ cf, key, value }));
@@ -76,33 +95,43 @@ const NEW_DATA = DATA_COLUMN_FAMILIES.flatMap((cf) =>
 );
 
 async function replacesSimilarKeys(code: ModuleScope): Promise<void> {
-  const old = [...PAIRS.flatMap(([key]) => inAll(key, OLD_VALUE)), ...inAll(SAME_KEY, OLD_VALUE), ...inAll(LONG_VALUE_KEY, OLD_LONG_VALUE)];
+  const old = [
+    ...PAIRS.flatMap(([key]) => inAll(key, OLD_VALUE)),
+    ...inAll(SAME_KEY, OLD_VALUE),
+    ...inAll(LONG_VALUE_KEY, OLD_LONG_VALUE),
+  ];
   const engine = await engineWith([...diskBefore(), ...old.map((entry) => ({ type: 'put' as const, ...entry }))]);
   const batch: WriteOperation[] = [];
   await install(code, engine, batch);
   await engine.write(batch, { sync: true });
   // Only these keys and the old data of the region begin with `k` or `l`.
-  const inRegion = readData(await readEngine(engine)).filter(({ key }) => key[0] === bytesOf('k')[0] || key[0] === bytesOf('l')[0]);
+  const inRegion = readData(await readEngine(engine)).filter(
+    ({ key }) => key[0] === bytesOf('k')[0] || key[0] === bytesOf('l')[0],
+  );
   const [found, expected] = [new Set(inRegion.map(wholeDatum)), new Set(NEW_DATA.map(wholeDatum))];
   const extra = inRegion.find((datum) => !expected.has(wholeDatum(datum)));
   check(
     extra === undefined,
     PROPERTY,
     () =>
-      `A snapshot was installed whose keys and values are similar to those on the store. Expected only its data, found ${printDatum(extra!)} as well.`,
+      'A snapshot was installed whose keys and values are similar to those on the store. ' +
+      `Expected only its data, found ${printDatum(extra!)} as well.`,
   );
   const missing = NEW_DATA.find((datum) => !found.has(wholeDatum(datum)));
   check(
     missing === undefined,
     PROPERTY,
     () =>
-      `A snapshot was installed whose keys and values are similar to those on the store. Expected ${printDatum(missing!)}; the store does not have it.`,
+      'A snapshot was installed whose keys and values are similar to those on the store. ' +
+      `Expected ${printDatum(missing!)}; the store does not have it.`,
   );
 }
 
 type Bounds = readonly [startKey: Uint8Array, endKey: Uint8Array];
 
-/** The store has keys on both sides of each bound, in all families. The snapshot has only the start key of the region. */
+/**
+ * The store has keys on both sides of each bound, in all families. The snapshot has only the start key of the region.
+ */
 async function staysInRange(code: ModuleScope, [startKey, endKey]: Bounds, neighbour: Bounds): Promise<void> {
   const region = { ...NEW_REGION, startKey, endKey };
   const old = awkwardKeys().flatMap((key) => inAll(key, bytesOf('old')));
@@ -118,7 +147,9 @@ async function staysInRange(code: ModuleScope, [startKey, endKey]: Bounds, neigh
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);
   const end = endKey.length === 0 ? 'without an end' : `to ${printDistinctly(endKey)}`;
-  const what = `The region has the keys from ${printDistinctly(startKey)} ${end}. A snapshot was installed that has only the start key`;
+  const what =
+    `The region has the keys from ${printDistinctly(startKey)} ${end}. ` +
+    'A snapshot was installed that has only the start key';
   for (const { cf, key, value } of old) {
     const isInside = contains(rangeOf(region), key);
     const expected = !isInside ? value : equalBytes(key, startKey) ? bytesOf('new') : undefined;
@@ -159,7 +190,11 @@ async function closesReader(code: ModuleScope): Promise<void> {
       (thrown: unknown) => (thrown === error ? undefined : `threw ${String(thrown)}`),
     );
     const what = `Read ${readsBefore + 1} of the disk failed during an installation`;
-    check(outcome === undefined, PROPERTY, () => `${what}. Expected that installSnapshot throws the error of the disk; it ${outcome}.`);
+    check(
+      outcome === undefined,
+      PROPERTY,
+      () => `${what}. Expected that installSnapshot throws the error of the disk; it ${outcome}.`,
+    );
     check(
       engine.openReaders === 0,
       PROPERTY,
@@ -175,14 +210,17 @@ async function closesReaderOfBadData(code: ModuleScope): Promise<void> {
   check(
     engine.openReaders === 0,
     PROPERTY,
-    () => `A snapshot without its last byte was installed. Expected no open readers of the engine, found ${engine.describeOpenReaders()}.`,
+    () =>
+      'A snapshot without its last byte was installed. ' +
+      `Expected no open readers of the engine, found ${engine.describeOpenReaders()}.`,
   );
 }
 
 /** An engine for the solution. After `readsBefore` reads, every read fails. */
 function failingReads(engine: Engine, readsBefore: number, error: Error): Engine {
   let left = readsBefore;
-  const orFail = <Result>(read: () => Promise<Result>): Promise<Result> => (left-- > 0 ? read() : Promise.reject(error));
+  const orFail = <Result>(read: () => Promise<Result>): Promise<Result> =>
+    left-- > 0 ? read() : Promise.reject(error);
   return Object.freeze<Engine>({
     open: () => engine.open(),
     close: () => engine.close(),

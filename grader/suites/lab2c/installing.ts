@@ -11,7 +11,13 @@ import type { MemTree } from '#kit/engines/mem-tree';
 import { bytesOf, printBytes } from '#kit/bytes';
 
 import { engineWith, loadPeer } from './load-peer';
-import { SNAPSHOTS, SNAPSHOT_AFTER_LONG_LOG, diskBefore, diskWithLongLog, readyWithSnapshot } from './snapshots-to-install';
+import {
+  SNAPSHOTS,
+  SNAPSHOT_AFTER_LONG_LOG,
+  diskBefore,
+  diskWithLongLog,
+  readyWithSnapshot,
+} from './snapshots-to-install';
 import { PendingProposals } from './pending-proposals';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { printDatum, printRecords, printRegion, readData, readEngine } from '#grader/scenarios/store/read-disk';
@@ -23,7 +29,9 @@ const PROPERTY = 'installing a snapshot';
 
 export const installReplaces = gradedTest('lab2c', 'install-replaces', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'Installing a snapshot replaces the log of its region and the data in all column families, and changes no other region',
+  title:
+    'Installing a snapshot replaces the log of its region and the data in all column families, and changes no ' +
+    'other region',
   points: 1,
   docsAnchor: 'installing',
   async run(context) {
@@ -34,14 +42,20 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
   },
 });
 
-async function replaces(code: ScriptedCode, fields: SnapshotFields, content: typeof NEW_DATA, disk = diskBefore()): Promise<void> {
+async function replaces(
+  code: ScriptedCode,
+  fields: SnapshotFields,
+  content: typeof NEW_DATA,
+  disk = diskBefore(),
+): Promise<void> {
   const engine = await engineWith(disk);
   const before = await readEngine(engine);
   const peer = await loadPeer(code, engine.view());
   const notes = code.subject('peer on store 1');
   const proposals = new PendingProposals(peer, fields);
   await install(engine, peer, fields, content, notes);
-  const what = `A snapshot as of ${fields.index}@${fields.term}${content.length === 0 ? ' without data' : ''} was installed`;
+  const what =
+    `A snapshot as of ${fields.index}@${fields.term}${content.length === 0 ? ' without data' : ''} ` + 'was installed';
   const tree = await readEngine(engine);
   expectData(tree, dataAfterInstallation(content), what);
   expectRecords(tree, peer, fields, what);
@@ -77,7 +91,8 @@ function expectNoOldHistory(batch: readonly WriteOperation[], onDisk: number): v
     deleted <= onDisk + DELETIONS_MORE,
     PROPERTY,
     () =>
-      `A snapshot was installed on a store with ${onDisk} entries on disk. Expected no deletions of the entries that were discarded before, found ${deleted} deletions.`,
+      `A snapshot was installed on a store with ${onDisk} entries on disk. ` +
+      `Expected no deletions of the entries that were discarded before, found ${deleted} deletions.`,
   );
 }
 
@@ -123,7 +138,11 @@ function expectRecords(tree: MemTree, peer: Peer, { index, term }: SnapshotField
   expectSame(inMemory, inPeer, `${what}. In the peer's raftState, applyState and region`);
 }
 
-function expectSame(found: Readonly<Record<string, string>>, expected: Readonly<Record<string, string>>, what: string): void {
+function expectSame(
+  found: Readonly<Record<string, string>>,
+  expected: Readonly<Record<string, string>>,
+  what: string,
+): void {
   for (const [which, value] of Object.entries(expected)) {
     check(found[which] === value, PROPERTY, () => `${what}, expected ${which}: ${value}. Found: ${found[which]}.`);
   }
@@ -133,16 +152,27 @@ function expectNeighbour(before: MemTree, after: MemTree, what: string): void {
   expectSame(printRecords(after, 2), printRecords(before, 2), `${what}. In another region`);
 }
 
-async function restart(code: ModuleScope, engine: RecordedEngine, { index }: SnapshotFields, what: string): Promise<void> {
+async function restart(
+  code: ModuleScope,
+  engine: RecordedEngine,
+  { index }: SnapshotFields,
+  what: string,
+): Promise<void> {
   const { lastIndex, applied, members } = (await loadPeer(code, engine.view())).status();
   const found = `log to ${lastIndex}, applied ${applied}, members ${members.join()}`;
   const expected = `log to ${index}, applied ${index}, members ${NEW_REGION.peers.map(({ id }) => id).join()}`;
-  check(found === expected, PROPERTY, () => `${what}, and the store restarted. Expected a peer with ${expected}. Found: ${found}.`);
+  check(
+    found === expected,
+    PROPERTY,
+    () => `${what}, and the store restarted. Expected a peer with ${expected}. Found: ${found}.`,
+  );
 }
 
 export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'A reader that was opened before an installation still returns the old data, and the installation leaves no reader open',
+  title:
+    'A reader that was opened before an installation still returns the old data, and the installation leaves ' +
+    'no reader open',
   points: 1,
   references: 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2',
   docsAnchor: 'installing',
@@ -160,7 +190,8 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
     check(
       keys.join() === '"b","c","d"',
       'snapshot',
-      () => `An iterator was opened before a snapshot was installed. Expected the keys "b","c","d", found ${keys.join()}.`,
+      () =>
+        `An iterator was opened before a snapshot was installed. Expected the keys "b","c","d", found ${keys.join()}.`,
     );
     await expectValue(reader, 'c', '"old"', 'A reader that was opened before');
     await expectValue(reader, 'b', '"old"', 'A reader that was opened before');
@@ -178,5 +209,9 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
 async function expectValue(reader: EngineSnapshot, key: string, expected: string, who: string): Promise<void> {
   const value = await reader.get('default', bytesOf(key));
   const found = value === undefined ? 'nothing' : printBytes(value);
-  check(found === expected, 'snapshot', () => `${who} a snapshot was installed, get "${key}": expected ${expected}, found ${found}.`);
+  check(
+    found === expected,
+    'snapshot',
+    () => `${who} a snapshot was installed, get "${key}": expected ${expected}, found ${found}.`,
+  );
 }

@@ -14,7 +14,9 @@ import type { Transport } from '#kit/transport';
  * @param engine the solution gets it: the view of an engine, not the engine
  */
 export async function loadPeer(code: ModuleScope, engine: Engine, transport: Transport = NO_TRANSPORT): Promise<Peer> {
-  const { loadPeers } = code.load<{ loadPeers(engine: Engine): Promise<LoadedPeer[]> }>('#cluster/store/disk/load-peers');
+  const { loadPeers } = code.load<{ loadPeers(engine: Engine): Promise<LoadedPeer[]> }>(
+    '#cluster/store/disk/load-peers',
+  );
   const { Peer: PeerClass } = code.load<{ Peer: typeof Peer }>('#cluster/store/peer');
   const [loaded] = await loadPeers(engine);
   return new PeerClass(loaded!, environment(engine, transport));

@@ -20,12 +20,17 @@ export class PendingProposals {
   ) {
     const { index, term } = snapshot;
     const pending = (at: number, ofTerm: number): Pending => {
-      return { index: at, term: ofTerm, callback: new FakeCallback(`the command that was proposed as ${at}@${ofTerm}`) };
+      return {
+        index: at,
+        term: ofTerm,
+        callback: new FakeCallback(`the command that was proposed as ${at}@${ofTerm}`),
+      };
     };
     const first = peer.applyState.appliedIndex + 1;
     const earlier = Array.from({ length: Math.max(0, index - 2 - first) }, (_, i) => first + i);
-    // The first one is lost, and has a higher index than later ones, because this peer's log was truncated after it. The
-    // snapshot may include the next three, also the one of an earlier term: only its last entry is known to have `term`.
+    // The first one is lost, and has a higher index than later ones, because this peer's log was truncated after it.
+    // The snapshot may include the next three, also the one of an earlier term: only its last entry is known to have
+    // `term`.
     this.pending = [
       pending(index + 2, term - 1),
       pending(index - 2, term - 1),
@@ -35,7 +40,8 @@ export class PendingProposals {
       pending(index + 1, term),
       ...earlier.map((at) => pending(at, term - 1)),
     ];
-    for (const { callback, ...proposal } of this.pending) peer.proposals.push({ ...proposal, callback: callback.view() });
+    for (const { callback, ...proposal } of this.pending)
+      peer.proposals.push({ ...proposal, callback: callback.view() });
   }
 
   expectAnswers(what: string): void {
@@ -43,8 +49,10 @@ export class PendingProposals {
     const snapshot = `the snapshot as of ${index}@${term}`;
     for (const proposal of this.pending) {
       if (proposal.term > term) expectLost(proposal, what);
-      else if (proposal.index <= index) proposal.callback.expectUnknown(`${snapshot} was installed, and may include the command`);
-      else if (proposal.term === term) proposal.callback.expectNothingYet(`after ${snapshot}, the entry may still be applied`);
+      else if (proposal.index <= index)
+        proposal.callback.expectUnknown(`${snapshot} was installed, and may include the command`);
+      else if (proposal.term === term)
+        proposal.callback.expectNothingYet(`after ${snapshot}, the entry may still be applied`);
       else proposal.callback.expectNotDone(`${snapshot} has a later term, so the entry is lost`);
     }
     const waiting = this.peer.proposals.filter((proposal) => proposal.term === term).map((proposal) => proposal.index);
@@ -52,7 +60,8 @@ export class PendingProposals {
       waiting.join() === String(index + 1),
       ONE_ANSWER,
       () =>
-        `${what}. Expected in peer.proposals of term ${term} only the one with index ${index + 1}, found ${waiting.join(', ') || 'none'}.`,
+        `${what}. Expected in peer.proposals of term ${term} only the one with index ${index + 1}, found ` +
+        `${waiting.join(', ') || 'none'}.`,
     );
   }
 }
@@ -61,5 +70,9 @@ export class PendingProposals {
 function expectLost({ callback }: Pending, what: string): void {
   callback.expectNotDone(`${what}, and its last entry has an earlier term`);
   const found = callback.describe();
-  check(found !== 'no answer', ONE_ANSWER, () => `${what}. ${callback.what}: expected a call of outcomeUnknown, found ${found}.`);
+  check(
+    found !== 'no answer',
+    ONE_ANSWER,
+    () => `${what}. ${callback.what}: expected a call of outcomeUnknown, found ${found}.`,
+  );
 }

@@ -15,7 +15,8 @@ const PROPERTY = 'receiving snapshots';
 export const snapshotRestores = gradedTest('lab2c', 'snapshot-restores', {
   ...SNAPSHOT_DEFAULTS,
   title:
-    'A snapshot replaces the log: the node takes its index, term and members, counts its entries as committed and applied, and hands it out once',
+    'A snapshot replaces the log: the node takes its index, term and members, counts its entries as committed ' +
+    'and applied, and hands it out once',
   points: 2,
   docsAnchor: 'receiving',
   async run(context) {
@@ -27,7 +28,10 @@ export const snapshotRestores = gradedTest('lab2c', 'snapshot-restores', {
       await SnapshotNode.start(context, { property: PROPERTY, storage: compactedLog(10, 12) }),
       'A follower whose log begins after 10@2',
     );
-    await replacesTheLog(await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([]) }), 'A new follower');
+    await replacesTheLog(
+      await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([]) }),
+      'A new follower',
+    );
     await replacesUnpersistedEntries(context);
     await keepsVote(context);
     takesEntriesWithSnapshot(await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([1]) }));
@@ -59,11 +63,16 @@ async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
     PROPERTY,
     `${what}. The data of the snapshot in the ready`,
   );
-  const { term, commit } = readies.findLast(({ hardState }) => hardState !== undefined)?.hardState ?? { term: 'none', commit: 'none' };
+  const { term, commit } = readies.findLast(({ hardState }) => hardState !== undefined)?.hardState ?? {
+    term: 'none',
+    commit: 'none',
+  };
   check(
     term === 4 && commit === 20,
     PROPERTY,
-    () => `${what} in term 4. Expected a hard state with term 4 and commit 20 in the readies, found term ${term} and commit ${commit}.`,
+    () =>
+      `${what} in term 4. Expected a hard state with term 4 and commit 20 in the readies, found term ${term} and ` +
+      `commit ${commit}.`,
   );
   const others = readies
     .flatMap(({ entries, committedEntries }) => [...entries, ...committedEntries])
@@ -74,7 +83,9 @@ async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
 /** Entries that arrived just before the snapshot, and were not handed out yet. */
 async function replacesUnpersistedEntries(context: ScenarioContext): Promise<void> {
   const node = await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([1, 1, 1]) });
-  node.node.step(appendMessage({ from: 2, to: 1, term: 4 }, { index: 3, logTerm: 1, entries: entriesOf([2, 2], 4), commit: 4 }));
+  node.node.step(
+    appendMessage({ from: 2, to: 1, term: 4 }, { index: 3, logTerm: 1, entries: entriesOf([2, 2], 4), commit: 4 }),
+  );
   await replacesTheLog(node, 'A follower with entries 4 and 5 that are not persisted yet');
 }
 
@@ -92,7 +103,10 @@ async function keepsVote(context: ScenarioContext): Promise<void> {
 function takesEntriesWithSnapshot(node: SnapshotNode): void {
   const what = 'A snapshot as of 20@3 arrived, and at once entries 21@4 22@4';
   node.node.step(snapshotMessage(4, { index: 20, term: 3 }));
-  const append = appendMessage({ from: 2, to: 1, term: 4 }, { index: 20, logTerm: 3, entries: entriesOf([4, 4], 21), commit: 20 });
+  const append = appendMessage(
+    { from: 2, to: 1, term: 4 },
+    { index: 20, logTerm: 3, entries: entriesOf([4, 4], 21), commit: 20 },
+  );
   const readies = node.receive(append);
   const entries = readies.flatMap((ready) => ready.entries.map(({ index }) => index)).join(' ');
   const found = `snapshots ${installed(readies)}, entries ${entries || 'none'}`;
@@ -112,12 +126,19 @@ async function restored(context: ScenarioContext): Promise<SnapshotNode> {
 /** The next entries follow the snapshot's entry. */
 function endsWithTheSnapshot(node: SnapshotNode): void {
   const what = 'Entries 21@4 22@4 arrived after a snapshot as of 20@3';
-  const append = appendMessage({ from: 2, to: 1, term: 4 }, { index: 20, logTerm: 3, entries: entriesOf([4, 4], 21), commit: 21 });
+  const append = appendMessage(
+    { from: 2, to: 1, term: 4 },
+    { index: 20, logTerm: 3, entries: entriesOf([4, 4], 21), commit: 21 },
+  );
   const readies = node.receive(append);
   node.expectResponse(readies, 22, what);
   node.expectLog('21@4 22@4 after 20@3', what);
   const applied = readies.flatMap(({ committedEntries }) => committedEntries.map(({ index }) => index)).join();
-  check(applied === '21', PROPERTY, () => `${what}, committed to 21. Expected entry 21 to apply, found ${applied || 'none'}.`);
+  check(
+    applied === '21',
+    PROPERTY,
+    () => `${what}, committed to 21. Expected entry 21 to apply, found ${applied || 'none'}.`,
+  );
 }
 
 function votesByLog(node: SnapshotNode): void {
@@ -128,12 +149,14 @@ function votesByLog(node: SnapshotNode): void {
   check(
     !ask(3, 5, 19),
     PROPERTY,
-    () => 'The log ends with a snapshot as of 20@3. Expected no vote for a candidate whose log ends at 19@3, found a vote.',
+    () =>
+      'The log ends with a snapshot as of 20@3. Expected no vote for a candidate whose log ends at 19@3, found a vote.',
   );
   check(
     ask(4, 6, 20),
     PROPERTY,
-    () => 'The log ends with a snapshot as of 20@3. Expected a vote for a candidate whose log ends at 20@3, found none.',
+    () =>
+      'The log ends with a snapshot as of 20@3. Expected a vote for a candidate whose log ends at 20@3, found none.',
   );
 }
 
@@ -143,7 +166,11 @@ async function resetsElectionTimeout(context: ScenarioContext): Promise<void> {
   node.node.campaign();
   node.settleUnpersisted('a campaign');
   const { term, role } = node.status;
-  check(role === 'candidate', 'elections', () => `Node 1 of three started an election. Expected the role candidate, found ${role}.`);
+  check(
+    role === 'candidate',
+    'elections',
+    () => `Node 1 of three started an election. Expected the role candidate, found ${role}.`,
+  );
   node.snapshot(term, { index: 20, term: 1 });
   node.expectStatus({ role: 'follower', leader: 2 }, `A candidate received a snapshot of its term ${term} from node 2`);
   for (let piece = 1; piece <= 6; piece++) {

@@ -19,20 +19,29 @@ const APPLIED = 11;
 
 export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-gone', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'The leader sends a snapshot, one at a time, exactly to followers whose next entry was discarded, and then the entries after it',
+  title:
+    'The leader sends a snapshot, one at a time, exactly to followers whose next entry was discarded, and then ' +
+    'the entries after it',
   points: 1,
   docsAnchor: 'sending',
   async run(context) {
-    for (const end of [0, 4, 9]) await context.part(() => needsSnapshot(context, TERMS.slice(0, end), `that ends at ${end}`));
-    await context.part(() => needsSnapshot(context, [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], 'whose entries from 5 on are different, of term 1'));
+    for (const end of [0, 4, 9])
+      await context.part(() => needsSnapshot(context, TERMS.slice(0, end), `that ends at ${end}`));
+    await context.part(() =>
+      needsSnapshot(context, [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], 'whose entries from 5 on are different, of term 1'),
+    );
     for (const end of [10, 11]) await context.part(() => needsNoSnapshot(context, TERMS.slice(0, end)));
-    for (const part of [twoNeedSnapshots, waitsForAnswer, sendsAgain, snapshotReplacesAppends]) await context.part(part);
+    for (const part of [twoNeedSnapshots, waitsForAnswer, sendsAgain, snapshotReplacesAppends])
+      await context.part(part);
     await context.part(() => continuesAfterSnapshot(context, APPLIED));
     await context.part(() => continuesAfterSnapshot(context, TERMS.length));
   },
 });
 
-/** Node 1 is leader, node 2 starts with a log of these terms, node 3 has all entries. Snapshots are lost, so that the test delivers them. */
+/**
+ * Node 1 is leader, node 2 starts with a log of these terms, node 3 has all entries. Snapshots are lost, so that the
+ * test delivers them.
+ */
 async function startLeader(context: ScenarioContext, terms: readonly number[]): Promise<ScriptedGroup> {
   const storage = [compactedLog(DISCARDED, APPLIED), storageWith(terms), compactedLog(DISCARDED, APPLIED)];
   const group = await ScriptedGroup.start(context, { size: 3, storage: (id) => storage[id - 1], sendsSnapshots: true });
@@ -57,7 +66,11 @@ async function needsSnapshot(context: ScenarioContext, terms: readonly number[],
   check(snapshots.length > 0, PROPERTY, () => `${what}. Expected a snapshot for it, found none.`);
   for (const { snapshot } of snapshots) expectContent(snapshot, what);
   const others = snapshotsTo(group, 3).length;
-  check(others === 0, PROPERTY, () => `${what}. Another follower has all entries. Expected no snapshot for it, found ${others}.`);
+  check(
+    others === 0,
+    PROPERTY,
+    () => `${what}. Another follower has all entries. Expected no snapshot for it, found ${others}.`,
+  );
 }
 
 /** Checks the snapshot that Raft passes to the host. The host adds the data. */
@@ -67,10 +80,16 @@ function expectContent(snapshot: Snapshot | undefined, what: string): void {
   check(
     isRight,
     PROPERTY,
-    () => `${what}. Expected a snapshot as of ${APPLIED}@2, which the leader has applied; found one as of ${index}@${term}.`,
+    () =>
+      `${what}. Expected a snapshot as of ${APPLIED}@2, which the leader has applied; ` +
+      `found one as of ${index}@${term}.`,
   );
   const members = [...(confState?.nodes ?? [])].sort((left, right) => left - right).join();
-  check(members === '1,2,3', PROPERTY, () => `${what}. Expected the members 1,2,3 in the snapshot, found ${members || 'none'}.`);
+  check(
+    members === '1,2,3',
+    PROPERTY,
+    () => `${what}. Expected the members 1,2,3 in the snapshot, found ${members || 'none'}.`,
+  );
   const length = snapshot?.data.length;
   check(length === 0, PROPERTY, () => `${what}. Expected a snapshot without data, found ${length} bytes.`);
 }
@@ -87,7 +106,11 @@ async function twoNeedSnapshots(context: ScenarioContext): Promise<void> {
   await group.run(2 * HEARTBEAT_TICKS, [1]);
   const found = members.filter((id) => snapshotsTo(group, id).length > 0).join(' and ');
   const what = `The leader's log begins after ${DISCARDED}@2, and the logs of nodes 2 and 5 end at 4`;
-  check(found === '2 and 5', PROPERTY, () => `${what}. Expected snapshots for nodes 2 and 5, found some for ${found || 'none'}.`);
+  check(
+    found === '2 and 5',
+    PROPERTY,
+    () => `${what}. Expected snapshots for nodes 2 and 5, found some for ${found || 'none'}.`,
+  );
 }
 
 async function needsNoSnapshot(context: ScenarioContext, terms: readonly number[]): Promise<void> {
@@ -99,7 +122,10 @@ async function needsNoSnapshot(context: ScenarioContext, terms: readonly number[
   expectEqualLogs(group, what);
 }
 
-/** The follower does not answer: ticks and proposals send it nothing more, and the leader does not assume that the snapshot arrived. */
+/**
+ * The follower does not answer: ticks and proposals send it nothing more, and the leader does not assume that the
+ * snapshot arrived.
+ */
 async function waitsForAnswer(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
   group.isDropped = ({ from, to }) => from === 2 || to === 2;
@@ -112,7 +138,11 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
   const again = snapshotsTo(group, 2, before).length;
   check(again <= 2, PROPERTY, () => `${what}. Expected at most 2 more snapshots for it in 20 ticks, found ${again}.`);
   const appends = group.sent.slice(before).filter(({ to, entries }) => to === 2 && entries.length > 0).length;
-  check(appends === 0, PROPERTY, () => `${what}, so it cannot accept entries. Expected no appends with entries for it, found ${appends}.`);
+  check(
+    appends === 0,
+    PROPERTY,
+    () => `${what}, so it cannot accept entries. Expected no appends with entries for it, found ${appends}.`,
+  );
   const [beyond] = group.sent.slice(before).filter(({ to, commit }) => to === 2 && commit > 4);
   check(
     beyond === undefined,
@@ -132,7 +162,8 @@ async function sendsAgain(context: ScenarioContext): Promise<void> {
     length > 0,
     PROPERTY,
     () =>
-      'A snapshot was lost, and the follower answered 10 heartbeats after that. Expected that the leader sends a snapshot again, found none.',
+      'A snapshot was lost, and the follower answered 10 heartbeats after that. ' +
+      'Expected that the leader sends a snapshot again, found none.',
   );
 }
 
@@ -154,7 +185,8 @@ async function continuesAfterSnapshot(context: ScenarioContext, index: number): 
     found === end,
     PROPERTY,
     () =>
-      `${what} and answered. Expected that the leader sends the entries up to ${end} at once, without waiting for a tick; found the follower's log to end at ${found}.`,
+      `${what} and answered. Expected that the leader sends the entries up to ${end} at once, without waiting ` +
+      `for a tick; found the follower's log to end at ${found}.`,
   );
   const before = group.sent.length;
   await group.run(4 * HEARTBEAT_TICKS, [1]);
@@ -164,7 +196,11 @@ async function continuesAfterSnapshot(context: ScenarioContext, index: number): 
 }
 
 /** The follower's log must end with the snapshot's entry, so that the next entries fit. */
-function expectRestored(group: ScriptedGroup, { index, term }: Pick<SnapshotMetadata, 'index' | 'term'>, what: string): void {
+function expectRestored(
+  group: ScriptedGroup,
+  { index, term }: Pick<SnapshotMetadata, 'index' | 'term'>,
+  what: string,
+): void {
   const { lastIndex, commit } = group.status(2);
   const lastTerm = group.driver(2).node.termAt(lastIndex);
   const isRight = lastIndex === index && lastTerm === term && commit === index;
@@ -180,6 +216,7 @@ function expectEqualLogs(group: ScriptedGroup, what: string): void {
   const [leader, follower] = [group.status(1), group.status(2)];
   const isEqual = follower.lastIndex === leader.lastIndex && follower.commit === leader.commit;
   const message = (): string =>
-    `${what}. Expected its log to end at ${leader.lastIndex}, committed to ${leader.commit}, as the leader's does; found ${follower.lastIndex}, committed to ${follower.commit}.`;
+    `${what}. Expected its log to end at ${leader.lastIndex}, committed to ${leader.commit}, as the leader's ` +
+    `does; found ${follower.lastIndex}, committed to ${follower.commit}.`;
   check(isEqual, PROPERTY, message);
 }

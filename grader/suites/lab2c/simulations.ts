@@ -25,7 +25,10 @@ function compactingTest(name: string, definition: Definition, longestFaultMs?: n
   });
 }
 
-/** A store keeps at most twice the limit of applied entries. Entries that are not applied must not be discarded, so they do not count. */
+/**
+ * A store keeps at most twice the limit of applied entries. Entries that are not applied must not be discarded, so they
+ * do not count.
+ */
 class LogSize implements RaftInvariant {
   constructor(private readonly limit: number) {}
 
@@ -34,13 +37,16 @@ class LogSize implements RaftInvariant {
     const kept = applied - start;
     const max = this.limit * 2;
     const message = (): string =>
-      `Store ${node} keeps ${kept} applied entries, from ${start + 1} to ${applied}. Expected at most ${max}: twice the limit of ${this.limit} entries.`;
+      `Store ${node} keeps ${kept} applied entries, from ${start + 1} to ${applied}. Expected at most ${max}: ` +
+      `twice the limit of ${this.limit} entries.`;
     check(kept <= max, 'log size', message);
   }
 }
 
 export const shortLogs = compactingTest('short-logs', {
-  title: 'A store keeps at most twice the limit of applied entries, also while other stores are partitioned, slow, paused or down',
+  title:
+    'A store keeps at most twice the limit of applied entries, also while other stores are partitioned, slow, ' +
+    'paused or down',
   points: 2,
   seeds: 8,
   faults: ['crash', 'pause', 'partition', 'slow disk', 'slow store'],
@@ -51,7 +57,9 @@ export const shortLogs = compactingTest('short-logs', {
 export const unreliableSnapshots = compactingTest(
   'unreliable-network',
   {
-    title: 'Requests are linearizable when pieces of snapshots are lost, duplicated, or overtaken by appends and newer snapshots',
+    title:
+      'Requests are linearizable when pieces of snapshots are lost, duplicated, or overtaken by appends and ' +
+      'newer snapshots',
     points: 2,
     seeds: 16,
     faults: [...UNRELIABLE, 'cut', 'partition'],
@@ -68,5 +76,11 @@ export const compactedLogs = compactingTest('everything', {
   faults: ALL_FAULTS,
   references: LINEARIZABILITY,
   docsAnchor: 'linearizability',
-  coveragePoints: ['a snapshot was installed', 'a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
+  coveragePoints: [
+    'a snapshot was installed',
+    'a store crashed',
+    'a node restarted',
+    'a leader was deposed',
+    'an outcome was unknown',
+  ],
 });

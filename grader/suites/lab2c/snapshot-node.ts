@@ -6,7 +6,10 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { type SnapshotFields, snapshotMessage } from './compacted-log';
 
-/** A node that receives snapshots. Its readies are handled at once, but nothing of them is persisted: the tests only read them. */
+/**
+ * A node that receives snapshots. Its readies are handled at once, but nothing of them is persisted: the tests only
+ * read them.
+ */
 export class SnapshotNode extends ScriptedNode {
   static override async start(context: ScenarioContext, options: ScriptedNodeOptions): Promise<SnapshotNode> {
     return new SnapshotNode(await loadCode(context), options);
@@ -31,7 +34,9 @@ export class SnapshotNode extends ScriptedNode {
   log(): string {
     const { lastIndex } = this.status;
     const known = Array.from({ length: lastIndex + 1 }, (_, index) => ({ index, term: this.node.termAt(index) }));
-    const [before, ...kept] = known.filter(({ term }) => term !== undefined).map(({ index, term }) => `${index}@${term}`);
+    const [before, ...kept] = known
+      .filter(({ term }) => term !== undefined)
+      .map(({ index, term }) => `${index}@${term}`);
     return `${kept.join(' ') || 'nothing'} after ${before}`;
   }
 
@@ -42,7 +47,9 @@ export class SnapshotNode extends ScriptedNode {
   /** The last response to the leader says that the logs match up to `index`, the commit index. */
   expectResponse(readies: readonly Ready[], index: number, what: string): void {
     const expected = `Expected a response to the leader that the log matches up to ${index}`;
-    const response = messagesOf(readies).findLast(({ msgType, to }) => msgType === MessageType.MsgAppendResponse && to === 2);
+    const response = messagesOf(readies).findLast(
+      ({ msgType, to }) => msgType === MessageType.MsgAppendResponse && to === 2,
+    );
     this.check(response !== undefined, () => `${what}. ${expected}, found no response.`);
     this.check(!response.reject, () => `${what}. ${expected}, found a rejection.`);
     this.check(response.index === index, () => `${what}. ${expected}, found that it matches up to ${response.index}.`);

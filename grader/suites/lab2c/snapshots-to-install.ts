@@ -22,7 +22,11 @@ export function diskBefore(): WriteOperation[] {
 /** The same with a long log: it has entries 1,301 to 2,500, more than a solution may delete at once. */
 export function diskWithLongLog(): WriteOperation[] {
   const terms = [...repeated(2, 2_499), 3];
-  return storeDisk({ terms, applyState: { appliedIndex: 1_310, truncatedIndex: 1_300, truncatedTerm: 2 }, commit: 1_310 });
+  return storeDisk({
+    terms,
+    applyState: { appliedIndex: 1_310, truncatedIndex: 1_300, truncatedTerm: 2 },
+    commit: 1_310,
+  });
 }
 
 /** A snapshot after the whole long log. */
@@ -35,7 +39,12 @@ export const SNAPSHOTS: readonly SnapshotFields[] = [
 ];
 
 /** Steps a snapshot of the leader into Raft. @returns the ready that contains it */
-export function readyWithSnapshot({ raft }: Peer, property: Property, fields: SnapshotFields, content = NEW_DATA): Ready {
+export function readyWithSnapshot(
+  { raft }: Peer,
+  property: Property,
+  fields: SnapshotFields,
+  content = NEW_DATA,
+): Ready {
   raft.step(snapshotMessage(4, { members: REGION.peers.map(({ id }) => id), ...fields, data: snapshotBytes(content) }));
   const ready = raft.ready();
   const what = `A snapshot as of ${fields.index}@${fields.term} arrived, and the log does not have that entry`;

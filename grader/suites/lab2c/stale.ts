@@ -19,11 +19,21 @@ const UNCHANGED = { lastIndex: 13, commit: 12, applied: 12, members: [1, 2, 3] }
 
 export const staleSnapshots = gradedTest('lab2c', 'stale-snapshots', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'A snapshot without new entries changes nothing and is answered; one whose entry the log has only advances the commit index',
+  title:
+    'A snapshot without new entries changes nothing and is answered; ' +
+    'one whose entry the log has only advances the commit index',
   points: 2,
   docsAnchor: 'stale-snapshots',
   async run(context) {
-    for (const part of [hasNothingNew, fastForwards, conflicts, arrivesTwice, overtaken, hasCommittedEntries, hasLowerTerm])
+    for (const part of [
+      hasNothingNew,
+      fastForwards,
+      conflicts,
+      arrivesTwice,
+      overtaken,
+      hasCommittedEntries,
+      hasLowerTerm,
+    ])
       await context.part(part);
   },
 });
@@ -58,7 +68,11 @@ async function fastForwards(context: ScenarioContext): Promise<void> {
   node.expectStatus({ ...UNCHANGED, commit: 13, applied: 13 }, what);
   node.expectResponse(readies, 13, what);
   const applied = readies.flatMap(({ committedEntries }) => committedEntries.map(({ index }) => index)).join();
-  check(applied === '13', RECEIVING, () => `${what}, which commits entry 13. Expected entry 13 to apply, found ${applied || 'none'}.`);
+  check(
+    applied === '13',
+    RECEIVING,
+    () => `${what}, which commits entry 13. Expected entry 13 to apply, found ${applied || 'none'}.`,
+  );
   await keepsLaterEntries(context);
 }
 
@@ -82,7 +96,11 @@ async function conflicts(context: ScenarioContext): Promise<void> {
   const node = await SnapshotNode.start(context, { property: RECEIVING, storage });
   const readies = node.snapshot(4, { index: 12, term: 4 });
   const what = `The log is ${LOG}, committed to 10, and a snapshot as of 12@4 arrived`;
-  check(installed(readies) === '12', RECEIVING, () => `${what}. Expected it in the readies once, found ${installed(readies)}.`);
+  check(
+    installed(readies) === '12',
+    RECEIVING,
+    () => `${what}. Expected it in the readies once, found ${installed(readies)}.`,
+  );
   node.expectLog('nothing after 12@4', what);
   node.expectStatus({ lastIndex: 12, commit: 12, applied: 12 }, what);
   node.expectResponse(readies, 12, what);
@@ -94,7 +112,11 @@ async function conflictsWithLaterTerm(context: ScenarioContext): Promise<void> {
   const node = await start(context, RECEIVING);
   const readies = node.snapshot(4, { index: 13, term: 2 });
   const what = `The log is ${LOG}, committed to 12, and a snapshot as of 13@2 arrived`;
-  check(installed(readies) === '13', RECEIVING, () => `${what}. Expected it in the readies once, found ${installed(readies)}.`);
+  check(
+    installed(readies) === '13',
+    RECEIVING,
+    () => `${what}. Expected it in the readies once, found ${installed(readies)}.`,
+  );
   node.expectLog('nothing after 13@2', what);
   node.expectResponse(readies, 13, what);
 }
@@ -115,9 +137,12 @@ async function arrivesTwice(context: ScenarioContext): Promise<void> {
     PROPERTY,
     () => `${what}. Expected one snapshot in the readies, as of 20; found ${installed(readies)}.`,
   );
-  const answers = messagesOf(readies).filter(({ msgType, reject }) => msgType === MessageType.MsgAppendResponse && !reject).length;
+  const answers = messagesOf(readies).filter(
+    ({ msgType, reject }) => msgType === MessageType.MsgAppendResponse && !reject,
+  ).length;
   check(answers === 3, PROPERTY, () => `${what}. Expected 3 answers, found ${answers}.`);
-  for (const fields of late) expectNotInstalled(node.snapshot(4, fields), `${what}; when it was installed, all arrived once more`);
+  for (const fields of late)
+    expectNotInstalled(node.snapshot(4, fields), `${what}; when it was installed, all arrived once more`);
   node.expectLog('nothing after 20@3', what);
   node.expectStatus({ lastIndex: 20, commit: 20, applied: 20, members: [1, 2, 3] }, what);
 }
@@ -128,7 +153,11 @@ async function overtaken(context: ScenarioContext): Promise<void> {
   node.node.step(snapshotMessage(4, { index: 20, term: 3 }));
   const readies = node.snapshot(4, { index: 25, term: 4 });
   const what = 'A snapshot as of 20@3 arrived, and at once one as of 25@4';
-  check(installed(readies).endsWith('25'), PROPERTY, () => `${what}. Expected the last one in the readies, found ${installed(readies)}.`);
+  check(
+    installed(readies).endsWith('25'),
+    PROPERTY,
+    () => `${what}. Expected the last one in the readies, found ${installed(readies)}.`,
+  );
   node.expectLog('nothing after 25@4', what);
   node.expectResponse(readies, 25, what);
 }

@@ -31,15 +31,27 @@ function putLog(id: number, { terms, applyState, commit }: LogOnDisk): WriteOper
   const hardState = { term: terms.at(-1)!, vote: 2, commit };
   const raftState = putRaftState(id, { hardState, lastIndex: terms.length, lastTerm: terms.at(-1)! });
   const first = truncatedIndex + 1;
-  // Without data: a solution that applies one by mistake is to fail because of that, and not because it cannot decode it.
+  // Without data: a solution that applies one by mistake is to fail because of that, and not because it cannot decode
+  // it.
   const entries = terms.slice(truncatedIndex).map((term, i) => putEntry(id, makeEntry(term, first + i)));
   return [raftState, putApplyState(id, applyState), ...entries];
 }
 
 /** The disk of a store with both regions, data inside and outside of them, and this log of the first region. */
 export function storeDisk(log: LogOnDisk): WriteOperation[] {
-  const neighbours = putLog(2, { terms: [1, 1, 1], applyState: { appliedIndex: 3, truncatedIndex: 1, truncatedTerm: 1 }, commit: 3 });
-  return [putRegion(REGION), putRegion(NEIGHBOUR), ...putLog(1, log), ...neighbours, ...OLD_DATA.map(put), ...OUTSIDE_DATA.map(put)];
+  const neighbours = putLog(2, {
+    terms: [1, 1, 1],
+    applyState: { appliedIndex: 3, truncatedIndex: 1, truncatedTerm: 1 },
+    commit: 3,
+  });
+  return [
+    putRegion(REGION),
+    putRegion(NEIGHBOUR),
+    ...putLog(1, log),
+    ...neighbours,
+    ...OLD_DATA.map(put),
+    ...OUTSIDE_DATA.map(put),
+  ];
 }
 
 function put({ cf, key, value }: SnapshotEntry): WriteOperation {
@@ -62,9 +74,14 @@ const OLD_DATA = [
 ];
 
 /** Data outside of the region, close to its bounds. */
-const OUTSIDE_DATA = DATA_COLUMN_FAMILIES.flatMap((cf) => ['a', 'az', 'm', 'mm', 'w'].map((key) => entry(cf, key, 'around')));
+const OUTSIDE_DATA = DATA_COLUMN_FAMILIES.flatMap((cf) =>
+  ['a', 'az', 'm', 'mm', 'w'].map((key) => entry(cf, key, 'around')),
+);
 
-/** The data of the region in the snapshot: some keys are new, some have new values, some are unchanged, most are deleted. */
+/**
+ * The data of the region in the snapshot: some keys are new, some have new values, some are unchanged, most are
+ * deleted.
+ */
 export const NEW_DATA: readonly SnapshotEntry[] = [
   entry('default', 'c', 'new'),
   entry('default', 'd', 'old'),
@@ -77,7 +94,10 @@ export const NEW_DATA: readonly SnapshotEntry[] = [
   entry('write', 'g', 'old'),
 ];
 
-/** The region in the snapshot: another epoch, and a peer on another store. It was split, so the first and the last old keys are not in it. */
+/**
+ * The region in the snapshot: another epoch, and a peer on another store. It was split, so the first and the last old
+ * keys are not in it.
+ */
 export const NEW_REGION: Region = {
   ...REGION,
   startKey: bytesOf('c'),
@@ -88,7 +108,11 @@ export const NEW_REGION: Region = {
 
 /** The data of the snapshot, in several pieces. */
 export function snapshotBytes(data = NEW_DATA): Uint8Array {
-  return concatBytes(encodeSnapshotRegion(NEW_REGION), encodeSnapshotEntries(data.slice(0, 2)), encodeSnapshotEntries(data.slice(2)));
+  return concatBytes(
+    encodeSnapshotRegion(NEW_REGION),
+    encodeSnapshotEntries(data.slice(0, 2)),
+    encodeSnapshotEntries(data.slice(2)),
+  );
 }
 
 /** All data of the store after the installation, each as `printDatum` prints it. */

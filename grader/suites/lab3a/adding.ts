@@ -13,12 +13,22 @@ import { MemberGroup } from '#grader/scenarios/raft/member-group';
 const PROPERTY = 'membership';
 
 export const adding = gradedTest('lab3a', 'add-member', {
-  title: 'A member that is added counts from when the change is applied, and not before; it counts as having no entries, and as active',
+  title:
+    'A member that is added counts from when the change is applied, and not before; ' +
+    'it counts as having no entries, and as active',
   points: 2,
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
   async run(context) {
-    for (const part of [commitNeedsMore, electionNeedsMore, everyNode, startsActive, sameChangeTwice, isProbed, notBeforeApplied])
+    for (const part of [
+      commitNeedsMore,
+      electionNeedsMore,
+      everyNode,
+      startsActive,
+      sameChangeTwice,
+      isProbed,
+      notBeforeApplied,
+    ])
       await context.part(part);
   },
 });
@@ -31,8 +41,18 @@ async function commitNeedsMore(context: ScenarioContext): Promise<void> {
   const change = group.addMember(1, 4);
   const more = group.propose(1, bytesOf('before'));
   await group.settle();
-  group.expectMembers(1, [1, 2, 3], PROPERTY, 'The leader has appended a change that adds node 4, and no other node has it');
-  group.expectCommit(1, before, PROPERTY, 'The leader has appended a change that adds node 4, and no other node has it');
+  group.expectMembers(
+    1,
+    [1, 2, 3],
+    PROPERTY,
+    'The leader has appended a change that adds node 4, and no other node has it',
+  );
+  group.expectCommit(
+    1,
+    before,
+    PROPERTY,
+    'The leader has appended a change that adds node 4, and no other node has it',
+  );
   group.connectOnly(1, 2);
   await group.run(2 * HEARTBEAT_TICKS, [1]);
   const when = `Nodes 1 and 2 of the members 1, 2 and 3 have the change ${change.index}, which adds node 4`;
@@ -57,7 +77,9 @@ async function electionNeedsMore(context: ScenarioContext): Promise<void> {
   check(
     role !== 'leader',
     PROPERTY,
-    () => `Node 4 was added. Nodes 2 and 3 of 4 members vote for node 2. Expected no leader, found that node 2 is a ${role}.`,
+    () =>
+      'Node 4 was added. Nodes 2 and 3 of 4 members vote for node 2. ' +
+      `Expected no leader, found that node 2 is a ${role}.`,
   );
   group.connectOnly(2, 3, 4);
   await group.elect(2);
@@ -72,14 +94,16 @@ async function everyNode(context: ScenarioContext): Promise<void> {
   ] as const) {
     group.addMember(2, added);
     await group.run(ELECTION_TICKS, [2]);
-    for (const id of members) group.expectMembers(id, members, PROPERTY, `Node ${added} was added, and all messages were delivered`);
+    for (const id of members)
+      group.expectMembers(id, members, PROPERTY, `Node ${added} was added, and all messages were delivered`);
   }
   const { commit } = group.status(2);
   for (const id of [2, 3]) {
     group.apply(id, addNode(10));
     group.expectMembers(id, [1, 2, 3, 4, 5, 10], PROPERTY, 'Node 10 was added');
   }
-  for (const id of [1, 4]) group.expectCommit(id, commit, PROPERTY, `Node ${id} was added, and the leader sent heartbeats`);
+  for (const id of [1, 4])
+    group.expectCommit(id, commit, PROPERTY, `Node ${id} was added, and the leader sent heartbeats`);
 }
 
 /** The check comes before the new member can respond. */
@@ -97,7 +121,8 @@ async function startsActive(context: ScenarioContext): Promise<void> {
     role !== 'leader',
     PROPERTY,
     () =>
-      `Node 2 was added to the group of node 1 and never responded. Expected that node 1 steps down at a quorum check, found a ${role}.`,
+      'Node 2 was added to the group of node 1 and never responded. ' +
+      `Expected that node 1 steps down at a quorum check, found a ${role}.`,
   );
 }
 
@@ -114,11 +139,16 @@ async function isProbed(context: ScenarioContext): Promise<void> {
   check(
     found <= 1,
     PROPERTY,
-    () => `Node 4 was added and has not responded yet; then there were 8 proposals. Expected at most one append to it, found ${found}.`,
+    () =>
+      'Node 4 was added and has not responded yet; then there were 8 proposals. ' +
+      `Expected at most one append to it, found ${found}.`,
   );
 }
 
-/** A leader that hears from nobody proposes to add node 4, directly after a quorum check. The next check must not count that node. */
+/**
+ * A leader that hears from nobody proposes to add node 4, directly after a quorum check. The next check must not count
+ * that node.
+ */
 async function notBeforeApplied(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4], checkQuorum: true });
   group.connectOnly(1);
@@ -130,7 +160,8 @@ async function notBeforeApplied(context: ScenarioContext): Promise<void> {
     role !== 'leader',
     PROPERTY,
     () =>
-      `A leader of three members hears from nobody. It has proposed to add node 4, and the change is not committed. Expected that it steps down at its quorum check, found a ${role}.`,
+      'A leader of three members hears from nobody. It has proposed to add node 4, and the change is not ' +
+      `committed. Expected that it steps down at its quorum check, found a ${role}.`,
   );
 }
 
@@ -146,6 +177,8 @@ async function sameChangeTwice(context: ScenarioContext): Promise<void> {
   check(
     found === match,
     PROPERTY,
-    () => `The addition of node 3 was applied a second time. Expected that all members match to ${match} as before, found ${found}.`,
+    () =>
+      'The addition of node 3 was applied a second time. ' +
+      `Expected that all members match to ${match} as before, found ${found}.`,
   );
 }

@@ -16,7 +16,8 @@ const TERM = 2;
 const CHANGE = START.index + 1;
 
 export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applying', {
-  title: 'A node with a committed change that it has not applied starts no election; afterwards it asks the new members',
+  title:
+    'A node with a committed change that it has not applied starts no election; afterwards it asks the new members',
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'elections-after-a-change',
@@ -49,7 +50,11 @@ function timeoutNow(node: MemberNode): void {
 }
 
 /** @param ignoring the property of a node that starts no election although it has applied the change */
-async function waitsForChange(context: ScenarioContext, trigger: (node: MemberNode) => void, ignoring: Property = PROPERTY): Promise<void> {
+async function waitsForChange(
+  context: ScenarioContext,
+  trigger: (node: MemberNode) => void,
+  ignoring: Property = PROPERTY,
+): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3]);
   node.receive(TERM, [changeEntry()], START.index);
   node.settled();
@@ -57,13 +62,18 @@ async function waitsForChange(context: ScenarioContext, trigger: (node: MemberNo
   node.step(MessageType.MsgHeartbeat, 2, { term: TERM, commit: CHANGE });
   const ready = node.ready();
   trigger(node);
-  expectNoElection(node, TERM, `Node 1 knows that entry ${CHANGE}, which adds node 4, is committed, and has not applied it`);
+  expectNoElection(
+    node,
+    TERM,
+    `Node 1 knows that entry ${CHANGE}, which adds node 4, is committed, and has not applied it`,
+  );
   node.finish(ready);
   trigger(node);
   expectRequests(
     node,
     '2,3,4',
-    `Node 1 has applied entry ${CHANGE}, which adds node 4${trigger === timeoutNow ? ', and received a MsgTimeoutNow' : ''}`,
+    `Node 1 has applied entry ${CHANGE}, which adds node ` +
+      `4${trigger === timeoutNow ? ', and received a MsgTimeoutNow' : ''}`,
     ignoring,
   );
 }
@@ -73,7 +83,9 @@ function expectNoElection(node: MemberNode, term: number, when: string): void {
   check(
     role === 'follower' && found === term,
     PROPERTY,
-    () => `${when}. Expected that node 1 starts no election and is a follower in term ${term}, found a ${role} in term ${found}.`,
+    () =>
+      `${when}. Expected that node 1 starts no election and is a follower in term ${term}, found a ${role} in ` +
+      `term ${found}.`,
   );
 }
 
@@ -100,7 +112,11 @@ async function afterRestart(context: ScenarioContext, before: number): Promise<v
   storage.setHardState({ term: TERM, vote: 0, commit: change });
   const node = await MemberNode.start(context, { storage });
   timeout(node);
-  expectNoElection(node, TERM, `Node 1 has restarted, and entry ${change}, which adds node 4, is committed and not applied`);
+  expectNoElection(
+    node,
+    TERM,
+    `Node 1 has restarted, and entry ${change}, which adds node 4, is committed and not applied`,
+  );
   node.settled();
   timeout(node);
   expectRequests(node, '2,3,4', `Node 1 has applied entry ${change}, which adds node 4`);
@@ -124,7 +140,9 @@ async function notCommitted(context: ScenarioContext): Promise<void> {
   expectRequests(node, '2,3', `Entry ${CHANGE}, which adds node 4, is not known to be committed`);
 }
 
-/** Otherwise all nodes that wait for a change campaign at the moment at which they have applied it, and split the vote. */
+/**
+ * Otherwise all nodes that wait for a change campaign at the moment at which they have applied it, and split the vote.
+ */
 async function timerRestarts(context: ScenarioContext): Promise<void> {
   // With one timeout, chance could hide that the timer continues.
   for (let time = 0; time < 5; time++) {
@@ -139,15 +157,20 @@ async function timerRestarts(context: ScenarioContext): Promise<void> {
     expectNoElection(
       node,
       TERM,
-      `The election timeout of node 1 elapsed while it could not campaign, then it applied entry ${CHANGE}, and ${ELECTION_TICKS - 1} ticks passed`,
+      `The election timeout of node 1 elapsed while it could not campaign, then it applied entry ${CHANGE}, and ` +
+        `${ELECTION_TICKS - 1} ticks passed`,
     );
   }
 }
 
-/** A node that has two changes in its log must know that the first is committed: otherwise it could campaign with the members before both. */
+/**
+ * A node that has two changes in its log must know that the first is committed: otherwise it could campaign with the
+ * members before both.
+ */
 async function commitComesWithNextChange(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
-  const propose = (id: number): number => node.node.proposeConfChange(addNode(id), ConfChange.encode(addNode(id)).finish()).index;
+  const propose = (id: number): number =>
+    node.node.proposeConfChange(addNode(id), ConfChange.encode(addNode(id)).finish()).index;
   const first = propose(4);
   node.settled();
   node.acknowledge(2, first);
@@ -160,6 +183,8 @@ async function commitComesWithNextChange(context: ScenarioContext): Promise<void
     early === undefined,
     PROPERTY,
     () =>
-      `Change ${first} is applied, and change ${second} is proposed. Expected that each append with entry ${second} has a commit index of at least ${first}, found an append to node ${early!.to} with ${early!.commit}.`,
+      `Change ${first} is applied, and change ${second} is proposed. Expected that each append with entry ` +
+      `${second} has a commit index of at least ${first}, found an append to node ${early!.to} with ` +
+      `${early!.commit}.`,
   );
 }

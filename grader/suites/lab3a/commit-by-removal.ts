@@ -11,7 +11,9 @@ import { MemberNode } from './member-node';
 const PROPERTY = 'commit through a removal';
 
 export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
-  title: 'An entry that a majority has only after a removal is committed when the removal is applied, without a further response',
+  title:
+    'An entry that a majority has only after a removal is committed when the removal is applied, without a ' +
+    'further response',
   points: 2,
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'applying-a-change',
@@ -45,7 +47,8 @@ async function removesLagging(context: ScenarioContext, founders: readonly numbe
     commit === index && applied === index,
     PROPERTY,
     () =>
-      `${all}. Entry ${removal} before it has removed node ${removed}. Expected commit and applied index ${index}, found ${commit} and ${applied}.`,
+      `${all}. Entry ${removal} before it has removed node ${removed}. ` +
+      `Expected commit and applied index ${index}, found ${commit} and ${applied}.`,
   );
 }
 
@@ -66,6 +69,7 @@ async function removesHolder(context: ScenarioContext, size: number): Promise<vo
     commit === removal,
     PROPERTY,
     () =>
-      `Only node 1 of the members 1 to ${size - 1} has entry ${index}; node ${size}, which has it too, was removed. Expected commit index ${removal}, found ${commit}.`,
+      `Only node 1 of the members 1 to ${size - 1} has entry ${index}; ` +
+      `node ${size}, which has it too, was removed. Expected commit index ${removal}, found ${commit}.`,
   );
 }

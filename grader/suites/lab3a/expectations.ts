@@ -10,15 +10,26 @@ import type { MemberGroup } from '#grader/scenarios/raft/member-group';
 /** The leader refuses a change: its log stays as it is, and it sends nothing. */
 export async function expectChangeRefused(
   group: MemberGroup,
-  { id, change, code = 'ConfChangeRefused' }: { readonly id: number; readonly change: ConfChange; readonly code?: string },
+  {
+    id,
+    change,
+    code = 'ConfChangeRefused',
+  }: { readonly id: number; readonly change: ConfChange; readonly code?: string },
   property: Property,
   when: string,
 ): Promise<void> {
   const what = `${when}: a proposal to ${describeConfChange(change)}`;
-  await expectNothingAppended(group, id, property, what, () => checkRefused(code, property, what, () => group.proposeChange(id, change)));
+  await expectNothingAppended(group, id, property, what, () =>
+    checkRefused(code, property, what, () => group.proposeChange(id, change)),
+  );
 }
 
-export async function expectProposalRefused(group: MemberGroup, id: number, property: Property, when: string): Promise<void> {
+export async function expectProposalRefused(
+  group: MemberGroup,
+  id: number,
+  property: Property,
+  when: string,
+): Promise<void> {
   await expectNothingAppended(group, id, property, when, () =>
     checkRefused('NotLeader', property, `${when}: a proposal`, () => group.propose(id, bytesOf('refused'))),
   );
@@ -47,8 +58,18 @@ async function expectNothingAppended(
 }
 
 /** A change is accepted. @returns its index */
-export function expectChangeAccepted(group: MemberGroup, id: number, change: ConfChange, property: Property, when: string): number {
-  return expectAccepted(property, `${when}: a proposal to ${describeConfChange(change)}`, () => group.proposeChange(id, change).index);
+export function expectChangeAccepted(
+  group: MemberGroup,
+  id: number,
+  change: ConfChange,
+  property: Property,
+  when: string,
+): number {
+  return expectAccepted(
+    property,
+    `${when}: a proposal to ${describeConfChange(change)}`,
+    () => group.proposeChange(id, change).index,
+  );
 }
 
 export function expectProposalAccepted(group: MemberGroup, id: number, property: Property, when: string): number {

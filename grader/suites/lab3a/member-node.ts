@@ -11,11 +11,20 @@ const VOTE_ROUNDS_MAX = 2;
 /** Node 1 of a group of founders. The test handles its readies, and sends the messages of the other members. */
 export class MemberNode extends ScriptedNode {
   static override async start(context: ScenarioContext, options: ScriptedNodeOptions): Promise<MemberNode> {
-    return new MemberNode(await loadCode(context), { property: 'membership', ...options, members: [], changesMembers: true });
+    return new MemberNode(await loadCode(context), {
+      property: 'membership',
+      ...options,
+      members: [],
+      changesMembers: true,
+    });
   }
 
   /** @param property what the status of the node violates if it is wrong */
-  static found(context: ScenarioContext, founders: readonly number[], property: Property = 'membership'): Promise<MemberNode> {
+  static found(
+    context: ScenarioContext,
+    founders: readonly number[],
+    property: Property = 'membership',
+  ): Promise<MemberNode> {
     return MemberNode.start(context, { storage: foundersStorage(founders), property });
   }
 

@@ -12,7 +12,9 @@ import { MemberGroup } from '#grader/scenarios/raft/member-group';
 const PROPERTY = 'new members';
 
 export const newMember = gradedTest('lab3a', 'new-member', {
-  title: 'A new member starts empty, does not campaign, is caught up by a snapshot, also if the first is lost, and can then lead',
+  title:
+    'A new member starts empty, does not campaign, is caught up by a snapshot, also if the first is lost, and ' +
+    'can then lead',
   points: 2,
   references: thesis('section 4.2.1'),
   docsAnchor: 'new-members',
@@ -27,7 +29,12 @@ async function waits(context: ScenarioContext): Promise<void> {
   const sent = group.sent.length;
   group.tick(2, 10 * ELECTION_TICKS);
   group.campaign(2);
-  expectSilent(group, sent, PROPERTY, 'Node 2 is not a member of any group, and its election timeout elapsed many times');
+  expectSilent(
+    group,
+    sent,
+    PROPERTY,
+    'Node 2 is not a member of any group, and its election timeout elapsed many times',
+  );
   const { role, term } = group.status(2);
   check(
     role === 'follower' && term === 0,
@@ -46,7 +53,11 @@ async function catchesUp(context: ScenarioContext, lost: number): Promise<void> 
   await group.run((lost + 3) * HEARTBEAT_TICKS, [1]);
   const when = `Node 4 was added, and ${lost} snapshots for it were lost`;
   const snapshots = sentTo(group, 4, MessageType.MsgSnapshot);
-  check(snapshots.length > lost, PROPERTY, () => `${when}. Expected ${lost + 1} snapshots for it, found ${snapshots.length}.`);
+  check(
+    snapshots.length > lost,
+    PROPERTY,
+    () => `${when}. Expected ${lost + 1} snapshots for it, found ${snapshots.length}.`,
+  );
   const { commit } = group.status(1);
   group.expectMembers(4, [1, 2, 3, 4], PROPERTY, when);
   group.expectCommit(4, commit, PROPERTY, when);
@@ -54,5 +65,6 @@ async function catchesUp(context: ScenarioContext, lost: number): Promise<void> 
   await group.run(2 * HEARTBEAT_TICKS, [4]);
   const { index } = group.propose(4, bytesOf('of the new member'));
   await group.run(2 * HEARTBEAT_TICKS, [4]);
-  for (const id of group.ids) group.expectCommit(id, index, PROPERTY, `Node 4 was added and elected, and proposed entry ${index}`);
+  for (const id of group.ids)
+    group.expectCommit(id, index, PROPERTY, `Node 4 was added and elected, and proposed entry ${index}`);
 }

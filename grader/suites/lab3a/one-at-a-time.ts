@@ -15,12 +15,21 @@ import { MemberNode } from './member-node';
 const PROPERTY = 'one change at a time';
 
 export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
-  title: 'A second change is refused until the first is applied, also by a new leader; other proposals are accepted meanwhile',
+  title:
+    'A second change is refused until the first is applied, also by a new leader; ' +
+    'other proposals are accepted meanwhile',
   points: 3,
   references: thesis('section 4.1'),
   docsAnchor: 'one-change-at-a-time',
   async run(context) {
-    for (const part of [notCommitted, committedNotApplied, newLeader, newLeaderAppliesFirst, oneOfTwoApplied, overwritten])
+    for (const part of [
+      notCommitted,
+      committedNotApplied,
+      newLeader,
+      newLeaderAppliesFirst,
+      oneOfTwoApplied,
+      overwritten,
+    ])
       await context.part(part);
   },
 });
@@ -48,14 +57,21 @@ async function committedNotApplied(context: ScenarioContext): Promise<void> {
   node.acknowledge(2, index);
   node.expectStatus({ commit: index, members: [1, 2, 3] }, 'Node 2 has the change that adds node 4');
   const ready = node.ready();
-  await checkRefused('ConfChangeRefused', PROPERTY, 'The addition of node 4 is committed and not applied: a proposal to add node 5', () =>
-    propose(5),
+  await checkRefused(
+    'ConfChangeRefused',
+    PROPERTY,
+    'The addition of node 4 is committed and not applied: a proposal to add node 5',
+    () => propose(5),
   );
   node.finish(ready);
   node.settled();
   const { lastIndex } = node.status;
   const second = propose(5).index;
-  check(second === lastIndex + 1, PROPERTY, () => `Expected that a second change becomes entry ${lastIndex + 1}, found ${second}.`);
+  check(
+    second === lastIndex + 1,
+    PROPERTY,
+    () => `Expected that a second change becomes entry ${lastIndex + 1}, found ${second}.`,
+  );
 }
 
 function encoded(id: number): Uint8Array {
@@ -72,7 +88,8 @@ async function newLeader(context: ScenarioContext): Promise<void> {
   await group.elect(2);
   const when = 'The log of the new leader, node 2, has an addition of node 4 that is not applied';
   group.expectMembers(2, [1, 2, 3], PROPERTY, when);
-  for (const change of [addNode(5), addNode(4), removeNode(3)]) await expectChangeRefused(group, { id: 2, change }, PROPERTY, when);
+  for (const change of [addNode(5), addNode(4), removeNode(3)])
+    await expectChangeRefused(group, { id: 2, change }, PROPERTY, when);
   expectProposalAccepted(group, 2, PROPERTY, when);
   group.heal();
   await group.run(ELECTION_TICKS, [2]);
@@ -99,8 +116,11 @@ async function oneOfTwoApplied(context: ScenarioContext): Promise<void> {
   node.acknowledge(2, node.status.lastIndex);
   const ready = node.ready();
   node.node.applyConfChange(addNode(4));
-  const when = 'A new leader has applied the first of two changes in its log, the addition of node 4: a proposal to remove node 3';
-  await checkRefused('ConfChangeRefused', PROPERTY, when, () => node.node.proposeConfChange(removeNode(3), EMPTY_BYTES));
+  const when =
+    'A new leader has applied the first of two changes in its log, the addition of node 4: a proposal to remove node 3';
+  await checkRefused('ConfChangeRefused', PROPERTY, when, () =>
+    node.node.proposeConfChange(removeNode(3), EMPTY_BYTES),
+  );
   node.finish(ready);
 }
 
@@ -118,5 +138,11 @@ async function overwritten(context: ScenarioContext): Promise<void> {
   await group.elect(1);
   await group.run(ELECTION_TICKS, [1]);
   group.expectMembers(1, [1, 2, 3], PROPERTY, 'The addition of node 4 was replaced by entries of another leader');
-  expectChangeAccepted(group, 1, addNode(4), PROPERTY, 'The first addition of node 4 was replaced by entries of another leader');
+  expectChangeAccepted(
+    group,
+    1,
+    addNode(4),
+    PROPERTY,
+    'The first addition of node 4 was replaced by entries of another leader',
+  );
 }

@@ -15,12 +15,15 @@ import { MemberNode } from './member-node';
 const PROPERTY = 'proposing a change';
 
 export const proposing = gradedTest('lab3a', 'propose-change', {
-  title: 'A change is an entry of its own type with the data of the host, which only a leader appends; without effect it is refused',
+  title:
+    'A change is an entry of its own type with the data of the host, which only a leader appends; ' +
+    'without effect it is refused',
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change',
   async run(context) {
-    for (const data of [bytesOf('the command of the host'), ...awkwardValues()]) await context.part(() => entryOfChange(context, data));
+    for (const data of [bytesOf('the command of the host'), ...awkwardValues()])
+      await context.part(() => entryOfChange(context, data));
     for (const part of [onlyLeader, withoutEffect, lastMember, groupOfTwo, possibleChanges]) await context.part(part);
   },
 });
@@ -39,11 +42,16 @@ async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promis
     stored?.index === entry.index && stored.entryType === EntryType.EntryConfChange,
     PROPERTY,
     () =>
-      `Expected that the last entry of the log is entry ${entry.index} of type EntryConfChange, found entry ${stored?.index} of type ${stored?.entryType}.`,
+      `Expected that the last entry of the log is entry ${entry.index} of type EntryConfChange, found entry ` +
+      `${stored?.index} of type ${stored?.entryType}.`,
   );
   checkBytes(stored.data, data, PROPERTY, 'The data of the entry of a change');
   const { members: after } = node.status;
-  check(after.join() === members.join(), PROPERTY, () => `A change was proposed. Expected unchanged members, found ${after.join(', ')}.`);
+  check(
+    after.join() === members.join(),
+    PROPERTY,
+    () => `A change was proposed. Expected unchanged members, found ${after.join(', ')}.`,
+  );
 }
 
 async function onlyLeader(context: ScenarioContext): Promise<void> {
@@ -90,8 +98,19 @@ async function possibleChanges(context: ScenarioContext): Promise<void> {
     // The change before it has been applied, and must not block it.
     const property = next.includes(change) ? 'one change at a time' : PROPERTY;
     const after = change === first ? '' : ', and has applied the change before this one';
-    expectChangeAccepted(group, 1, change, property, `Node 1 leads the members ${group.status(1).members.join(', ')}${after}`);
+    expectChangeAccepted(
+      group,
+      1,
+      change,
+      property,
+      `Node 1 leads the members ${group.status(1).members.join(', ')}${after}`,
+    );
     await group.run(ELECTION_TICKS, [1]);
   }
-  group.expectMembers(1, [2, 4], PROPERTY, 'The changes remove 4, add 4, add 7, remove 7, remove 3, remove 1 were applied');
+  group.expectMembers(
+    1,
+    [2, 4],
+    PROPERTY,
+    'The changes remove 4, add 4, add 7, remove 7, remove 3, remove 1 were applied',
+  );
 }

@@ -14,7 +14,9 @@ import { MemberNode } from './member-node';
 const PROPERTY = 'removed leader';
 
 export const removedLeader = gradedTest('lab3a', 'removed-leader', {
-  title: 'A leader that applies its own removal tells the others the commit index, steps down, and never campaigns; the others continue',
+  title:
+    'A leader that applies its own removal tells the others the commit index, steps down, and never campaigns; ' +
+    'the others continue',
   points: 2,
   references: thesis('section 4.2.2'),
   docsAnchor: 'removing-the-leader',
@@ -38,24 +40,35 @@ async function tellsOthers(context: ScenarioContext): Promise<void> {
   const sent = node.settled();
   const when = `Node 1 removed itself with entry ${index}, which node 2 has`;
   node.expectStatus({ role: 'follower', term, leader: 0, commit: index, members: [2, 3] }, when);
-  const told = sent.find(({ to, msgType, commit }) => to === 2 && msgType !== MessageType.MsgAppendResponse && commit >= index);
-  check(told !== undefined, PROPERTY, () => `${when}. Expected a last message to node 2 with the commit index ${index}, found none.`);
+  const told = sent.find(
+    ({ to, msgType, commit }) => to === 2 && msgType !== MessageType.MsgAppendResponse && commit >= index,
+  );
+  check(
+    told !== undefined,
+    PROPERTY,
+    () => `${when}. Expected a last message to node 2 with the commit index ${index}, found none.`,
+  );
   check(
     told.term === term,
     PROPERTY,
-    () => `${when}. Expected that its last message to node 2 has term ${term}, in which it led; found a message of term ${told.term}.`,
+    () =>
+      `${when}. Expected that its last message to node 2 has term ${term}, in which it led; ` +
+      `found a message of term ${told.term}.`,
   );
   check(
     told.from === 1,
     PROPERTY,
     () => `${when}. Expected that its last message to node 2 is from node 1, found a message from node ${told.from}.`,
   );
-  const beyond = sent.find(({ to, msgType, commit }) => to === 3 && msgType === MessageType.MsgHeartbeat && commit >= index);
+  const beyond = sent.find(
+    ({ to, msgType, commit }) => to === 3 && msgType === MessageType.MsgHeartbeat && commit >= index,
+  );
   check(
     beyond === undefined,
     PROPERTY,
     () =>
-      `${when}. Node 3 has confirmed only ${index - 1} entries. Expected no heartbeat to it with a commit index above that, found ${beyond!.commit}.`,
+      `${when}. Node 3 has confirmed only ${index - 1} entries. ` +
+      `Expected no heartbeat to it with a commit index above that, found ${beyond!.commit}.`,
   );
 }
 
@@ -69,7 +82,11 @@ async function othersContinue(context: ScenarioContext, founders: readonly numbe
   const { role, term } = group.status(1);
   check(role === 'follower', PROPERTY, () => `${when}. Expected that it is a follower, found a ${role}.`);
   const knowing = others.filter((id) => group.status(id).commit >= index);
-  check(knowing.length > 0, PROPERTY, () => `${when}. Expected that another node knows that it is committed, found none.`);
+  check(
+    knowing.length > 0,
+    PROPERTY,
+    () => `${when}. Expected that another node knows that it is committed, found none.`,
+  );
   await expectProposalRefused(group, 1, PROPERTY, 'Node 1 has removed itself');
   const sent = group.sent.length;
   group.tick(1, 10 * ELECTION_TICKS);
@@ -78,7 +95,9 @@ async function othersContinue(context: ScenarioContext, founders: readonly numbe
   check(
     group.status(1).term === term,
     PROPERTY,
-    () => `Node 1 has removed itself. Expected that node 1 stays in term ${term}, found that it is in term ${group.status(1).term}.`,
+    () =>
+      `Node 1 has removed itself. Expected that node 1 stays in term ${term}, found that it is in term ` +
+      `${group.status(1).term}.`,
   );
   group.isolate(1);
   await group.elect(2);
@@ -86,6 +105,11 @@ async function othersContinue(context: ScenarioContext, founders: readonly numbe
   await group.run(ELECTION_TICKS, [2]);
   for (const id of others) {
     group.expectMembers(id, others, PROPERTY, 'Node 1 has removed itself, and node 2 leads');
-    group.expectCommit(id, more, PROPERTY, `Node 1 has removed itself, and node 2, the new leader, proposed entry ${more}`);
+    group.expectCommit(
+      id,
+      more,
+      PROPERTY,
+      `Node 1 has removed itself, and node 2, the new leader, proposed entry ${more}`,
+    );
   }
 }

@@ -15,12 +15,15 @@ const CAMPAIGNS = 10;
 const LOG = { index: 1000, logTerm: 1000 };
 
 export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
-  title: 'Vote requests of a removed member, with whatever term, disturb no group that has a leader; those of members are handled',
+  title:
+    'Vote requests of a removed member, with whatever term, disturb no group that has a leader; ' +
+    'those of members are handled',
   points: 2,
   references: thesis('section 4.2.3'),
   docsAnchor: 'removed-members',
   async run(context) {
-    for (const part of [keepsLeader, requestsOfNonMember, requestsOfMember, withoutLeader, newPeerForgetsLeader]) await context.part(part);
+    for (const part of [keepsLeader, requestsOfNonMember, requestsOfMember, withoutLeader, newPeerForgetsLeader])
+      await context.part(part);
   },
 });
 
@@ -42,7 +45,8 @@ async function keepsLeader(context: ScenarioContext): Promise<void> {
       group.status(id).term === term,
       PROPERTY,
       () =>
-        `Node 4, which was removed, campaigned ${CAMPAIGNS} times. Expected term ${term} on node ${id}, found ${group.status(id).term}.`,
+        `Node 4, which was removed, campaigned ${CAMPAIGNS} times. ` +
+        `Expected term ${term} on node ${id}, found ${group.status(id).term}.`,
     );
 }
 
@@ -98,20 +102,35 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
   group.tick(2, ELECTION_TICKS);
   group.takeInFlight();
   const term = group.status(2).term + 1;
-  expectGranted(group, voteRequest({ from: 4, to: 2, term }, LOG), `Node 2 has not heard from the leader for ${ELECTION_TICKS} ticks`);
+  expectGranted(
+    group,
+    voteRequest({ from: 4, to: 2, term }, LOG),
+    `Node 2 has not heard from the leader for ${ELECTION_TICKS} ticks`,
+  );
 }
 
-/** A new peer may be needed for the majority before it knows the members. It does not campaign, but it must not wait for a leader forever. */
+/**
+ * A new peer may be needed for the majority before it knows the members. It does not campaign, but it must not wait for
+ * a leader forever.
+ */
 async function newPeerForgetsLeader(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.found(context, { founders: [1], newPeers: [2] });
   const term = 3;
   group.step(2, heartbeat({ from: 1, to: 2, term }));
-  expectIgnored(group, voteRequest({ from: 9, to: 2, term: term + 1 }, LOG), 'Node 2, a new peer, has heard from a leader');
+  expectIgnored(
+    group,
+    voteRequest({ from: 9, to: 2, term: term + 1 }, LOG),
+    'Node 2, a new peer, has heard from a leader',
+  );
   group.tick(2, 2 * ELECTION_TICKS);
   group.takeInFlight();
   const why = `Node 2, a new peer, has not heard from the leader for ${2 * ELECTION_TICKS} ticks`;
   const { leader } = group.status(2);
-  check(leader === 0, 'campaigns of members', () => `${why}. Expected that node 2 knows no leader, found leader ${leader}.`);
+  check(
+    leader === 0,
+    'campaigns of members',
+    () => `${why}. Expected that node 2 knows no leader, found leader ${leader}.`,
+  );
   expectGranted(group, voteRequest({ from: 1, to: 2, term: term + 1 }, LOG), why);
 }
 

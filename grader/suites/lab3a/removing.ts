@@ -12,7 +12,9 @@ import { MemberGroup } from '#grader/scenarios/raft/member-group';
 const PROPERTY = 'membership';
 
 export const removing = gradedTest('lab3a', 'remove-member', {
-  title: 'A removed member is sent nothing, and counts for no commit, no election and no quorum check; the majority of the others decides',
+  title:
+    'A removed member is sent nothing, and counts for no commit, no election and no quorum check; ' +
+    'the majority of the others decides',
   points: 2,
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
@@ -27,7 +29,8 @@ async function withoutNode4(context: ScenarioContext, checkQuorum = false): Prom
   group.isolate(4);
   group.removeMember(1, 4);
   await group.run(2 * HEARTBEAT_TICKS, [1]);
-  for (const id of [1, 2, 3]) group.expectMembers(id, [1, 2, 3], PROPERTY, 'Node 4 was removed, and heartbeats were sent');
+  for (const id of [1, 2, 3])
+    group.expectMembers(id, [1, 2, 3], PROPERTY, 'Node 4 was removed, and heartbeats were sent');
   group.heal();
   return group;
 }
@@ -39,7 +42,9 @@ async function commit(context: ScenarioContext): Promise<void> {
   check(
     match === lastIndex,
     PROPERTY,
-    () => `Node 4 was removed, and the other members have all entries. Expected that all match to ${lastIndex}, found ${match}.`,
+    () =>
+      'Node 4 was removed, and the other members have all entries. ' +
+      `Expected that all match to ${lastIndex}, found ${match}.`,
   );
   group.connectOnly(1);
   const sent = group.sent.length;
@@ -51,7 +56,12 @@ async function commit(context: ScenarioContext): Promise<void> {
   check(toRemoved === 0, PROPERTY, () => `Node 4 was removed. Expected no messages to it, found ${toRemoved}.`);
   group.connectOnly(1, 2);
   await group.run(2 * HEARTBEAT_TICKS, [1]);
-  group.expectCommit(1, index, PROPERTY, `Node 4 was removed. Nodes 1 and 2 of the members 1, 2 and 3 have entry ${index}`);
+  group.expectCommit(
+    1,
+    index,
+    PROPERTY,
+    `Node 4 was removed. Nodes 1 and 2 of the members 1, 2 and 3 have entry ${index}`,
+  );
 }
 
 async function election(context: ScenarioContext): Promise<void> {
@@ -66,9 +76,18 @@ async function election(context: ScenarioContext): Promise<void> {
   const { term } = group.status(2);
   group.step(2, vote({ from: 4, to: 2, term }));
   const { role } = group.status(2);
-  check(role === 'candidate', PROPERTY, () => `Node 4 was removed, and votes for node 2. Expected a candidate, found a ${role}.`);
+  check(
+    role === 'candidate',
+    PROPERTY,
+    () => `Node 4 was removed, and votes for node 2. Expected a candidate, found a ${role}.`,
+  );
   group.step(2, vote({ from: 3, to: 2, term }));
-  group.expectLeader(2, PROPERTY, 'Node 4 was removed. Nodes 2 and 3 of the members 1, 2 and 3 have voted for node 2', term);
+  group.expectLeader(
+    2,
+    PROPERTY,
+    'Node 4 was removed. Nodes 2 and 3 of the members 1, 2 and 3 have voted for node 2',
+    term,
+  );
 }
 
 /** Node 5 has voted for node 1, and is removed during the election. */
@@ -81,7 +100,11 @@ async function votesBeforeRemoval(context: ScenarioContext): Promise<void> {
   group.step(1, vote({ from: 2, to: 1, term }));
   const { role } = group.status(1);
   const when = 'Node 5 voted for node 1 and was removed; then node 2 voted for node 1';
-  check(role === 'candidate', PROPERTY, () => `${when}. Expected that 2 of the members 1 to 4 do not elect it, found a ${role}.`);
+  check(
+    role === 'candidate',
+    PROPERTY,
+    () => `${when}. Expected that 2 of the members 1 to 4 do not elect it, found a ${role}.`,
+  );
   group.step(1, vote({ from: 4, to: 1, term }));
   group.expectLeader(1, PROPERTY, `${when}, and node 4`, term);
 }
@@ -100,7 +123,9 @@ async function quorumCheck(context: ScenarioContext): Promise<void> {
   check(
     role !== 'leader',
     PROPERTY,
-    () => `Only node 4, which was removed, responds to the leader. Expected that the leader steps down at a quorum check, found a ${role}.`,
+    () =>
+      'Only node 4, which was removed, responds to the leader. ' +
+      `Expected that the leader steps down at a quorum check, found a ${role}.`,
   );
 }
 
@@ -108,7 +133,8 @@ async function sameChangeTwice(context: ScenarioContext): Promise<void> {
   const group = await withoutNode4(context);
   const { term, commit: before } = group.status(1);
   for (const id of [1, 2, 3]) for (const removed of [4, 9]) group.apply(id, removeNode(removed));
-  for (const id of [1, 2, 3]) group.expectMembers(id, [1, 2, 3], PROPERTY, 'The removal of node 4 was applied twice, and that of node 9');
+  for (const id of [1, 2, 3])
+    group.expectMembers(id, [1, 2, 3], PROPERTY, 'The removal of node 4 was applied twice, and that of node 9');
   group.expectLeader(1, PROPERTY, 'The removal of node 4 was applied twice, and that of node 9', term);
   group.expectCommit(1, before, PROPERTY, 'The removal of node 4 was applied twice, and that of node 9');
 }

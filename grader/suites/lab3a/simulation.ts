@@ -1,10 +1,16 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { MEMBERSHIP_COVERAGE, MEMBERSHIP_FAULTS, simulateMembership } from '#grader/scenarios/raft/simulated-membership';
+import {
+  MEMBERSHIP_COVERAGE,
+  MEMBERSHIP_FAULTS,
+  simulateMembership,
+} from '#grader/scenarios/raft/simulated-membership';
 import { NETWORK } from '#grader/scenarios/raft/simulation-run';
 import { paper } from '#grader/suites/references';
 
 export const simulatedMembership = gradedTest('lab3a', 'simulated-membership', {
-  title: 'Any sequence of changes and transfers, under faults and crashes, keeps all properties of Raft; then the members elect a leader',
+  title:
+    'Any sequence of changes and transfers, under faults and crashes, keeps all properties of Raft; ' +
+    'then the members elect a leader',
   points: 3,
   seeds: 100,
   faults: MEMBERSHIP_FAULTS,

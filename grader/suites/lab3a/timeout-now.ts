@@ -14,7 +14,8 @@ const PROPERTY = 'timeout now';
 
 export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
   title:
-    'A member that is told to campaign starts an election at once; a leader and a node that is not a member ignore it, as of an old term',
+    'A member that is told to campaign starts an election at once; ' +
+    'a leader and a node that is not a member ignore it, as of an old term',
   points: 2,
   references: thesis('section 3.10'),
   docsAnchor: 'timeout-now',
@@ -34,7 +35,9 @@ async function memberCampaigns(context: ScenarioContext): Promise<void> {
     check(
       role === 'candidate' && found === term + 1,
       PROPERTY,
-      () => `${what}. Expected that node 2 is a candidate in term ${term + 1}, found that it is a ${role} in term ${found}.`,
+      () =>
+        `${what}. Expected that node 2 is a candidate in term ${term + 1}, found that it is a ${role} in ` +
+        `term ${found}.`,
     );
     const receivers = requests
       .map(({ to }) => to)
@@ -72,5 +75,9 @@ function expectIgnored(group: MemberGroup, id: number, term: number, who: string
     PROPERTY,
     () => `${what}. Expected that node ${id} stays as it was, with ${differs!.expected}; found ${differs!.found}.`,
   );
-  check(sent === 0, PROPERTY, () => `${what}. Expected that node ${id} sends nothing, found ${quantity(sent, 'message')}.`);
+  check(
+    sent === 0,
+    PROPERTY,
+    () => `${what}. Expected that node ${id} sends nothing, found ${quantity(sent, 'message')}.`,
+  );
 }

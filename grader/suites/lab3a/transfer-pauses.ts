@@ -7,13 +7,21 @@ import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
 import { addNode } from '#grader/scenarios/raft/changes';
-import { expectChangeAccepted, expectChangeRefused, expectProposalAccepted, expectProposalRefused, sentTo } from './expectations';
+import {
+  expectChangeAccepted,
+  expectChangeRefused,
+  expectProposalAccepted,
+  expectProposalRefused,
+  sentTo,
+} from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
 
 const PROPERTY = 'end of a transfer';
 
 export const transferPauses = gradedTest('lab3a', 'transfer-pauses-proposals', {
-  title: 'Proposals are refused during a transfer, and accepted again after the election timeout, a removal of the target, or a lost term',
+  title:
+    'Proposals are refused during a transfer, and accepted again after the election timeout, a removal of the ' +
+    'target, or a lost term',
   points: 2,
   references: thesis('section 3.10'),
   docsAnchor: 'the-end-of-a-transfer',
@@ -41,17 +49,24 @@ async function timeLimit(context: ScenarioContext, checkQuorum: boolean, earlier
     await expectProposalRefused(group, 1, PROPERTY, when);
     for (const id of [2, 4])
       await expectChangeRefused(group, { id: 1, change: addNode(id), code: 'NotLeader' }, 'proposing a change', when);
-    // Requests that are ignored, in the middle of the transfer: to the leader itself, to a node that is no member, and to the same target.
+    // Requests that are ignored, in the middle of the transfer: to the leader itself, to a node that is no member, and
+    // to the same target.
     if (tick === ELECTION_TICKS / 2) for (const target of [1, 9, 3]) group.transfer(1, target);
     await group.run(1, [1]);
   }
-  const when = `A transfer to node 3, which is partitioned, began ${ELECTION_TICKS} ticks ago. Ignored requests for transfers came in between`;
+  const when =
+    `A transfer to node 3, which is partitioned, began ${ELECTION_TICKS} ticks ago. ` +
+    'Ignored requests for transfers came in between';
   expectProposalAccepted(group, 1, PROPERTY, when);
   const sent = group.sent.length;
   group.heal();
   await group.run(2 * HEARTBEAT_TICKS, [1]);
   const late = sentTo(group, 3, MessageType.MsgTimeoutNow, sent).length;
-  check(late === 0, PROPERTY, () => `${when}, and has ended. Expected no MsgTimeoutNow to node 3 afterwards, found ${late}.`);
+  check(
+    late === 0,
+    PROPERTY,
+    () => `${when}, and has ended. Expected no MsgTimeoutNow to node 3 afterwards, found ${late}.`,
+  );
   group.expectLeader(1, PROPERTY, when);
 }
 
@@ -66,7 +81,13 @@ async function changeAfterTransfer(context: ScenarioContext): Promise<void> {
   const when = 'A transfer to node 3, which is partitioned, is in progress';
   await expectChangeRefused(group, { id: 1, change, code: 'NotLeader' }, 'proposing a change', when);
   await group.run(ELECTION_TICKS, [1]);
-  expectChangeAccepted(group, 1, change, 'one change at a time', 'A change was refused during a transfer, and the transfer has ended');
+  expectChangeAccepted(
+    group,
+    1,
+    change,
+    'one change at a time',
+    'A change was refused during a transfer, and the transfer has ended',
+  );
 }
 
 /** A leader without a majority steps down also if it is asked for transfers all the time. */
@@ -82,7 +103,8 @@ async function quorumCheckContinues(context: ScenarioContext): Promise<void> {
     role !== 'leader',
     PROPERTY,
     () =>
-      `Node 1 heard from no other member for ${3 * ELECTION_TICKS} ticks, and was asked for a transfer at each. Expected that it steps down, found a ${role}.`,
+      `Node 1 heard from no other member for ${3 * ELECTION_TICKS} ticks, and was asked for a transfer at each. ` +
+      `Expected that it steps down, found a ${role}.`,
   );
   await expectNoOldTransfer(group);
 }
@@ -97,7 +119,9 @@ async function expectNoOldTransfer(group: MemberGroup): Promise<void> {
   check(
     late.length === 0,
     PROPERTY,
-    () => `${when}. Expected that the transfer ended when it stepped down, found a MsgTimeoutNow to node ${late[0]!.to} in the new term.`,
+    () =>
+      `${when}. Expected that the transfer ended when it stepped down, found a MsgTimeoutNow to node ` +
+      `${late[0]!.to} in the new term.`,
   );
   expectProposalAccepted(group, 1, PROPERTY, when);
 }

@@ -14,12 +14,14 @@ const PART_TICKS = 6;
 
 export const transferTargets = gradedTest('lab3a', 'transfer-targets', {
   title:
-    'A transfer to itself, to a node that is not a member, or by a follower is ignored; to the same target too; another target replaces',
+    'A transfer to itself, to a node that is not a member, or by a follower is ignored; to the same target too; ' +
+    'another target replaces',
   points: 2,
   references: thesis('section 3.10'),
   docsAnchor: 'transferring-the-leadership',
   async run(context) {
-    for (const part of [impossible, impossibleDuringTransfer, sameTarget, otherTarget, byFollower]) await context.part(part);
+    for (const part of [impossible, impossibleDuringTransfer, sameTarget, otherTarget, byFollower])
+      await context.part(part);
   },
 });
 
@@ -38,7 +40,12 @@ async function impossibleDuringTransfer(context: ScenarioContext): Promise<void>
   for (const target of [1, 4]) {
     const group = await stuckTransfer(context);
     group.transfer(1, target);
-    await expectProposalRefused(group, 1, PROPERTY, `A transfer to node 2 is in progress, and one to node ${target} was asked for`);
+    await expectProposalRefused(
+      group,
+      1,
+      PROPERTY,
+      `A transfer to node 2 is in progress, and one to node ${target} was asked for`,
+    );
   }
 }
 
@@ -73,11 +80,25 @@ async function otherTarget(context: ScenarioContext): Promise<void> {
   const sent = group.sent.length;
   group.transfer(1, 3);
   const toNew = sentTo(group, 3, MessageType.MsgTimeoutNow, sent).length;
-  check(toNew > 0, PROPERTY, () => 'A transfer to node 3 replaced one to node 2. Expected a MsgTimeoutNow to node 3, found none.');
+  check(
+    toNew > 0,
+    PROPERTY,
+    () => 'A transfer to node 3 replaced one to node 2. Expected a MsgTimeoutNow to node 3, found none.',
+  );
   await group.run(ELECTION_TICKS - 1, [1]);
-  await expectProposalRefused(group, 1, PROPERTY, `A transfer to node 3 replaced one to node 2 ${ELECTION_TICKS - 1} ticks ago`);
+  await expectProposalRefused(
+    group,
+    1,
+    PROPERTY,
+    `A transfer to node 3 replaced one to node 2 ${ELECTION_TICKS - 1} ticks ago`,
+  );
   await group.run(1, [1]);
-  expectProposalAccepted(group, 1, 'end of a transfer', `A transfer to node 3 replaced one to node 2 ${ELECTION_TICKS} ticks ago`);
+  expectProposalAccepted(
+    group,
+    1,
+    'end of a transfer',
+    `A transfer to node 3 replaced one to node 2 ${ELECTION_TICKS} ticks ago`,
+  );
 }
 
 async function byFollower(context: ScenarioContext): Promise<void> {
@@ -87,5 +108,10 @@ async function byFollower(context: ScenarioContext): Promise<void> {
   group.transfer(2, 3);
   expectSilent(group, sent, PROPERTY, 'Node 2, a follower, was asked for a transfer to node 3');
   await group.elect(2);
-  expectProposalAccepted(group, 2, PROPERTY, `Node 2 was asked for a transfer as a follower of term ${term}, and leads now`);
+  expectProposalAccepted(
+    group,
+    2,
+    PROPERTY,
+    `Node 2 was asked for a transfer as a follower of term ${term}, and leads now`,
+  );
 }

@@ -14,7 +14,9 @@ import { MemberGroup } from '#grader/scenarios/raft/member-group';
 const PROPERTY = 'leader transfer';
 
 export const transferring = gradedTest('lab3a', 'transfer-leader', {
-  title: 'A target that has the whole log becomes leader at once, without a timeout; a lagging target is brought up to date first',
+  title:
+    'A target that has the whole log becomes leader at once, without a timeout; ' +
+    'a lagging target is brought up to date first',
   points: 2,
   references: thesis('section 3.10'),
   docsAnchor: 'transferring-the-leadership',
@@ -30,15 +32,21 @@ export const transferring = gradedTest('lab3a', 'transfer-leader', {
 });
 
 async function upToDate(context: ScenarioContext, size: number): Promise<void> {
-  const group = await MemberGroup.led(context, { founders: Array.from({ length: size }, (_, i) => i + 1), checkQuorum: true });
+  const group = await MemberGroup.led(context, {
+    founders: Array.from({ length: size }, (_, i) => i + 1),
+    checkQuorum: true,
+  });
   const { term } = group.status(1);
   group.transfer(1, size);
-  const toTarget = group.inFlight.filter(({ message }) => message.msgType === MessageType.MsgTimeoutNow).map(({ message }) => message.to);
+  const toTarget = group.inFlight
+    .filter(({ message }) => message.msgType === MessageType.MsgTimeoutNow)
+    .map(({ message }) => message.to);
   check(
     toTarget.join() === `${size}`,
     PROPERTY,
     () =>
-      `Node ${size} has the whole log. Expected a MsgTimeoutNow to it at once, found ${toTarget.length}, to nodes: ${toTarget.join(', ') || 'none'}.`,
+      `Node ${size} has the whole log. Expected a MsgTimeoutNow to it at once, found ${toTarget.length}, to ` +
+      `nodes: ${toTarget.join(', ') || 'none'}.`,
   );
   await group.settle();
   group.expectLeader(
@@ -48,7 +56,11 @@ async function upToDate(context: ScenarioContext, size: number): Promise<void> {
     term + 1,
   );
   const { role } = group.status(1);
-  check(role === 'follower', PROPERTY, () => `Node 1 transferred its leadership to node ${size}. Expected a follower, found a ${role}.`);
+  check(
+    role === 'follower',
+    PROPERTY,
+    () => `Node 1 transferred its leadership to node ${size}. Expected a follower, found a ${role}.`,
+  );
 }
 
 /** Node 3 lacks entries. The append that brings it up to date goes out with the transfer: no tick follows. */
@@ -75,7 +87,8 @@ async function transferToLagging(group: MemberGroup, why: string): Promise<void>
     check(
       early === 0 || end >= lastIndex,
       PROPERTY,
-      () => `${why}. Expected no MsgTimeoutNow before it has entry ${lastIndex}, found one when its log ended at ${end}.`,
+      () =>
+        `${why}. Expected no MsgTimeoutNow before it has entry ${lastIndex}, found one when its log ended at ${end}.`,
     );
     group.deliver();
   }
@@ -102,7 +115,8 @@ async function otherFollowersResponse(context: ScenarioContext): Promise<void> {
     found.length === 0,
     PROPERTY,
     () =>
-      `Node 3 is the target and lacks an entry; node 2 has all. Expected no MsgTimeoutNow, found ${found.length}, the first to node ${found[0]!.to}.`,
+      'Node 3 is the target and lacks an entry; node 2 has all. ' +
+      `Expected no MsgTimeoutNow, found ${found.length}, the first to node ${found[0]!.to}.`,
   );
 }
 
@@ -122,7 +136,8 @@ async function refusalOfTarget(context: ScenarioContext): Promise<void> {
     found === 0,
     PROPERTY,
     () =>
-      `Node 3, the target, refuses an append and names entry ${lastIndex}, the last index of the leader, as the one to try. Expected no MsgTimeoutNow to it, found ${found}.`,
+      `Node 3, the target, refuses an append and names entry ${lastIndex}, the last index of the leader, as the ` +
+      `one to try. Expected no MsgTimeoutNow to it, found ${found}.`,
   );
 }
 
@@ -154,7 +169,8 @@ async function newMember(context: ScenarioContext): Promise<void> {
 async function askedByTarget(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   const { term } = group.status(1);
-  const request = (to: number): void => group.step(to, makeMessage(MessageType.MsgTransferLeader, to, { from: 3, term }));
+  const request = (to: number): void =>
+    group.step(to, makeMessage(MessageType.MsgTransferLeader, to, { from: 3, term }));
   request(2);
   await group.settle();
   group.expectLeader(1, PROPERTY, 'Node 3 asked node 2, a follower, for the leadership', term);

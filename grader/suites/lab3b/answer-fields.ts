@@ -1,4 +1,7 @@
-/** Fields that every answer has, whatever the command was. A wrong one matters only later, to the sender of another command. */
+/**
+ * Fields that every answer has, whatever the command was. A wrong one matters only later, to the sender of another
+ * command.
+ */
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { check } from '#harness/scenario/check';
 import { AdminCmdType, type AdminRequest, type AdminResponse } from '#kit/wire/raft-command';
@@ -13,7 +16,8 @@ export function expectAnswerOf({ region }: FakeRegionPeer, term: number, { what,
     currentTerm === term,
     'region changes',
     () =>
-      `${what} was answered at once, by a peer in term ${term}. Expected this term as the currentTerm of the answer, found ${currentTerm}.`,
+      `${what} was answered at once, by a peer in term ${term}. ` +
+      `Expected this term as the currentTerm of the answer, found ${currentTerm}.`,
   );
   const regionId = error?.notLeader?.regionId ?? region.id;
   check(

@@ -21,12 +21,15 @@ const PROPERTY = 'changing peers';
 
 export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
   ...SCRIPTED_DEFAULTS,
-  title: 'Region, record and members of Raft change together when a change of peers is applied; the confVer increases, the version stays',
+  title:
+    'Region, record and members of Raft change together when a change of peers is applied; ' +
+    'the confVer increases, the version stays',
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'applying-a-change-of-peers',
   async run(context) {
-    for (const part of [changesRegion, orderOfPeers, inOneBatch, sequence, afterSplit, onFollower]) await context.part(part);
+    for (const part of [changesRegion, orderOfPeers, inOneBatch, sequence, afterSplit, onFollower])
+      await context.part(part);
   },
 });
 
@@ -47,8 +50,18 @@ function cases(region = makeRegion()): readonly Case[] {
       after: { ...region, regionEpoch: epoch, peers: [one, two, three, peerOf(7, 4)] },
       change: 'add node 74',
     },
-    { region, request: removePeer(two), after: { ...region, regionEpoch: epoch, peers: [one, three] }, change: 'remove node 72' },
-    { region, request: removePeer(three), after: { ...region, regionEpoch: epoch, peers: [one, two] }, change: 'remove node 73' },
+    {
+      region,
+      request: removePeer(two),
+      after: { ...region, regionEpoch: epoch, peers: [one, three] },
+      change: 'remove node 72',
+    },
+    {
+      region,
+      request: removePeer(three),
+      after: { ...region, regionEpoch: epoch, peers: [one, two] },
+      change: 'remove node 73',
+    },
   ];
 }
 
@@ -67,9 +80,15 @@ async function changesRegion(context: ScenarioContext): Promise<void> {
     check(
       !isTombstone,
       'removed peer',
-      () => `${what}, and this is another peer. Expected a normal record of the region in the batch, found a tombstone.`,
+      () =>
+        `${what}, and this is another peer. Expected a normal record of the region in the batch, found a tombstone.`,
     );
-    expectRegion(expectRecord(tree, 7, 'normal', PROPERTY, `${what}. The batch`), after, PROPERTY, `${what}. The record in the batch`);
+    expectRegion(
+      expectRecord(tree, 7, 'normal', PROPERTY, `${what}. The batch`),
+      after,
+      PROPERTY,
+      `${what}. The record in the batch`,
+    );
     expectRecords(batch, ['region of region 7'], PROPERTY, what);
     expectRegion(response.changePeer?.region, after, PROPERTY, `${what}. The region in the response`);
     expectChanges(peer, [change], what);
@@ -93,7 +112,9 @@ function expectChanges(peer: FakeRegionPeer, expected: readonly string[], what: 
   check(
     found === expected.join(', '),
     PROPERTY,
-    () => `${what}. Expected calls of raft.applyConfChange to ${expected.join(', ') || 'nothing'}; found ${found || 'none'}.`,
+    () =>
+      `${what}. Expected calls of raft.applyConfChange to ${expected.join(', ') || 'nothing'}; ` +
+      `found ${found || 'none'}.`,
   );
 }
 
@@ -111,7 +132,9 @@ async function orderOfPeers(context: ScenarioContext): Promise<void> {
     check(
       found === expected,
       PROPERTY,
-      () => `Peer ${id} was added. Expected the peers of the region in ascending order of their ids, ${expected}; found ${found}.`,
+      () =>
+        `Peer ${id} was added. Expected the peers of the region in ascending order of their ids, ${expected}; ` +
+        `found ${found}.`,
     );
     const { members } = peer.raft;
     check(
@@ -122,7 +145,10 @@ async function orderOfPeers(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** After each write, the region on disk is the one as of the applied index on disk: a restart takes the members from there. */
+/**
+ * After each write, the region on disk is the one as of the applied index on disk: a restart takes the members from
+ * there.
+ */
 async function inOneBatch(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -146,7 +172,8 @@ function expectConsistent({ disk }: RegionStore, before: Region): void {
     peers === expected,
     PROPERTY,
     () =>
-      `Entry 1 adds a peer, and the applied index on disk is ${isApplied ? 'at least' : 'below'} 1. Expected ${expected} peers in the record of the region on disk, found ${peers}.`,
+      `Entry 1 adds a peer, and the applied index on disk is ${isApplied ? 'at least' : 'below'} 1. ` +
+      `Expected ${expected} peers in the record of the region on disk, found ${peers}.`,
   );
 }
 

@@ -31,7 +31,9 @@ const PROPERTY = 'splitting';
 
 export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A split makes two regions of the next version out of one, all records in one batch; the new peer starts after the write',
+  title:
+    'A split makes two regions of the next version out of one, all records in one batch; ' +
+    'the new peer starts after the write',
   points: 2,
   references: '',
   docsAnchor: 'applying-a-split',
@@ -43,10 +45,16 @@ export const applyingSplits = gradedTest('lab3b', 'apply-split', {
 /** The function alone. */
 async function bothHalves(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
-  const regions = [makeRegion(), makeRegion({ start: '', end: '' }), makeRegion({ stores: [3, 1], version: 1, confVer: 9 })];
+  const regions = [
+    makeRegion(),
+    makeRegion({ start: '', end: '' }),
+    makeRegion({ stores: [3, 1], version: 1, confVer: 9 }),
+  ];
   for (const [region, key] of [
     ...regions.map((plain) => [plain, bytesOf('g')] as const),
-    ...awkwardRanges().map(([start, next]) => [makeRegion({ start, end: concatBytes(next, Uint8Array.of(0xff)) }), next] as const),
+    ...awkwardRanges().map(
+      ([start, next]) => [makeRegion({ start, end: concatBytes(next, Uint8Array.of(0xff)) }), next] as const,
+    ),
   ]) {
     const peer = await store.peer(region);
     const { stores } = { stores: region.peers.map(({ storeId }) => storeId) };
@@ -55,7 +63,12 @@ async function bothHalves(context: ScenarioContext): Promise<void> {
     const what = `A region was split at ${printDistinctly(key)} into regions 7 and 8`;
     const { batch, tree, response, finish } = store.apply(peer, request);
     expectRegion(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
-    expectRegion(expectRecord(tree, 7, 'normal', PROPERTY, `${what}. The batch`), left, PROPERTY, `${what}. The record of the left half`);
+    expectRegion(
+      expectRecord(tree, 7, 'normal', PROPERTY, `${what}. The batch`),
+      left,
+      PROPERTY,
+      `${what}. The record of the left half`,
+    );
     expectRegionInAnyOrder(
       expectRecord(tree, 8, 'normal', PROPERTY, `${what}. The batch`),
       right,
@@ -75,18 +88,31 @@ async function bothHalves(context: ScenarioContext): Promise<void> {
       appliedChanges.length === 0 && transfers.length === 0,
       PROPERTY,
       () =>
-        `${what}. Expected that the members and the leader of the left half stay, found ${appliedChanges.length} changes and ${transfers.length} transfers.`,
+        `${what}. Expected that the members and the leader of the left half stay, found ${appliedChanges.length} ` +
+        `changes and ${transfers.length} transfers.`,
     );
   }
 }
 
 function expectCommit(tree: MemTree, what: string): void {
   const { commit } = decodeRaftState(tree.get(RAFT_COLUMN_FAMILY, raftStateKey(8))).hardState;
-  check(commit === 5, PROPERTY, () => `${what}. Region 8, the commit index in RaftLocalState: expected 5, found ${commit}.`);
+  check(
+    commit === 5,
+    PROPERTY,
+    () => `${what}. Region 8, the commit index in RaftLocalState: expected 5, found ${commit}.`,
+  );
 }
 
-function expectResponse(found: readonly Region[] | undefined, [left, right]: readonly [Region, Region], what: string): void {
-  check(found?.length === 2, PROPERTY, () => `${what}. Expected both halves in the response, found ${found?.length ?? 0} regions.`);
+function expectResponse(
+  found: readonly Region[] | undefined,
+  [left, right]: readonly [Region, Region],
+  what: string,
+): void {
+  check(
+    found?.length === 2,
+    PROPERTY,
+    () => `${what}. Expected both halves in the response, found ${found?.length ?? 0} regions.`,
+  );
   expectRegionInAnyOrder(found[0], left, PROPERTY, `${what}. The first region in the response, the left half`);
   expectRegionInAnyOrder(found[1], right, PROPERTY, `${what}. The second region in the response, the right half`);
 }
@@ -95,7 +121,11 @@ function expectResponse(found: readonly Region[] | undefined, [left, right]: rea
 function expectStarted({ started }: FakeRegionPeer, tree: MemTree, what: string): void {
   const found = printRecords(MemTree.empty().apply(putInitialPeer(started[0]!)), 8);
   for (const [name, onDisk] of Object.entries(printRecords(tree, 8)))
-    check(found[name] === onDisk, PROPERTY, () => `${what}. Expected startPeer with ${name} as on disk, ${onDisk}; found ${found[name]}.`);
+    check(
+      found[name] === onDisk,
+      PROPERTY,
+      () => `${what}. Expected startPeer with ${name} as on disk, ${onDisk}; found ${found[name]}.`,
+    );
 }
 
 /** The id of a new peer is at the position of the old peer on the same store, whatever the order of the numbers is. */
@@ -107,8 +137,14 @@ async function positionsOfPeers(context: ScenarioContext): Promise<void> {
   request.split!.newPeerIds = [202, 201, 203];
   const { tree } = store.apply(peer, request);
   const [, right] = halvesOf(region, request.split!);
-  const what = 'The peers 70, 75 and 79 are on the stores 3, 2 and 1. A split had the new ids 202, 201 and 203, in this order';
-  expectRegionInAnyOrder(expectRecord(tree, 8, 'normal', PROPERTY, `${what}. The batch`), right, PROPERTY, `${what}. The right half`);
+  const what =
+    'The peers 70, 75 and 79 are on the stores 3, 2 and 1. A split had the new ids 202, 201 and 203, in this order';
+  expectRegionInAnyOrder(
+    expectRecord(tree, 8, 'normal', PROPERTY, `${what}. The batch`),
+    right,
+    PROPERTY,
+    `${what}. The right half`,
+  );
 }
 
 /** After each write, the disk has the region or both halves: the region as of the applied index. */
@@ -129,7 +165,11 @@ async function inOneBatch(context: ScenarioContext): Promise<void> {
   await store.commit(peer);
   put.expectDone('its entry is applied');
   callback.expectDone('its entry is applied');
-  expectResponse(callback.last?.response.adminResponse?.split?.regions, [left, right], 'A split was applied. Its answer');
+  expectResponse(
+    callback.last?.response.adminResponse?.split?.regions,
+    [left, right],
+    'A split was applied. Its answer',
+  );
   expectHostCalls(peer, { started: [8] }, PROPERTY, 'A split was applied');
   expectIndex(store.scripted, peer, 2, 'A put and a split were applied');
 }
@@ -151,7 +191,12 @@ async function splitTwice(context: ScenarioContext): Promise<void> {
     store.request(peer, adminFor(expected, request), 'A split', PROPERTY);
     await store.commit(peer);
     [expected] = halves;
-    expectRegion(peer.region, expected, PROPERTY, 'A region was split at "h", and its left half at "f". The region of the peer');
+    expectRegion(
+      peer.region,
+      expected,
+      PROPERTY,
+      'A region was split at "h", and its left half at "f". The region of the peer',
+    );
     expectRegionInAnyOrder(
       regionRecord(store.disk.tree, halves[1].id)?.region,
       halves[1],

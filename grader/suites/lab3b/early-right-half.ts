@@ -14,24 +14,48 @@ import { expectInitialLog } from './split-records';
 
 const PROPERTY = 'early right half';
 
-/** The hard state that the store has for the right half already, and the term and vote with which its new peer starts. */
-const CASES: readonly { readonly early: HardState; readonly expected: Pick<HardState, 'term' | 'vote'>; readonly what: string }[] = [
+/**
+ * The hard state that the store has for the right half already, and the term and vote with which its new peer starts.
+ */
+const CASES: readonly {
+  readonly early: HardState;
+  readonly expected: Pick<HardState, 'term' | 'vote'>;
+  readonly what: string;
+}[] = [
   { early: { term: 0, vote: 0, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'no hard state' },
   { early: { term: 3, vote: 82, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'a vote in a lower term' },
   { early: { term: 5, vote: 83, commit: 0 }, expected: { term: 5, vote: 83 }, what: 'a vote in the initial term' },
   { early: { term: 5, vote: 0, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'no vote in the initial term' },
-  { early: { term: 6, vote: 82, commit: 0 }, expected: { term: 6, vote: 82 }, what: 'a vote in the term after the initial one' },
+  {
+    early: { term: 6, vote: 82, commit: 0 },
+    expected: { term: 6, vote: 82 },
+    what: 'a vote in the term after the initial one',
+  },
   { early: { term: 60, vote: 83, commit: 0 }, expected: { term: 60, vote: 83 }, what: 'a vote in a higher term' },
   { early: { term: 60, vote: 0, commit: 0 }, expected: { term: 60, vote: 0 }, what: 'no vote in a higher term' },
   // The right half can have added peers since the split, so the candidate need not be one of the peers 81 to 83.
-  { early: { term: 3, vote: 95, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'a vote for an unknown peer in a lower term' },
-  { early: { term: 5, vote: 95, commit: 0 }, expected: { term: 5, vote: 95 }, what: 'a vote for an unknown peer in the initial term' },
-  { early: { term: 7, vote: 95, commit: 0 }, expected: { term: 7, vote: 95 }, what: 'a vote for a peer that was added after the split' },
+  {
+    early: { term: 3, vote: 95, commit: 0 },
+    expected: { term: 5, vote: 0 },
+    what: 'a vote for an unknown peer in a lower term',
+  },
+  {
+    early: { term: 5, vote: 95, commit: 0 },
+    expected: { term: 5, vote: 95 },
+    what: 'a vote for an unknown peer in the initial term',
+  },
+  {
+    early: { term: 7, vote: 95, commit: 0 },
+    expected: { term: 7, vote: 95 },
+    what: 'a vote for a peer that was added after the split',
+  },
 ];
 
 export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   ...SCRIPTED_DEFAULTS,
-  title: 'If messages came before the split, the peer of the right half keeps its term and vote, and starts with the initial log',
+  title:
+    'If messages came before the split, the peer of the right half keeps its term and vote, and starts with ' +
+    'the initial log',
   points: 2,
   references: paper('section 5.2'),
   docsAnchor: 'a-right-half-that-is-there-already',
@@ -51,15 +75,25 @@ async function keepsVote(context: ScenarioContext): Promise<void> {
     const { tree, finish } = store.apply(peer, splitAt('g', 8));
     expectInitialLog(tree, 8, expected, PROPERTY, when);
     const { commit } = decodeRaftState(tree.get(RAFT_COLUMN_FAMILY, raftStateKey(8))).hardState;
-    check(commit === 5, PROPERTY, () => `${when}. Expected the commit index 5 of the initial log on disk, found ${commit}.`);
+    check(
+      commit === 5,
+      PROPERTY,
+      () => `${when}. Expected the commit index 5 of the initial log on disk, found ${commit}.`,
+    );
     await finish();
     expectHostCalls(peer, { started: [8] }, PROPERTY, when);
     const { term, vote, commit: started } = peer.started[0]!.raftState.hardState;
-    check(started === 5, PROPERTY, () => `${when}. Expected startPeer with the commit index 5, as on disk; found ${started}.`);
+    check(
+      started === 5,
+      PROPERTY,
+      () => `${when}. Expected startPeer with the commit index 5, as on disk; found ${started}.`,
+    );
     check(
       term === expected.term && vote === expected.vote,
       PROPERTY,
-      () => `${when}. Expected startPeer with term ${expected.term} and vote ${expected.vote}, found term ${term} and vote ${vote}.`,
+      () =>
+        `${when}. Expected startPeer with term ${expected.term} and vote ${expected.vote}, found term ${term} ` +
+        `and vote ${vote}.`,
     );
   }
 }

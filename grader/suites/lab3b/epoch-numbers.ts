@@ -6,7 +6,19 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { RegionEpoch } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
-import { addPeer, adminFor, compactTo, deleteFor, makeRegion, peerOf, putFor, readFor, removePeer, splitAt, transferTo } from './regions';
+import {
+  addPeer,
+  adminFor,
+  compactTo,
+  deleteFor,
+  makeRegion,
+  peerOf,
+  putFor,
+  readFor,
+  removePeer,
+  splitAt,
+  transferTo,
+} from './regions';
 import { RegionStore } from './region-store';
 
 const PROPERTY = 'region epoch';
@@ -34,11 +46,15 @@ const KINDS: readonly Kind[] = [
 ];
 
 /** Each number is older, equal or newer; also far away. A sum of both numbers says nothing. */
-const EPOCHS: readonly RegionEpoch[] = [3, 4, 5, 40].flatMap((version) => [1, 5, 6, 7].map((confVer) => ({ version, confVer })));
+const EPOCHS: readonly RegionEpoch[] = [3, 4, 5, 40].flatMap((version) =>
+  [1, 5, 6, 7].map((confVer) => ({ version, confVer })),
+);
 
 export const epochNumbers = gradedTest('lab3b', 'epoch-numbers', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A command is refused if and only if a number of the epoch that it depends on differs; the error has the current region',
+  title:
+    'A command is refused if and only if a number of the epoch that it depends on differs; ' +
+    'the error has the current region',
   points: 2,
   references: '',
   docsAnchor: 'epochs',
@@ -72,7 +88,9 @@ async function initialEpoch(context: ScenarioContext): Promise<void> {
     check(
       refused === undefined,
       PROPERTY,
-      () => `The region has version 0 and confVer 0. A ${name} has no epoch. Expected that it is valid, found "${refused?.message}".`,
+      () =>
+        `The region has version 0 and confVer 0. A ${name} has no epoch. ` +
+        `Expected that it is valid, found "${refused?.message}".`,
     );
   }
 }
@@ -87,19 +105,27 @@ function expectChecked(store: RegionStore, kind: Kind, regionEpoch: RegionEpoch 
 
 function expectAnswer(store: RegionStore, { name, command, version, confVer }: Kind, isOutdated: boolean): void {
   const refused = store.checkEpoch(REGION, command);
-  const numbers = [...(version ? ['the version'] : []), ...(confVer ? ['the confVer'] : [])].join(' and ') || 'no number';
+  const numbers =
+    [...(version ? ['the version'] : []), ...(confVer ? ['the confVer'] : [])].join(' and ') || 'no number';
   const what = `The region has version 4 and confVer 6. A ${name}, which depends on ${numbers}`;
-  if (!isOutdated) return check(refused === undefined, PROPERTY, () => `${what}. Expected that it is valid, found "${refused?.message}".`);
+  if (!isOutdated)
+    return check(
+      refused === undefined,
+      PROPERTY,
+      () => `${what}. Expected that it is valid, found "${refused?.message}".`,
+    );
   check(
     refused?.epochNotMatch !== undefined,
     PROPERTY,
-    () => `${what}. Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
+    () =>
+      `${what}. Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
   );
   const found = refused.epochNotMatch.currentRegions.map(printRegion).join('; ');
   check(
     found === printRegion(REGION),
     PROPERTY,
     () =>
-      `${what}. Expected EpochNotMatch with the current region ${printRegion(REGION)}, found ${found || 'EpochNotMatch without a region: currentRegions is empty'}.`,
+      `${what}. Expected EpochNotMatch with the current region ${printRegion(REGION)}, found ` +
+      `${found || 'EpochNotMatch without a region: currentRegions is empty'}.`,
   );
 }

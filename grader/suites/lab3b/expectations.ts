@@ -18,7 +18,11 @@ export function expectRegion(found: Region | undefined, expected: Region, proper
     printRegion(expected),
   ];
   const difference = found === undefined ? '' : ` They differ in: ${differingFields(found, expected).join(', ')}.`;
-  check(foundText === expectedText, property, () => `${what}. Expected region ${expectedText}; found ${foundText}.${difference}`);
+  check(
+    foundText === expectedText,
+    property,
+    () => `${what}. Expected region ${expectedText}; found ${foundText}.${difference}`,
+  );
 }
 
 const PRINTED_FIELDS: Readonly<Record<string, (region: Region) => string>> = {
@@ -35,7 +39,12 @@ function differingFields(one: Region, other: Region): string[] {
 }
 
 /** The same, with the peers in any order. */
-export function expectRegionInAnyOrder(found: Region | undefined, expected: Region, property: Property, what: string): void {
+export function expectRegionInAnyOrder(
+  found: Region | undefined,
+  expected: Region,
+  property: Property,
+  what: string,
+): void {
   expectRegion(found && sorted(found), sorted(expected), property, what);
 }
 
@@ -55,33 +64,58 @@ export function regionRecord(tree: MemTree, regionId: number): RegionRecord | un
 }
 
 /** @returns the region of the record */
-export function expectRecord(tree: MemTree, regionId: number, kind: 'normal' | 'tombstone', property: Property, what: string): Region {
+export function expectRecord(
+  tree: MemTree,
+  regionId: number,
+  kind: 'normal' | 'tombstone',
+  property: Property,
+  what: string,
+): Region {
   const record = regionRecord(tree, regionId);
   const found = record === undefined ? 'none' : record.isTombstone ? 'a tombstone' : 'the region itself';
   const expected = kind === 'tombstone' ? 'a tombstone' : 'the region itself';
-  check(found === expected, property, () => `${what}: expected ${expected} as the record of region ${regionId}, found ${found}.`);
+  check(
+    found === expected,
+    property,
+    () => `${what}: expected ${expected} as the record of region ${regionId}, found ${found}.`,
+  );
   return record!.region;
 }
 
-export const RIGHT_HALF_RECORDS: readonly string[] = ['apply state of region 8', 'raft state of region 8', 'region of region 8'];
+export const RIGHT_HALF_RECORDS: readonly string[] = [
+  'apply state of region 8',
+  'raft state of region 8',
+  'region of region 8',
+];
 
 /**
- * The batch has exactly these records, in any order: `region of region 7`. No client's data is in it. A record of the same regions may be deleted,
- * because the store may have none.
+ * The batch has exactly these records, in any order: `region of region 7`. No client's data is in it. A record of the
+ * same regions may be deleted, because the store may have none.
  */
 export function expectRecords(batch: WriteBatch, expected: readonly string[], property: Property, what: string): void {
   const regionIds = new Set(expected.map((name) => name.split(' ').at(-1)));
   const names = batch.flatMap(({ type, cf, key }) => {
     const record = cf === RAFT_COLUMN_FAMILY ? parseRecordKey(key) : undefined;
     if (record === undefined) return [`${type} of ${cf}/${printBytes(key)}`];
-    return type === 'delete' && regionIds.has(`${record.regionId}`) ? [] : [`${record.kind} of region ${record.regionId}`];
+    return type === 'delete' && regionIds.has(`${record.regionId}`)
+      ? []
+      : [`${record.kind} of region ${record.regionId}`];
   });
   const [found, wanted] = [names, expected].map((list) => [...new Set(list)].sort().join(', '));
-  check(found === wanted, property, () => `${what}. Expected these records in the batch: ${wanted}; found ${found || 'none'}.`);
+  check(
+    found === wanted,
+    property,
+    () => `${what}. Expected these records in the batch: ${wanted}; found ${found || 'none'}.`,
+  );
 }
 
 /** A command was refused or answered without an entry. */
-export function expectNothingProposed(peer: FakeRegionPeer, entriesBefore: number, property: Property, what: string): void {
+export function expectNothingProposed(
+  peer: FakeRegionPeer,
+  entriesBefore: number,
+  property: Property,
+  what: string,
+): void {
   const [entries, proposals] = [peer.raft.entries.length - entriesBefore, peer.proposals.length];
   check(
     entries === 0 && proposals === 0,
@@ -103,13 +137,26 @@ export function expectHostCalls(
     peer.started.map(({ region }) => region.id),
     peer.discarded.map(({ id }) => id),
   );
-  check(found === text(started, discarded), property, () => `${what}. Expected calls of ${text(started, discarded)}; found ${found}.`);
+  check(
+    found === text(started, discarded),
+    property,
+    () => `${what}. Expected calls of ${text(started, discarded)}; found ${found}.`,
+  );
 }
 
 /** The error that a sender with another epoch gets: with the region as it is now. */
 export function expectOutdated(callback: FakeCallback, current: Region, property: Property, why: string): void {
   callback.expectError('epochNotMatch', why);
   const regions = callback.last?.response.header?.error?.epochNotMatch?.currentRegions ?? [];
-  check(regions.length === 1, property, () => `${callback.what}: expected EpochNotMatch with one current region, found ${regions.length}.`);
-  expectRegionInAnyOrder(regions[0], current, property, `${callback.what} was answered with EpochNotMatch. Its current region`);
+  check(
+    regions.length === 1,
+    property,
+    () => `${callback.what}: expected EpochNotMatch with one current region, found ${regions.length}.`,
+  );
+  expectRegionInAnyOrder(
+    regions[0],
+    current,
+    property,
+    `${callback.what} was answered with EpochNotMatch. Its current region`,
+  );
 }

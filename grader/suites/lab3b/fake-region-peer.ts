@@ -7,7 +7,10 @@ import type { HardState } from '#kit/wire/raft';
 import { FakeRegionRaft } from './fake-region-raft';
 import { copyRegion } from './regions';
 
-/** The peer on store 1 of a region that changes. In place of the store, the test says what the store has of other regions. */
+/**
+ * The peer on store 1 of a region that changes. In place of the store, the test says what the store has of other
+ * regions.
+ */
 export class FakeRegionPeer extends FakePeer {
   declare readonly raft: FakeRegionRaft;
   declare readonly view: RegionPeer;

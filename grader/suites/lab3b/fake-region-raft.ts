@@ -31,7 +31,8 @@ export class FakeRegionRaft extends FakeRaft implements RegionRaft {
   private refusalOf({ changeType, nodeId }: ConfChange): string | undefined {
     const { applied } = this.status();
     const isMember = this.members.includes(nodeId);
-    if ([...this.proposedChanges.keys()].some((index) => index > applied)) return 'an earlier change is not applied yet';
+    if ([...this.proposedChanges.keys()].some((index) => index > applied))
+      return 'an earlier change is not applied yet';
     if (changeType === ConfChangeType.AddNode) return isMember ? `node ${nodeId} is a member already` : undefined;
     if (!isMember) return `node ${nodeId} is not a member`;
     if (this.members.length === 1) return `node ${nodeId} is the last member`;

@@ -11,7 +11,9 @@ const PROPERTY = 'leader of two peers';
 
 export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
   ...SCRIPTED_DEFAULTS,
-  title: 'The leader of two peers is not removed: it transfers its leadership to the other peer, and its answer names that peer',
+  title:
+    'The leader of two peers is not removed: it transfers its leadership to the other peer, and its answer ' +
+    'names that peer',
   points: 1,
   references: thesis('section 4.2.2'),
   docsAnchor: 'the-leader-of-two-peers',
@@ -31,13 +33,16 @@ export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
         leader?.id === other.id && leader.storeId === other.storeId,
         PROPERTY,
         () =>
-          `${what}. Expected NotLeader with peer ${other.id} on store ${other.storeId}, found ${leader === undefined ? 'no peer' : `peer ${leader.id} on store ${leader.storeId}`}.`,
+          `${what}. Expected NotLeader with peer ${other.id} on store ${other.storeId}, found ` +
+          `${leader === undefined ? 'no peer' : `peer ${leader.id} on store ${leader.storeId}`}.`,
       );
       const transfers = peer.raft.transfers.join(', ');
       check(
         transfers === String(other.id),
         PROPERTY,
-        () => `${what}. Expected one call of raft.transferLeader, to ${other.id}; found calls to ${transfers || 'no peer'}.`,
+        () =>
+          `${what}. Expected one call of raft.transferLeader, to ${other.id}; ` +
+          `found calls to ${transfers || 'no peer'}.`,
       );
       expectNothingProposed(peer, 0, PROPERTY, what);
     }

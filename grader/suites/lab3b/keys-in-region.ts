@@ -19,12 +19,15 @@ const MANY = 2_000;
 
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   ...SCRIPTED_DEFAULTS,
-  title: 'Each key that a command writes, and the key of a split, is in the region: from the start key on, before the end key',
+  title:
+    'Each key that a command writes, and the key of a split, is in the region: ' +
+    'from the start key on, before the end key',
   points: 2,
   references: '',
   docsAnchor: 'keys',
   async run(context) {
-    for (const part of [atTheBounds, withoutEnd, binaryKeys, severalKeys, manyKeys, epochFirst, withoutKeys]) await context.part(part);
+    for (const part of [atTheBounds, withoutEnd, binaryKeys, severalKeys, manyKeys, epochFirst, withoutKeys])
+      await context.part(part);
   },
 });
 
@@ -56,8 +59,10 @@ async function withoutEnd(context: ScenarioContext): Promise<void> {
     [makeRegion({ start: '' }), ['', 'a', 'l'], ['m', 'z']],
     [makeRegion({ start: '', end: '' }), ['', 'a', '\uffff'], []],
   ] as const) {
-    for (const key of inside) for (const [what, command] of outsideOf(region, key)) expectInside(store, region, key, what, command);
-    for (const key of outside) for (const [what, command] of outsideOf(region, key)) expectOutside(store, region, key, what, command);
+    for (const key of inside)
+      for (const [what, command] of outsideOf(region, key)) expectInside(store, region, key, what, command);
+    for (const key of outside)
+      for (const [what, command] of outsideOf(region, key)) expectOutside(store, region, key, what, command);
   }
 }
 
@@ -88,7 +93,12 @@ async function severalKeys(context: ScenarioContext): Promise<void> {
 }
 
 /** @param first the first key that is not in the region; `undefined`: all are */
-function expectInOrder(store: RegionStore, region: Region, first: string | undefined, batch: readonly WriteOperation[]): void {
+function expectInOrder(
+  store: RegionStore,
+  region: Region,
+  first: string | undefined,
+  batch: readonly WriteOperation[],
+): void {
   const requests = batch.map(({ type, key }) => `${type} ${printBytes(key)}`).join(', ');
   const what = `command with these requests, in this order: ${requests}`;
   if (first === undefined) expectInside(store, region, undefined, what, writeFor(region, ...batch));
@@ -116,7 +126,8 @@ async function epochFirst(context: ScenarioContext): Promise<void> {
       refused?.epochNotMatch !== undefined && refused.keyNotInRegion === undefined,
       PROPERTY,
       () =>
-        `A ${what} with an outdated version and key "x", which is not in the region from "d" to "m". Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
+        `A ${what} with an outdated version and key "x", which is not in the region from "d" to "m". ` +
+        `Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
     );
   }
 }
@@ -133,7 +144,10 @@ async function withoutKeys(context: ScenarioContext): Promise<void> {
 function describe(region: Region, key: string | Uint8Array | undefined, what: string): string {
   const text = typeof key === 'string' ? JSON.stringify(key) : key && printDistinctly(key);
   const end = region.endKey.length === 0 ? 'without an end' : `to ${printDistinctly(region.endKey)}`;
-  return `The region has the keys from ${printDistinctly(region.startKey)} ${end}. A ${what}${text === undefined ? '' : `, key ${text}`}`;
+  return (
+    `The region has the keys from ${printDistinctly(region.startKey)} ${end}. ` +
+    `A ${what}${text === undefined ? '' : `, key ${text}`}`
+  );
 }
 
 function expectInside(
@@ -144,23 +158,42 @@ function expectInside(
   command: RaftCmdRequest,
 ): void {
   const refused = store.checkEpoch(region, command);
-  check(refused === undefined, PROPERTY, () => `${describe(region, key, what)}. Expected that it is valid, found "${refused?.message}".`);
+  check(
+    refused === undefined,
+    PROPERTY,
+    () => `${describe(region, key, what)}. Expected that it is valid, found "${refused?.message}".`,
+  );
 }
 
-function expectOutside(store: RegionStore, region: Region, key: string | Uint8Array, what: string, command: RaftCmdRequest): void {
+function expectOutside(
+  store: RegionStore,
+  region: Region,
+  key: string | Uint8Array,
+  what: string,
+  command: RaftCmdRequest,
+): void {
   expectRefused(store, region, key, describe(region, key, what), command);
 }
 
 /** The error has the key and the whole region, so that the sender can correct its copy. */
-function expectRefused(store: RegionStore, region: Region, key: string | Uint8Array, described: string, command: RaftCmdRequest): void {
+function expectRefused(
+  store: RegionStore,
+  region: Region,
+  key: string | Uint8Array,
+  described: string,
+  command: RaftCmdRequest,
+): void {
   const refused = store.checkEpoch(region, command);
   check(
     refused?.keyNotInRegion !== undefined,
     PROPERTY,
-    () => `${described}. Expected KeyNotInRegion, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
+    () =>
+      `${described}. Expected KeyNotInRegion, found ` +
+      `${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
   );
   const expected = typeof key === 'string' ? bytesOf(key) : key;
-  const first = 'The key in KeyNotInRegion, which is the first key in the order of the requests that is not in the region';
+  const first =
+    'The key in KeyNotInRegion, which is the first key in the order of the requests that is not in the region';
   checkBytes(refused.keyNotInRegion.key, expected, PROPERTY, `${described}. ${first}`);
   const print = ({ id, startKey, endKey }: Pick<Region, 'id' | 'startKey' | 'endKey'>): string =>
     `region ${id} from ${printBytes(startKey)} to ${printBytes(endKey)}`;

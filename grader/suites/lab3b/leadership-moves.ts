@@ -16,7 +16,9 @@ const ANSWERED_WITHIN_MS = 1_000;
 
 export const leadershipMoves = gradedTest('lab3b', 'leadership-moves', {
   ...STORE_DEFAULTS,
-  title: 'The leadership of a region moves to the peer that a command names, again and again, and clients find the new leader at once',
+  title:
+    'The leadership of a region moves to the peer that a command names, again and again, and clients find the ' +
+    'new leader at once',
   points: 1,
   seeds: 4,
   references: LINEARIZABILITY,
@@ -43,7 +45,9 @@ export const leadershipMoves = gradedTest('lab3b', 'leadership-moves', {
           group.leader()?.id === target.storeId,
           'transfer command',
           () =>
-            `Store ${leader.id} was asked to transfer the leadership to peer ${target.id} on store ${target.storeId}. Expected that it leads within ${MOVED_WITHIN_MS} ms, found that ${group.leader()?.actor ?? 'no store'} does.`,
+            `Store ${leader.id} was asked to transfer the leadership to peer ${target.id} on store ` +
+            `${target.storeId}. Expected that it leads within ${MOVED_WITHIN_MS} ms, found that ` +
+            `${group.leader()?.actor ?? 'no store'} does.`,
         );
         await simulation.sleep(BETWEEN_MS);
       }
@@ -52,7 +56,9 @@ export const leadershipMoves = gradedTest('lab3b', 'leadership-moves', {
     check(
       slowest <= ANSWERED_WITHIN_MS,
       'transfer command',
-      () => `While the leadership moved, an operation took ${Math.round(slowest)} ms. Expected at most ${ANSWERED_WITHIN_MS} ms.`,
+      () =>
+        `While the leadership moved, an operation took ${Math.round(slowest)} ms. ` +
+        `Expected at most ${ANSWERED_WITHIN_MS} ms.`,
     );
     await finishRegions(context, group, workload);
   },

@@ -17,7 +17,9 @@ const PROPERTY = 'removed peer';
 
 export const ownRemoval = gradedTest('lab3b', 'own-removal', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A peer that applies its own removal leaves a tombstone with its range, and its store discards the region after the write',
+  title:
+    'A peer that applies its own removal leaves a tombstone with its range, and its store discards the region ' +
+    'after the write',
   points: 2,
   references: thesis('section 4.2.2'),
   docsAnchor: 'removing-this-peer',
@@ -28,7 +30,11 @@ export const ownRemoval = gradedTest('lab3b', 'own-removal', {
 });
 
 function afterRemoval(region: Region): Region {
-  return { ...region, peers: region.peers.filter(({ storeId }) => storeId !== 1), regionEpoch: { version: 4, confVer: 7 } };
+  return {
+    ...region,
+    peers: region.peers.filter(({ storeId }) => storeId !== 1),
+    regionEpoch: { version: 4, confVer: 7 },
+  };
 }
 
 async function tombstone(context: ScenarioContext): Promise<void> {
@@ -52,12 +58,18 @@ async function tombstone(context: ScenarioContext): Promise<void> {
       changes === '71',
       PROPERTY,
       () =>
-        `${what}. Expected one call of raft.applyConfChange with node 71, found ${changes || 'none'}: the others have to learn of the commit.`,
+        `${what}. Expected one call of raft.applyConfChange with node 71, found ${changes || 'none'}: ` +
+        'the others have to learn of the commit.',
     );
     expectHostCalls(peer, {}, PROPERTY, `${what}, and the batch is not written`);
     await finish();
     expectHostCalls(peer, { discarded: [7] }, PROPERTY, `${what}, and afterWrite was called`);
-    expectRegion(peer.discarded[0], after, PROPERTY, `${what}. The region that is discarded, whose keys the store deletes`);
+    expectRegion(
+      peer.discarded[0],
+      after,
+      PROPERTY,
+      `${what}. The region that is discarded, whose keys the store deletes`,
+    );
   }
 }
 
@@ -65,7 +77,12 @@ async function leaderRemovesItself(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
   const peer = await store.peer(region);
-  const callback = store.request(peer, adminFor(region, removePeer(peerOf(7, 1))), 'The removal of the leader', PROPERTY);
+  const callback = store.request(
+    peer,
+    adminFor(region, removePeer(peerOf(7, 1))),
+    'The removal of the leader',
+    PROPERTY,
+  );
   watchDiscard(store, peer);
   await store.commit(peer);
   callback.expectDone('its entry is applied');
@@ -89,7 +106,10 @@ async function followerIsRemoved(context: ScenarioContext): Promise<void> {
   expectHostCalls(peer, { discarded: [7] }, PROPERTY, 'A follower applied its own removal');
 }
 
-/** A slow peer applies its own removal and the addition of its successor on the same store together. It is not the peer that was added. */
+/**
+ * A slow peer applies its own removal and the addition of its successor on the same store together. It is not the peer
+ * that was added.
+ */
 async function replacedInOneRound(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -105,7 +125,9 @@ async function replacedInOneRound(context: ScenarioContext): Promise<void> {
   check(
     peerOnStore(removed, 1)?.id === 71,
     PROPERTY,
-    () => `${what}. Expected that the tombstone names peer 71 as the removed one, found ${peerOnStore(removed, 1)?.id ?? 'none'}.`,
+    () =>
+      `${what}. Expected that the tombstone names peer 71 as the removed one, found ` +
+      `${peerOnStore(removed, 1)?.id ?? 'none'}.`,
   );
 }
 
@@ -117,7 +139,8 @@ function watchDiscard({ disk }: RegionStore, peer: FakeRegionPeer): void {
       record?.isTombstone === true,
       PROPERTY,
       () =>
-        `${what} was called for region ${regionId}. Expected that its tombstone is on disk then, found ${record === undefined ? 'no record' : 'a normal record'}.`,
+        `${what} was called for region ${regionId}. Expected that its tombstone is on disk then, found ` +
+        `${record === undefined ? 'no record' : 'a normal record'}.`,
     );
   };
 }
@@ -127,7 +150,12 @@ async function otherPeerIsRemoved(context: ScenarioContext): Promise<void> {
   const region = makeRegion();
   const peer = await store.peer(region);
   for (const storeId of [3, 2]) {
-    store.request(peer, adminFor(peer.region, removePeer(peerOf(7, storeId))), `The removal of peer 7${storeId}`, PROPERTY);
+    store.request(
+      peer,
+      adminFor(peer.region, removePeer(peerOf(7, storeId))),
+      `The removal of peer 7${storeId}`,
+      PROPERTY,
+    );
     await store.commit(peer);
     const what = `A peer applied the removal of peer 7${storeId}`;
     expectRecord(store.disk.tree, 7, 'normal', PROPERTY, `${what}. The disk`);

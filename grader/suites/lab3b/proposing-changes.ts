@@ -19,12 +19,20 @@ const PROPERTY = 'proposing a change of peers';
 export const proposingChanges = gradedTest('lab3b', 'propose-change-peer', {
   ...SCRIPTED_DEFAULTS,
   title:
-    'A change of peers is proposed as a membership change with the command as data, and answered when applied; or it is refused at once',
+    'A change of peers is proposed as a membership change with the command as data, and answered when applied; ' +
+    'or it is refused at once',
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change-of-peers',
   async run(context) {
-    for (const part of [entryOfChange, answeredWhenApplied, possibleChanges, storeHasPeer, refusedByRaft, whileTransferring])
+    for (const part of [
+      entryOfChange,
+      answeredWhenApplied,
+      possibleChanges,
+      storeHasPeer,
+      refusedByRaft,
+      whileTransferring,
+    ])
       await context.part(part);
   },
 });
@@ -49,18 +57,31 @@ async function entryOfChange(context: ScenarioContext): Promise<void> {
     check(
       entries.length === 1 && entries[0]!.entryType === EntryType.EntryConfChange,
       PROPERTY,
-      () => `${what}. Expected one entry, of type EntryConfChange; found ${entries.length}, of type ${entries[0]?.entryType}.`,
+      () =>
+        `${what}. Expected one entry, of type EntryConfChange; ` +
+        `found ${entries.length}, of type ${entries[0]?.entryType}.`,
     );
     const found = proposedChanges.get(1)!;
     check(
       found.changeType === change.changeType && found.nodeId === change.nodeId,
       PROPERTY,
-      () => `${what}. Expected the change ${text} for Raft, whose nodes have the ids of peers; found ${describeConfChange(found)}.`,
+      () =>
+        `${what}. Expected the change ${text} for Raft, whose nodes have the ids of peers; ` +
+        `found ${describeConfChange(found)}.`,
     );
     const { data } = entries[0]!;
-    checkBytes(encodeCommand(decodeCommand(data)), encodeCommand(command), PROPERTY, `${what}. The command in the data of its entry`);
+    checkBytes(
+      encodeCommand(decodeCommand(data)),
+      encodeCommand(command),
+      PROPERTY,
+      `${what}. The command in the data of its entry`,
+    );
     const places = peer.proposals.map(({ index, term }) => `${index}@${term}`).join(', ');
-    check(places === '1@1', PROPERTY, () => `${what} as entry 1@1. Expected one proposal 1@1 in \`proposals\`, found ${places || 'none'}.`);
+    check(
+      places === '1@1',
+      PROPERTY,
+      () => `${what} as entry 1@1. Expected one proposal 1@1 in \`proposals\`, found ${places || 'none'}.`,
+    );
     const { members } = peer.raft;
     check(
       members.length === 3,
@@ -81,7 +102,11 @@ async function answeredWhenApplied(context: ScenarioContext): Promise<void> {
   peer.raft.commit();
   await store.handle(peer);
   callback.expectDone('its entry is applied');
-  const expected = { ...copyRegion(region), peers: [...region.peers, peerOf(7, 4)], regionEpoch: { version: 4, confVer: 7 } };
+  const expected = {
+    ...copyRegion(region),
+    peers: [...region.peers, peerOf(7, 4)],
+    regionEpoch: { version: 4, confVer: 7 },
+  };
   const found = callback.last?.response.adminResponse?.changePeer?.region;
   expectRegionInAnyOrder(found, expected, 'changing peers', 'Peer 74 was added. The region in the answer');
 }
@@ -112,17 +137,31 @@ async function storeHasPeer(context: ScenarioContext): Promise<void> {
   const peer = await store.peer(makeRegion());
   for (const existing of [1, 2, 3]) {
     const what = `The addition of peer 99 on store ${existing}, which has peer 7${existing}`;
-    expectRefused(peer, propose(store, peer, addPeer({ id: 99, storeId: existing }), what), 'a store has at most one peer of a region');
+    expectRefused(
+      peer,
+      propose(store, peer, addPeer({ id: 99, storeId: existing }), what),
+      'a store has at most one peer of a region',
+    );
   }
 }
 
 async function refusedByRaft(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());
-  const stranger = propose(store, peer, removePeer(peerOf(7, 9)), 'The removal of peer 79, which the region does not have');
+  const stranger = propose(
+    store,
+    peer,
+    removePeer(peerOf(7, 9)),
+    'The removal of peer 79, which the region does not have',
+  );
   expectRefused(peer, stranger, 'Raft refuses it with ConfChangeRefused');
   const two = await store.peer(makeRegion({ id: 6, stores: [1, 2] }));
-  const earlier = propose(store, two, removePeer({ id: 60, storeId: 1 }), 'The removal of peer 60, which store 1 had before its peer 61');
+  const earlier = propose(
+    store,
+    two,
+    removePeer({ id: 60, storeId: 1 }),
+    'The removal of peer 60, which store 1 had before its peer 61',
+  );
   expectRefused(two, earlier, 'Raft refuses it with ConfChangeRefused');
   expectNoTransfer(two, 'The removal of a peer that the region does not have was proposed to the leader of two peers');
   const alone = await store.peer(makeRegion({ id: 8, stores: [1] }));
@@ -151,7 +190,11 @@ async function whileTransferring(context: ScenarioContext): Promise<void> {
   ] as const) {
     const callback = propose(store, peer, request, what);
     const { leader } = callback.expectNotLeader('Raft refuses it with NotLeader');
-    check(leader === undefined, PROPERTY, () => `${what}. Expected NotLeader without a peer, found peer ${leader?.id}.`);
+    check(
+      leader === undefined,
+      PROPERTY,
+      () => `${what}. Expected NotLeader without a peer, found peer ${leader?.id}.`,
+    );
     expectNothingProposed(peer, 0, PROPERTY, what);
   }
 }
@@ -163,5 +206,9 @@ function expectRefused(peer: FakeRegionPeer, callback: FakeCallback, why: string
 
 function expectNoTransfer(peer: FakeRegionPeer, when: string): void {
   const { transfers } = peer.raft;
-  check(transfers.length === 0, PROPERTY, () => `${when}. Expected no call of raft.transferLeader, found one to ${transfers.join(', ')}.`);
+  check(
+    transfers.length === 0,
+    PROPERTY,
+    () => `${when}. Expected no call of raft.transferLeader, found one to ${transfers.join(', ')}.`,
+  );
 }

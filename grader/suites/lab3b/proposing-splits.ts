@@ -14,7 +14,9 @@ const PROPERTY = 'proposing a split';
 
 export const proposingSplits = gradedTest('lab3b', 'propose-split', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A split is proposed like a put; at the start key, or without exactly one new id per peer, it is refused and nothing is proposed',
+  title:
+    'A split is proposed like a put; at the start key, or without exactly one new id per peer, it is refused and ' +
+    'nothing is proposed',
   points: 1,
   references: '',
   docsAnchor: 'proposing-a-split',
@@ -45,7 +47,9 @@ async function possibleSplits(context: ScenarioContext): Promise<void> {
     check(
       entries.length === 1 && entries[0]!.entryType === EntryType.EntryNormal,
       PROPERTY,
-      () => `${what} was proposed. Expected one entry of type EntryNormal, found ${entries.length}, of type ${entries[0]?.entryType}.`,
+      () =>
+        `${what} was proposed. Expected one entry of type EntryNormal, found ${entries.length}, of type ` +
+        `${entries[0]?.entryType}.`,
     );
     checkBytes(
       encodeCommand(decodeCommand(entries[0]!.data)),
@@ -54,7 +58,11 @@ async function possibleSplits(context: ScenarioContext): Promise<void> {
       `${what} was proposed. The command in its entry`,
     );
     const places = peer.proposals.map(({ index, term }) => `${index}@${term}`).join(', ');
-    check(places === '1@1', PROPERTY, () => `${what} was proposed as entry 1@1. Expected one proposal 1@1, found ${places || 'none'}.`);
+    check(
+      places === '1@1',
+      PROPERTY,
+      () => `${what} was proposed as entry 1@1. Expected one proposal 1@1, found ${places || 'none'}.`,
+    );
     await store.commit(peer);
     callback.expectDone('its entry is applied');
   }

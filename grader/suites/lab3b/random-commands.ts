@@ -39,7 +39,9 @@ const STORES_MAX = 5;
 export const randomCommands = gradedTest('lab3b', 'random-commands', {
   ...SCRIPTED_DEFAULTS,
   seeds: 20,
-  title: 'After any sequence of commands and changes, region, records, data and answers are those of a model, also after a restart',
+  title:
+    'After any sequence of commands and changes, region, records, data and answers are those of a model, also ' +
+    'after a restart',
   points: 2,
   references: '',
   docsAnchor: 'region-changes',
@@ -96,7 +98,8 @@ class RandomCommands {
   }
 
   async step(number: number): Promise<void> {
-    const draw = (what: Purpose, bound: number): number => this.context.simulation.choices.choose(what, number, 0, bound);
+    const draw = (what: Purpose, bound: number): number =>
+      this.context.simulation.choices.choose(what, number, 0, bound);
     this.request(this.commandOf(draw));
     if (draw(HANDLE, 3) !== 0) return;
     await this.store.handle(this.peer);
@@ -145,7 +148,8 @@ class RandomCommands {
     const outcome = outcomeOf(this.state, command);
     const refusal = outcome === 'done' ? this.adminRefusal(command) : undefined;
     const callback = this.store.request(this.peer, command, what, PROPERTY);
-    if (outcome !== 'done') return callback.expectError(outcome, `the region has ${epochText(this.state.region.regionEpoch)}`);
+    if (outcome !== 'done')
+      return callback.expectError(outcome, `the region has ${epochText(this.state.region.regionEpoch)}`);
     if (refusal !== undefined) {
       this.context.cover('an admin command was refused');
       return callback.expectAdminRefused(refusal);
@@ -166,7 +170,9 @@ class RandomCommands {
     }
     const change = adminRequest?.changePeer;
     if (change === undefined) return undefined;
-    const isPending = this.proposed.some(({ command }, i) => i >= this.states.length - 1 && command.adminRequest?.changePeer !== undefined);
+    const isPending = this.proposed.some(
+      ({ command }, i) => i >= this.states.length - 1 && command.adminRequest?.changePeer !== undefined,
+    );
     if (isPending) return 'an earlier change of peers is not applied';
     const target = change.peer!;
     if (change.changeType === ConfChangeType.AddNode)
@@ -180,10 +186,15 @@ class RandomCommands {
       const { command, callback } = this.proposed[this.states.length - 1]!;
       const outcome = this.applyNext(command);
       if (outcome === 'done') callback.expectDone(`entry ${this.states.length - 1} was applied, and it was valid then`);
-      else callback.expectError(outcome, `the region had ${epochText(this.state.region.regionEpoch)} when its entry was applied`);
+      else
+        callback.expectError(
+          outcome,
+          `the region had ${epochText(this.state.region.regionEpoch)} when its entry was applied`,
+        );
       this.cover(command, outcome);
     }
-    for (const { callback } of this.proposed.slice(this.states.length - 1)) callback.expectNothingYet('its entry is not applied');
+    for (const { callback } of this.proposed.slice(this.states.length - 1))
+      callback.expectNothingYet('its entry is not applied');
     expectRegion(
       this.peer.region,
       this.state.region,
@@ -210,7 +221,8 @@ class RandomCommands {
       const isAdded = adminRequest.changePeer.changeType === ConfChangeType.AddNode;
       this.context.cover(`a peer was ${isAdded ? 'added' : 'removed'}`);
     }
-    if (outcome !== 'done' && adminRequest?.split !== undefined) this.context.cover('a split was stale when it was applied');
+    if (outcome !== 'done' && adminRequest?.split !== undefined)
+      this.context.cover('a split was stale when it was applied');
     if (outcome !== 'done' && adminRequest === undefined) this.context.cover('a put was stale when it was applied');
   }
 
@@ -255,7 +267,9 @@ class RandomCommands {
     restarted.raft.restart(entries, { hardState: raftState.hardState, applied: appliedIndex });
     restarted.raft.commit();
     await store.handle(restarted);
-    const when = `A store restarted with the applied index ${appliedIndex} on disk, and applied the entries up to ${entries.length}`;
+    const when =
+      `A store restarted with the applied index ${appliedIndex} on disk, and applied the entries up to ` +
+      `${entries.length}`;
     this.expectDisk(store.disk.tree, when);
     expectRegion(restarted.region, this.state.region, PROPERTY, `${when}. The region of the peer`);
     const [all, before] = [this.state.rights, this.stateAt(appliedIndex).rights.length];
@@ -272,7 +286,8 @@ function contentOf(tree: MemTree): WriteOperation[] {
   return COLUMN_FAMILIES.flatMap((cf) => {
     const cursor = tree.cursor(cf);
     const puts: WriteOperation[] = [];
-    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) puts.push({ type: 'put', cf, ...entry });
+    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next())
+      puts.push({ type: 'put', cf, ...entry });
     return puts;
   });
 }

@@ -25,7 +25,8 @@ export function initialState(region: Region): ModelState {
 
 export function outcomeOf({ region }: ModelState, { header, requests, adminRequest }: RaftCmdRequest): Outcome {
   const [sent, now] = [header!.regionEpoch!, region.regionEpoch!];
-  if (sent.version !== now.version || (adminRequest !== undefined && sent.confVer !== now.confVer)) return 'epochNotMatch';
+  if (sent.version !== now.version || (adminRequest !== undefined && sent.confVer !== now.confVer))
+    return 'epochNotMatch';
   const keys = requests.map((request) => (request.put ?? request.delete)!.key);
   if (adminRequest?.split !== undefined) keys.push(adminRequest.split.splitKey);
   return keys.every((key) => has(region, key)) ? 'done' : 'keyNotInRegion';

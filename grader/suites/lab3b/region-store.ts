@@ -134,16 +134,32 @@ export class RegionStore {
     return { batch, tree: MemTree.empty().apply(batch), response, finish };
   }
 
-  private applyAdmin(peer: FakeRegionPeer, entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]): AppliedAdmin {
+  private applyAdmin(
+    peer: FakeRegionPeer,
+    entry: Entry,
+    command: RaftCmdRequest,
+    batch: WriteOperation[],
+  ): AppliedAdmin {
     const applied = this.callApply(peer, entry, command, batch);
     expectResponseTo(command.adminRequest!, applied.response);
     return applied;
   }
 
-  private callApply(peer: FakeRegionPeer, entry: Entry, { adminRequest }: RaftCmdRequest, batch: WriteOperation[]): AppliedAdmin {
+  private callApply(
+    peer: FakeRegionPeer,
+    entry: Entry,
+    { adminRequest }: RaftCmdRequest,
+    batch: WriteOperation[],
+  ): AppliedAdmin {
     if (adminRequest?.changePeer !== undefined)
-      return this.load<typeof changePeerPart>('change-peer').applyChangePeer(peer.view, entry, adminRequest.changePeer, batch);
-    if (adminRequest?.split !== undefined) return this.load<typeof splitPart>('split').applySplit(peer.view, adminRequest.split, batch);
+      return this.load<typeof changePeerPart>('change-peer').applyChangePeer(
+        peer.view,
+        entry,
+        adminRequest.changePeer,
+        batch,
+      );
+    if (adminRequest?.split !== undefined)
+      return this.load<typeof splitPart>('split').applySplit(peer.view, adminRequest.split, batch);
     return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
   }
 

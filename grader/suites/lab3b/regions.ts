@@ -13,12 +13,22 @@ export interface RegionOptions {
   readonly end?: Data;
   readonly version?: number;
   readonly confVer?: number;
-  /** The stores with a peer. The id of the peer on a store is ten times the region's id plus the store's id. Default 1 to 3. */
+  /**
+   * The stores with a peer. The id of the peer on a store is ten times the region's id plus the store's id. Default 1
+   * to 3.
+   */
   readonly stores?: readonly number[];
 }
 
 /** A region with the keys from d to m. */
-export function makeRegion({ id = 7, start = 'd', end = 'm', version = 4, confVer = 6, stores = [1, 2, 3] }: RegionOptions = {}): Region {
+export function makeRegion({
+  id = 7,
+  start = 'd',
+  end = 'm',
+  version = 4,
+  confVer = 6,
+  stores = [1, 2, 3],
+}: RegionOptions = {}): Region {
   const peers = stores.map((storeId) => peerOf(id, storeId));
   return { id, startKey: dataBytes(start), endKey: dataBytes(end), regionEpoch: { confVer, version }, peers };
 }

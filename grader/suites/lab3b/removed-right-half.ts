@@ -15,7 +15,9 @@ const PROPERTY = 'removed right half';
 
 export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
   ...SCRIPTED_DEFAULTS,
-  title: 'If the peer of the right half was removed before the split, it is not created again: a tombstone remains, its range is discarded',
+  title:
+    'If the peer of the right half was removed before the split, it is not created again: ' +
+    'a tombstone remains, its range is discarded',
   points: 1,
   references: '',
   docsAnchor: 'a-right-half-that-was-removed',
@@ -24,7 +26,9 @@ export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
   },
 });
 
-/** A tombstone without keys and other peers, as after the deletion; and one that has both. Each names the removed peer. */
+/**
+ * A tombstone without keys and other peers, as after the deletion; and one that has both. Each names the removed peer.
+ */
 const TOMBSTONES: readonly Region[] = [
   { id: 8, ...NO_KEYS, regionEpoch: { confVer: 9, version: 5 }, peers: [peerOf(8, 1)] },
   { ...makeRegion({ id: 8, start: 'g', confVer: 8, version: 12 }), peers: [peerOf(8, 2), peerOf(8, 3), peerOf(8, 1)] },
@@ -40,7 +44,9 @@ async function tombstone(context: ScenarioContext): Promise<void> {
     const request = splitAt('g', 8);
     const [left, right] = halvesOf(region, request.split!);
     const { confVer, version } = known.regionEpoch!;
-    const what = `A split creates region 8, whose peer on this store was removed at confVer ${confVer} and version ${version}`;
+    const what =
+      `A split creates region 8, whose peer on this store was removed at confVer ${confVer} and ` +
+      `version ${version}`;
     const { batch, tree, response, finish } = store.apply(peer, request);
     expectTombstone(
       expectRecord(tree, 8, 'tombstone', PROPERTY, `${what}. The batch`),
@@ -49,7 +55,12 @@ async function tombstone(context: ScenarioContext): Promise<void> {
       `${what}. The tombstone in the batch`,
     );
     expectRecords(batch, ['region of region 7', 'region of region 8'], PROPERTY, what);
-    expectRegion(expectRecord(tree, 7, 'normal', PROPERTY, `${what}. The batch`), left, PROPERTY, `${what}. The record of the left half`);
+    expectRegion(
+      expectRecord(tree, 7, 'normal', PROPERTY, `${what}. The batch`),
+      left,
+      PROPERTY,
+      `${what}. The record of the left half`,
+    );
     expectRegionInAnyOrder(
       response.split?.regions[1],
       right,
@@ -63,10 +74,19 @@ async function tombstone(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** The range of the right half, whose keys are deleted, and the epoch of the removal, at which the region had other peers than at the split. */
-function expectTombstone(found: Region, { startKey, endKey }: Region, { regionEpoch, peers }: Region, what: string): void {
+/**
+ * The range of the right half, whose keys are deleted, and the epoch of the removal, at which the region had other
+ * peers than at the split.
+ */
+function expectTombstone(
+  found: Region,
+  { startKey, endKey }: Region,
+  { regionEpoch, peers }: Region,
+  what: string,
+): void {
   const text = (region: Pick<Region, 'startKey' | 'endKey' | 'regionEpoch'>): string =>
-    `keys from ${printBytes(region.startKey)} to ${printBytes(region.endKey)}, confVer ${region.regionEpoch?.confVer}, version ${region.regionEpoch?.version}`;
+    `keys from ${printBytes(region.startKey)} to ${printBytes(region.endKey)}, confVer ` +
+    `${region.regionEpoch?.confVer}, version ${region.regionEpoch?.version}`;
   const [foundText, expected] = [text(found), text({ startKey, endKey, regionEpoch })];
   check(foundText === expected, PROPERTY, () => `${what}. Expected ${expected}; found ${foundText}.`);
   const own = peerOnStore(found, 1)?.id;
@@ -80,7 +100,8 @@ function expectTombstone(found: Region, { startKey, endKey }: Region, { regionEp
     other === undefined,
     PROPERTY,
     () =>
-      `${what}. Expected no peers but the removed one and those of the known tombstone; found peer ${other?.id}, which the split has named.`,
+      `${what}. Expected no peers but the removed one and those of the known tombstone; ` +
+      `found peer ${other?.id}, which the split has named.`,
   );
 }
 
@@ -103,7 +124,13 @@ async function otherTombstone(context: ScenarioContext): Promise<void> {
   const peer = await store.peer(makeRegion());
   for (const id of [7, 9]) peer.tombstones.set(id, { ...TOMBSTONES[0]!, id });
   const { tree, finish } = store.apply(peer, splitAt('g', 8));
-  expectRecord(tree, 8, 'normal', PROPERTY, 'A split creates region 8, and this store has no tombstone of it. The batch');
+  expectRecord(
+    tree,
+    8,
+    'normal',
+    PROPERTY,
+    'A split creates region 8, and this store has no tombstone of it. The batch',
+  );
   await finish();
   expectHostCalls(peer, { started: [8] }, PROPERTY, 'A split creates region 8, and this store has no tombstone of it');
 }

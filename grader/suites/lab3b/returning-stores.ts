@@ -71,7 +71,8 @@ function returningTest(name: string, { meanwhile, afterwards, ...definition }: R
 
 /** @returns ends the absence */
 function leave({ context, away }: Absence): () => void {
-  if (context.simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0) return context.startFault({ kind: 'partition', side: [away.id] });
+  if (context.simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0)
+    return context.startFault({ kind: 'partition', side: [away.id] });
   away.crash();
   return () => away.restart();
 }
@@ -85,7 +86,9 @@ function peerOn({ peers }: Region, { id }: KvStore): Peer | undefined {
 }
 
 export const sleepsThroughRemoval = returningTest('sleeps-through-removal', {
-  title: 'A peer that was away while it was removed disappears with its data, never votes again, and can be replaced by a new one',
+  title:
+    'A peer that was away while it was removed disappears with its data, never votes again, and can be replaced ' +
+    'by a new one',
   points: 2,
   seeds: 10,
   docsAnchor: 'removing-this-peer',

@@ -25,14 +25,20 @@ const SPLIT_KEYS = ['A', 'b', 'c', 'd', 'e', 'f'].map(bytesOf);
 export const movingPeers = regionsTest(
   'moving-peers',
   {
-    title: 'Requests are linearizable while peers are added and removed, with restarts, partitions and an unreliable network',
+    title:
+      'Requests are linearizable while peers are added and removed, with restarts, partitions and an ' +
+      'unreliable network',
     points: 3,
     seeds: 16,
     faults: ['crash', 'partition', 'cut', 'pause', ...UNRELIABLE],
     docsAnchor: 'linearizability',
     coveragePoints: ['a peer was added', 'a peer was removed', 'a snapshot was installed', 'a node restarted'],
   },
-  { untilMs: 2_500, clients: 3, operator: { mix: ['change peer', 'change peer', 'transfer'], splitKeys: [], everyMs: 200 } },
+  {
+    untilMs: 2_500,
+    clients: 3,
+    operator: { mix: ['change peer', 'change peer', 'transfer'], splitKeys: [], everyMs: 200 },
+  },
 );
 
 export const splitting = regionsTest(
@@ -45,7 +51,11 @@ export const splitting = regionsTest(
     docsAnchor: 'linearizability',
     coveragePoints: ['a region was split', 'a store crashed', 'a node restarted'],
   },
-  { untilMs: 2_000, clients: 4, operator: { mix: ['split', 'split', 'transfer'], splitKeys: SPLIT_KEYS, everyMs: 250 } },
+  {
+    untilMs: 2_000,
+    clients: 4,
+    operator: { mix: ['split', 'split', 'transfer'], splitKeys: SPLIT_KEYS, everyMs: 250 },
+  },
 );
 
 export const everything = regionsTest(

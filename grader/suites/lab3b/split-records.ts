@@ -10,7 +10,10 @@ import type { SplitRequest } from '#kit/wire/raft-command';
 import { copyRegion } from './regions';
 
 /** The halves of a region. New peers are in the order of the old ones. */
-export function halvesOf(region: Region, { splitKey, newRegionId, newPeerIds }: SplitRequest): readonly [Region, Region] {
+export function halvesOf(
+  region: Region,
+  { splitKey, newRegionId, newPeerIds }: SplitRequest,
+): readonly [Region, Region] {
   const { confVer, version } = region.regionEpoch!;
   const regionEpoch = { confVer, version: version + 1 };
   const peers = region.peers.map(({ storeId }, i): Peer => ({ id: newPeerIds[i]!, storeId }));
@@ -35,5 +38,9 @@ export function expectInitialLog(
     'the entries': 'none',
   };
   for (const [name, value] of Object.entries(expected))
-    check(records[name] === value, property, () => `${what}. Region ${regionId}, ${name}: expected ${value}, found ${records[name]}.`);
+    check(
+      records[name] === value,
+      property,
+      () => `${what}. Region ${regionId}, ${name}: expected ${value}, found ${records[name]}.`,
+    );
 }

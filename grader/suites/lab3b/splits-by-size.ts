@@ -18,7 +18,8 @@ const REGIONS_MIN = 4;
 
 export const splitsBySize = gradedTest('lab3b', 'splits-by-size', {
   ...STORE_DEFAULTS,
-  title: 'Regions that become too large are split while clients write, and a scan over all of them finds every key once',
+  title:
+    'Regions that become too large are split while clients write, and a scan over all of them finds every key once',
   points: 1,
   seeds: 8,
   references: LINEARIZABILITY,
@@ -29,7 +30,11 @@ export const splitsBySize = gradedTest('lab3b', 'splits-by-size', {
     const group = await startRegions(context, { stores: 3, config });
     const clients = [1, 2, 3].map(() => new StoreClient(context.simulation, context.client(), group));
     await Promise.all(clients.map((client, i) => putAll(client, i, clients.length)));
-    await waitUntil(context, `The regions are split into at least ${REGIONS_MIN}`, () => group.newestRegions().length >= REGIONS_MIN);
+    await waitUntil(
+      context,
+      `The regions are split into at least ${REGIONS_MIN}`,
+      () => group.newestRegions().length >= REGIONS_MIN,
+    );
     await waitUntil(context, 'Every peer applies the committed entries', () => group.isCaughtUp());
     await scanAll(context, group, clients[0]!);
     for (const store of group.stores) group.checkDisk(store.id, `${store.actor} at the end`);
@@ -46,7 +51,11 @@ async function put(client: StoreClient, i: number): Promise<void> {
 }
 
 async function scanAll(context: ScenarioContext, group: StoreGroup, client: StoreClient): Promise<void> {
-  const outcome = await context.within(10_000, 'A scan over all regions is answered', client.scan(bytesOf(''), 2 * KEYS));
+  const outcome = await context.within(
+    10_000,
+    'A scan over all regions is answered',
+    client.scan(bytesOf(''), 2 * KEYS),
+  );
   const found = outcome.kind === 'answered' ? outcome.response.map(({ key }) => printBytes(key)) : [];
   const expected = Array.from({ length: KEYS }, (_, i) => printBytes(keyOf(i)));
   const first = expected.findIndex((key, i) => key !== found[i]);
@@ -54,7 +63,9 @@ async function scanAll(context: ScenarioContext, group: StoreGroup, client: Stor
     first === -1 && found.length === KEYS,
     'scan',
     () =>
-      `A scan over ${quantity(group.newestRegions().length, 'region')}. Expected the ${KEYS} keys that were put, each once; found ${quantity(found.length, 'key')}, and ${found[first] ?? 'no key'} where ${expected[first] ?? 'no other key'} belongs.`,
+      `A scan over ${quantity(group.newestRegions().length, 'region')}. Expected the ${KEYS} keys that were put, ` +
+      `each once; found ${quantity(found.length, 'key')}, and ${found[first] ?? 'no key'} where ` +
+      `${expected[first] ?? 'no other key'} belongs.`,
   );
 }
 

@@ -8,14 +8,27 @@ import type { Region } from '#kit/wire/meta';
 
 import type { FakeRegionPeer } from './fake-region-peer';
 import { expectOutdated, expectRegion, regionRecord } from './expectations';
-import { addPeer, adminFor, compactTo, copyRegion, makeRegion, peerOf, putFor, readFor, removePeer, splitAt } from './regions';
+import {
+  addPeer,
+  adminFor,
+  compactTo,
+  copyRegion,
+  makeRegion,
+  peerOf,
+  putFor,
+  readFor,
+  removePeer,
+  splitAt,
+} from './regions';
 import { RegionStore } from './region-store';
 
 const PROPERTY = 'stale commands';
 
 export const staleWhenApplied = gradedTest('lab3b', 'stale-when-applied', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A command that was valid when it was proposed, and is not when it is applied, has no effect and gets the region as it is then',
+  title:
+    'A command that was valid when it was proposed, and is not when it is applied, has no effect and gets the ' +
+    'region as it is then',
   points: 2,
   references: '',
   docsAnchor: 'checked-twice',
@@ -44,18 +57,35 @@ async function afterSplit(context: ScenarioContext): Promise<void> {
   const before = store.request(peer, putFor(region, 'k', 'before'), 'The put of "k" before the split', PROPERTY);
   const admin = store.request(peer, adminFor(region, split), 'The split at "g"', PROPERTY);
   const stale = [
-    store.request(peer, putFor(region, 'k', 'after'), 'The put of "k", proposed before the split was applied', PROPERTY),
-    store.request(peer, putFor(region, 'e', 'after'), 'The put of "e", proposed before the split was applied', PROPERTY),
+    store.request(
+      peer,
+      putFor(region, 'k', 'after'),
+      'The put of "k", proposed before the split was applied',
+      PROPERTY,
+    ),
+    store.request(
+      peer,
+      putFor(region, 'e', 'after'),
+      'The put of "e", proposed before the split was applied',
+      PROPERTY,
+    ),
     store.request(peer, readFor(region), 'The read, proposed before the split was applied', PROPERTY),
-    store.request(peer, adminFor(region, splitAt('f', 9)), 'The second split, proposed before the first one was applied', PROPERTY),
+    store.request(
+      peer,
+      adminFor(region, splitAt('f', 9)),
+      'The second split, proposed before the first one was applied',
+      PROPERTY,
+    ),
   ];
   const compaction = store.request(peer, adminFor(region, compactTo(1)), 'The compaction', PROPERTY);
-  for (const callback of [before, admin, ...stale]) callback.expectNothingYet('its entry is not committed, and it was valid');
+  for (const callback of [before, admin, ...stale])
+    callback.expectNothingYet('its entry is not committed, and it was valid');
   await store.commit(peer);
   before.expectDone('its entry is before the split');
   admin.expectDone('it was valid when it was applied');
   const left = leftHalf(region, split.split!.splitKey);
-  for (const callback of stale) expectOutdated(callback, left, PROPERTY, 'the region was split before its entry was applied');
+  for (const callback of stale)
+    expectOutdated(callback, left, PROPERTY, 'the region was split before its entry was applied');
   compaction.expectDone('it depends on no number of the epoch');
   const when = 'A put of "k", a split at "g", puts of "k" and "e" and a second split were applied in one round';
   expectData(store, 'default/"k"="before"', when);
@@ -81,11 +111,26 @@ async function inLaterRound(context: ScenarioContext): Promise<void> {
   await store.handle(peer);
   stale.expectNothingYet('its entry is not committed');
   const left = leftHalf(region, split.split!.splitKey);
-  const late = store.request(peer, putFor(region, 'e', 'too late'), 'A put of "e" with the epoch before the split', PROPERTY);
+  const late = store.request(
+    peer,
+    putFor(region, 'e', 'too late'),
+    'A put of "e" with the epoch before the split',
+    PROPERTY,
+  );
   expectOutdated(late, left, PROPERTY, 'the region is split already');
-  const outside = store.request(peer, putFor(left, 'h', 'right half'), 'A put of "h", a key of the right half', PROPERTY);
+  const outside = store.request(
+    peer,
+    putFor(left, 'h', 'right half'),
+    'A put of "h", a key of the right half',
+    PROPERTY,
+  );
   outside.expectError('keyNotInRegion', 'the left half ends at "g"');
-  const fresh = store.request(peer, putFor(left, 'f', 'new epoch'), 'A put of "f" with the epoch after the split', PROPERTY);
+  const fresh = store.request(
+    peer,
+    putFor(left, 'f', 'new epoch'),
+    'A put of "f" with the epoch after the split',
+    PROPERTY,
+  );
   await store.commit(peer);
   expectOutdated(stale, left, PROPERTY, 'the region was split before its entry was applied');
   fresh.expectDone('it has the current epoch');
@@ -103,13 +148,32 @@ async function afterChange(context: ScenarioContext): Promise<void> {
   const peer = await store.peer(region);
   const change = store.request(peer, adminFor(region, addPeer(peerOf(7, 4))), 'The addition of peer 74', PROPERTY);
   const put = store.request(peer, putFor(region, 'e', '1'), 'The put, proposed before the peer was added', PROPERTY);
-  const split = store.request(peer, adminFor(region, splitAt('g', 8)), 'The split, proposed before the peer was added', PROPERTY);
+  const split = store.request(
+    peer,
+    adminFor(region, splitAt('g', 8)),
+    'The split, proposed before the peer was added',
+    PROPERTY,
+  );
   await store.commit(peer);
   change.expectDone('it was valid when it was applied');
   put.expectDone('a put does not depend on the confVer');
-  const now = { ...copyRegion(region), peers: [...region.peers, peerOf(7, 4)], regionEpoch: { version: 4, confVer: 7 } };
-  expectOutdated(split, now, PROPERTY, 'a peer was added before its entry was applied, so it lacks an id for the new peer');
-  expectRegion(peer.region, now, PROPERTY, 'A peer was added, and a split with the confVer before it was applied. The region of the peer');
+  const now = {
+    ...copyRegion(region),
+    peers: [...region.peers, peerOf(7, 4)],
+    regionEpoch: { version: 4, confVer: 7 },
+  };
+  expectOutdated(
+    split,
+    now,
+    PROPERTY,
+    'a peer was added before its entry was applied, so it lacks an id for the new peer',
+  );
+  expectRegion(
+    peer.region,
+    now,
+    PROPERTY,
+    'A peer was added, and a split with the confVer before it was applied. The region of the peer',
+  );
   expectIndex(store.scripted, peer, 3, 'Three entries were applied, and the last one was not valid any more');
 }
 
@@ -133,9 +197,16 @@ async function adminAfterAdmin(context: ScenarioContext): Promise<void> {
   check(
     changes === 0,
     PROPERTY,
-    () => `A removal of a peer was not valid any more when it was applied. Expected no call of raft.applyConfChange, found ${changes}.`,
+    () =>
+      'A removal of a peer was not valid any more when it was applied. ' +
+      `Expected no call of raft.applyConfChange, found ${changes}.`,
   );
-  expectRegion(peer.region, left, PROPERTY, 'A split and a removal with the version before it were applied. The region of the peer');
+  expectRegion(
+    peer.region,
+    left,
+    PROPERTY,
+    'A split and a removal with the version before it were applied. The region of the peer',
+  );
 }
 
 /** All peers decide the same way about an entry. It does not matter which peer has proposed it. */
@@ -145,13 +216,19 @@ async function onFollower(context: ScenarioContext): Promise<void> {
   const [leader, follower] = [await leading.peer(region), await following.peer(region)];
   leading.request(leader, putFor(region, 'k', '1'), 'The put of "k"', PROPERTY);
   leading.request(leader, adminFor(region, splitAt('g', 8)), 'The split at "g"', PROPERTY);
-  for (const key of ['e', 'k']) leading.request(leader, putFor(region, key, 'stale'), `The put of "${key}" after the split`, PROPERTY);
+  for (const key of ['e', 'k'])
+    leading.request(leader, putFor(region, key, 'stale'), `The put of "${key}" after the split`, PROPERTY);
   follow(follower, leader);
   await leading.commit(leader);
   await following.commit(follower);
   for (const store of [leading, following])
     expectData(store, 'default/"k"="1"', 'A put, a split, and two puts with the epoch before the split were applied');
-  expectRegion(follower.region, leader.region, PROPERTY, 'Two peers have applied the same entries. The region of the follower');
+  expectRegion(
+    follower.region,
+    leader.region,
+    PROPERTY,
+    'Two peers have applied the same entries. The region of the follower',
+  );
 }
 
 /** The follower has the same log. */

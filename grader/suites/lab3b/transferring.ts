@@ -14,7 +14,9 @@ const PROPERTY = 'transfer command';
 
 export const transferring = gradedTest('lab3b', 'transfer-command', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A transfer is answered at once and not proposed; a peer that the region does not have is refused, and the leadership stays',
+  title:
+    'A transfer is answered at once and not proposed; ' +
+    'a peer that the region does not have is refused, and the leadership stays',
   points: 1,
   references: thesis('section 3.10'),
   docsAnchor: 'the-transfer-command',
@@ -28,7 +30,9 @@ function expectTransfers({ raft }: FakeRegionPeer, expected: readonly number[], 
   check(
     found === expected.join(', '),
     PROPERTY,
-    () => `${what}. Expected calls of raft.transferLeader to ${expected.join(', ') || 'no peer'}; found ${found || 'none'}.`,
+    () =>
+      `${what}. Expected calls of raft.transferLeader to ${expected.join(', ') || 'no peer'}; ` +
+      `found ${found || 'none'}.`,
   );
 }
 
@@ -44,14 +48,16 @@ async function starts(context: ScenarioContext): Promise<void> {
     check(
       adminResponse?.cmdType === AdminCmdType.TransferLeader && adminResponse.transferLeader !== undefined,
       PROPERTY,
-      () => `${what}. Expected a TransferLeader response, found the type ${adminResponse?.cmdType ?? 'of no response'}.`,
+      () =>
+        `${what}. Expected a TransferLeader response, found the type ${adminResponse?.cmdType ?? 'of no response'}.`,
     );
     expectTransfers(peer, [70 + storeId], what);
     const entries = peer.raft.entries.length;
     check(
       entries === 1 && peer.proposals.length === 1,
       PROPERTY,
-      () => `${what}, after a put. Expected one entry, the put; found ${entries}, and ${peer.proposals.length} proposals.`,
+      () =>
+        `${what}, after a put. Expected one entry, the put; found ${entries}, and ${peer.proposals.length} proposals.`,
     );
     before.expectNothingYet('a transfer decides nothing about it');
   }

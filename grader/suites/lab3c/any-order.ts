@@ -65,9 +65,14 @@ function everyOrder(code: ScriptedCode, { old, newest }: History): void {
     const cluster = new ReportedCluster(code);
     // The first one arrives again at the end: it must not bring back what it says.
     cluster.report(order[0]!);
-    cluster.expectCounters('region heartbeats', `${NEW}. Its first heartbeat was:\n${indented(describeInfos([order[0]!]))}\n`);
+    cluster.expectCounters(
+      'region heartbeats',
+      `${NEW}. Its first heartbeat was:\n${indented(describeInfos([order[0]!]))}\n`,
+    );
     for (const info of [...order.slice(1), order[0]!]) cluster.report(info);
-    const when = `These heartbeats arrived in this order, and the first one again at the end:\n${indented(describeInfos(order))}\n`;
+    const when =
+      'These heartbeats arrived in this order, and the first one again at the end:\n' +
+      `${indented(describeInfos(order))}\n`;
     cluster.expectRegions(expected, PROPERTY, when);
     cluster.expectCounters('store counters', when);
   }

@@ -36,7 +36,9 @@ export class BalanceDecisions {
     check(
       before === after,
       'unmodified input',
-      () => `balanceRegion was called. Expected that its input is as before:\n${indented(before)}\nFound:\n${indented(after)}`,
+      () =>
+        `balanceRegion was called. Expected that its input is as before:\n${indented(before)}\nFound:\n` +
+        `${indented(after)}`,
     );
     return move;
   }
@@ -48,9 +50,15 @@ export class BalanceDecisions {
     check(
       forbidden === undefined,
       forbidden?.property ?? property,
-      () => `${why}. Expected ${wanted}, found ${found}, although ${forbidden!.why}. The input:\n${indented(describeInput(input))}`,
+      () =>
+        `${why}. Expected ${wanted}, found ${found}, although ${forbidden!.why}. The input:\n` +
+        `${indented(describeInput(input))}`,
     );
-    check(wanted === found, property, () => `${why}. Expected ${wanted}, found ${found}. The input:\n${indented(describeInput(input))}`);
+    check(
+      wanted === found,
+      property,
+      () => `${why}. Expected ${wanted}, found ${found}. The input:\n${indented(describeInput(input))}`,
+    );
   }
 }
 

@@ -17,11 +17,17 @@ export interface Forbidden {
 
 /** The obvious version: of all possible moves, the one with the best rank. */
 export function bestMove(input: BalanceInput): RegionMove | undefined {
-  const possible = input.stores.flatMap((source) => input.stores.flatMap((target) => movesBetween(input, source, target)));
+  const possible = input.stores.flatMap((source) =>
+    input.stores.flatMap((target) => movesBetween(input, source, target)),
+  );
   return possible.sort((left, right) => compareRanks(left.rank, right.rank))[0]?.move;
 }
 
-function movesBetween({ regions, maxReplicas }: BalanceInput, source: BalanceStore, target: BalanceStore): PossibleMove[] {
+function movesBetween(
+  { regions, maxReplicas }: BalanceInput,
+  source: BalanceStore,
+  target: BalanceStore,
+): PossibleMove[] {
   if (!source.isUp || !target.isUp) return [];
   return regions.flatMap((info, position) => {
     const isPossible =
@@ -44,14 +50,19 @@ export function whyForbidden({ stores, regions, maxReplicas }: BalanceInput, mov
     return { property: 'source and target', why: 'the input has no such region or store' };
   if (peerOnStore(info.region, fromStore) === undefined)
     return { property: 'source and target', why: `store ${fromStore} has no peer of it` };
-  if (peerOnStore(info.region, toStore) !== undefined) return { property: 'source and target', why: `store ${toStore} has a peer of it` };
+  if (peerOnStore(info.region, toStore) !== undefined)
+    return { property: 'source and target', why: `store ${toStore} has a peer of it` };
   const down = [source, target].find(({ isUp }) => !isUp);
   if (down !== undefined) return { property: 'source and target', why: `store ${down.id} is not up` };
   const { length } = info.region.peers;
-  if (length !== maxReplicas) return { property: 'replicas', why: `it has ${length} peers, and maxReplicas is ${maxReplicas}` };
+  if (length !== maxReplicas)
+    return { property: 'replicas', why: `it has ${length} peers, and maxReplicas is ${maxReplicas}` };
   const [difference, twice] = [source.size - target.size, 2 * info.approximateSize];
   if (difference < twice)
-    return { property: 'tolerance', why: `the difference of the sizes is ${difference}, and twice the size of the region is ${twice}` };
+    return {
+      property: 'tolerance',
+      why: `the difference of the sizes is ${difference}, and twice the size of the region is ${twice}`,
+    };
   return undefined;
 }
 

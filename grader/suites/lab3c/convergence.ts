@@ -1,6 +1,7 @@
 /**
- * Goal: the orders of the scheduler, with the solution in it, lead to a balanced cluster, and then there are no more orders. Method: a
- * model of the cluster, without Raft, executes the orders. Each seed has another cluster; its regions report in random order.
+ * Goal: the orders of the scheduler, with the solution in it, lead to a balanced cluster, and then there are no more
+ * orders. Method: a model of the cluster, without Raft, executes the orders. Each seed has another cluster; its regions
+ * report in random order.
  */
 import type { ModelCluster as Cluster, ModelRegion } from '#cluster/scheduler/model-cluster';
 import { gradedTest } from '#grader/catalogue/define-test';
@@ -19,7 +20,10 @@ const CLUSTERS = purpose('clusters that converge');
 const REGIONS_MAX = 15;
 /** The maximum number of orders in a message. */
 const ORDERS_SHOWN = 8;
-/** Orders per region until the cluster is balanced: its replicas are corrected, each moves a few times, and leaders are transferred. */
+/**
+ * Orders per region until the cluster is balanced: its replicas are corrected, each moves a few times, and leaders are
+ * transferred.
+ */
 const ORDERS_PER_REGION = 20;
 const ROUNDS_MAX = 500;
 /** So many rounds without orders, and there will be none. */
@@ -29,7 +33,8 @@ const STEPS_UNTIL_DOWN = 60;
 
 export const convergence = gradedTest('lab3c', 'convergence', {
   title:
-    'In a cluster that follows the orders, the sizes and leaders of the stores get balanced within bounded orders, and then there are no more',
+    'In a cluster that follows the orders, the sizes and leaders of the stores get balanced within bounded ' +
+    'orders, and then there are no more',
   points: 3,
   seeds: 12,
   recordsName: true,
@@ -80,7 +85,10 @@ class ConvergingCluster {
     this.expectNoneRefused();
   }
 
-  /** All regions report, in random order, until there are no more orders. The cluster is balanced over these stores then. */
+  /**
+   * All regions report, in random order, until there are no more orders. The cluster is balanced over these stores
+   * then.
+   */
   settle(stores: readonly number[], when: string): void {
     const { cluster } = this;
     const positions = cluster.regions.map((_, position) => position);
@@ -95,7 +103,8 @@ class ConvergingCluster {
         orders <= cluster.regions.length * ORDERS_PER_REGION && rounds < ROUNDS_MAX,
         PROPERTY,
         () =>
-          `${when}. Expected no more orders after at most ${cluster.regions.length * ORDERS_PER_REGION}, found ${orders} ` +
+          `${when}. Expected no more orders after at most ${cluster.regions.length * ORDERS_PER_REGION}, ` +
+          `found ${orders} ` +
           `in ${rounds + 1} rounds, the last ones:\n${indented(this.lastOrders.join('\n'))}\n${this.describe()}`,
       );
     }
@@ -127,7 +136,8 @@ class ConvergingCluster {
       refused === undefined,
       'stale heartbeats',
       () =>
-        `Heartbeats arrived in the order in which they were sent. Expected that all are accepted, but this one was refused:\n  ${describeInfo(refused!)}`,
+        'Heartbeats arrived in the order in which they were sent. ' +
+        `Expected that all are accepted, but this one was refused:\n  ${describeInfo(refused!)}`,
     );
   }
 
@@ -143,18 +153,22 @@ class ConvergingCluster {
         () => `${when}. Expected 3 peers per region on stores ${stores.join(', ')}, but ${where}.\n${this.describe()}`,
       );
       for (const from of own) {
-        const better = stores.find((to) => !own.includes(to) && cluster.sizeOn(from) - cluster.sizeOn(to) >= 2 * approximateSize);
+        const better = stores.find(
+          (to) => !own.includes(to) && cluster.sizeOn(from) - cluster.sizeOn(to) >= 2 * approximateSize,
+        );
         check(
           better === undefined,
           PROPERTY,
           () =>
-            `${when}, and there are no more orders. But ${where}, and should move from store ${from} to store ${better}.\n${this.describe()}`,
+            `${when}, and there are no more orders. But ${where}, and should move from store ${from} to store ` +
+            `${better}.\n${this.describe()}`,
         );
         check(
           cluster.leadersOn(leader.storeId) - cluster.leadersOn(from) < 2,
           PROPERTY,
           () =>
-            `${when}, and there are no more orders. But ${where}, and its leader should move from store ${leader.storeId} to store ${from}.\n${this.describe()}`,
+            `${when}, and there are no more orders. But ${where}, and its leader should move from store ` +
+            `${leader.storeId} to store ${from}.\n${this.describe()}`,
         );
       }
     }
@@ -196,7 +210,10 @@ async function addedStore(context: ScenarioContext): Promise<void> {
     const stores = storeIds(draws.between(3, 5));
     return {
       stores,
-      regions: Array.from({ length: stores.length * draws.between(1, 3) }, () => ({ size: 10, stores: draws.some(stores, 3) })),
+      regions: Array.from({ length: stores.length * draws.between(1, 3) }, () => ({
+        size: 10,
+        stores: draws.some(stores, 3),
+      })),
     };
   });
   const { cluster, stores } = converging;

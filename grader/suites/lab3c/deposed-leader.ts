@@ -7,7 +7,8 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'deposed leaders';
 
 export const deposedLeader = gradedTest('lab3c', 'deposed-leader', {
-  title: 'A heartbeat of a leader that was deposed, with a lower term than its region has, is refused and changes nothing',
+  title:
+    'A heartbeat of a leader that was deposed, with a lower term than its region has, is refused and changes nothing',
   points: 2,
   recordsName: true,
   references: paper('section 5.1'),
@@ -24,7 +25,11 @@ async function lowerTerm(context: ScenarioContext): Promise<void> {
   cluster.expectRefused({ confVer: 2, stores: [1, 2, 3], term: 9 }, PROPERTY, why);
   cluster.expectRefused({ confVer: 2, stores: [3, 1, 2], term: 8, pending: [1, 2], size: 99 }, PROPERTY, why);
   cluster.expectRefused({ confVer: 3, stores: [1, 2, 3, 4], term: 9 }, PROPERTY, `${why}, whatever its epoch is`);
-  cluster.expectRefused({ version: 2, confVer: 2, range: ['m', ''], term: 9 }, PROPERTY, `${why}, whatever its epoch is`);
+  cluster.expectRefused(
+    { version: 2, confVer: 2, range: ['m', ''], term: 9 },
+    PROPERTY,
+    `${why}, whatever its epoch is`,
+  );
   cluster.expectAccepted({ confVer: 2, stores: [2, 1, 3], term: 10, size: 20 }, PROPERTY, 'its term is the same');
 }
 
@@ -33,6 +38,10 @@ async function otherRegions(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { id: 1, term: 9 });
   const why = 'terms of different regions have nothing to do with each other';
   cluster.expectAccepted({ id: 2, range: ['', 'm'], version: 2, term: 5 }, PROPERTY, why);
-  cluster.expectAccepted({ id: 1, range: ['m', ''], version: 2, term: 9 }, PROPERTY, 'it overlaps no region with a higher epoch');
+  cluster.expectAccepted(
+    { id: 1, range: ['m', ''], version: 2, term: 9 },
+    PROPERTY,
+    'it overlaps no region with a higher epoch',
+  );
   cluster.expectAccepted({ id: 3, range: ['c', 'p'], version: 3, term: 1 }, PROPERTY, why);
 }

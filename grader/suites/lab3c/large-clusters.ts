@@ -1,4 +1,7 @@
-/** Clusters with more stores and regions than a plausible limit in a loop. Their inputs are too long for a message, so each is described in words. */
+/**
+ * Clusters with more stores and regions than a plausible limit in a loop. Their inputs are too long for a message, so
+ * each is described in words.
+ */
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
@@ -31,7 +34,10 @@ export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> 
   );
   const replicas = Array.from({ length: 50 }, (_, i) => i + 1);
   expect(
-    { ...inputOf(storesOf([100, ...replicas.slice(1).map(() => 0), 10]), { id: 7, stores: replicas }), maxReplicas: replicas.length },
+    {
+      ...inputOf(storesOf([100, ...replicas.slice(1).map(() => 0), 10]), { id: 7, stores: replicas }),
+      maxReplicas: replicas.length,
+    },
     moveOf(7, 1, 51),
     'maxReplicas is 50, and the 49 emptiest stores have a peer of the region',
   );
@@ -39,18 +45,29 @@ export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> 
 
 /** One heartbeat overlaps all regions that are known. Only the last one makes it stale. */
 export async function manyReplaced(context: ScenarioContext): Promise<void> {
-  const bound = (position: number): string => (position === 0 || position === MANY ? '' : String(position).padStart(5, '0'));
+  const bound = (position: number): string =>
+    position === 0 || position === MANY ? '' : String(position).padStart(5, '0');
   const known = Array.from({ length: MANY }, (_, i) =>
     sampleInfo({ id: i + 1, range: [bound(i), bound(i + 1)], version: i === MANY - 1 ? 3 : 1 }),
   );
   const cluster = await ReportedCluster.start(context);
   cluster.preload(known);
   const heartbeat = { id: MANY + 1, stores: [1, 2, 3, 4, 5, 6, 7, 8, 9] };
-  const what = `The scheduler knows ${MANY} regions. The last one has version 3, and all others have version 1. A heartbeat of a region with all keys`;
+  const what =
+    `The scheduler knows ${MANY} regions. The last one has version 3, and all others have version 1. ` +
+    'A heartbeat of a region with all keys';
   const old = cluster.report(sampleInfo({ ...heartbeat, version: 2 }));
-  check(!old, 'stale heartbeats', () => `${what} has version 2. Expected that it is refused as stale, found that it is accepted.`);
+  check(
+    !old,
+    'stale heartbeats',
+    () => `${what} has version 2. Expected that it is refused as stale, found that it is accepted.`,
+  );
   const next = sampleInfo({ ...heartbeat, version: 3 });
-  check(cluster.report(next), 'region heartbeats', () => `${what} has version 3. Expected that it is accepted, found that it is refused.`);
+  check(
+    cluster.report(next),
+    'region heartbeats',
+    () => `${what} has version 3. Expected that it is accepted, found that it is refused.`,
+  );
   cluster.expectRegions([next], 'region heartbeats', `${what} has version 3, and replaces them`);
   cluster.expectCounters('store counters', `${what} has version 3, and replaces them`);
 }

@@ -8,13 +8,15 @@ const PROPERTY = 'peers that move';
 
 export const orderOfPeers = gradedTest('lab3c', 'order-of-peers', {
   title:
-    'Of the source, a pending peer moves before a follower, and a follower before the leader; if none can move, the next store is the source',
+    'Of the source, a pending peer moves before a follower, and a follower before the leader; ' +
+    'if none can move, the next store is the source',
   points: 1,
   recordsName: true,
   references: tidb('section 3.1'),
   docsAnchor: 'peers-that-move',
   async run(context) {
-    for (const part of [groups, pendingElsewhere, inputOrder, nextRegion, nextStore, replicas]) await context.part(part);
+    for (const part of [groups, pendingElsewhere, inputOrder, nextRegion, nextStore, replicas])
+      await context.part(part);
   },
 });
 
@@ -33,7 +35,12 @@ async function groups(context: ScenarioContext): Promise<void> {
     PROPERTY,
     'Store 1 has the leader of region 1 and a follower',
   );
-  decisions.expectMove(inputOf(storesOf(SIZES), LED, PENDING), moveOf(3, 1, 4), PROPERTY, 'The peer of region 3 on store 1 is pending');
+  decisions.expectMove(
+    inputOf(storesOf(SIZES), LED, PENDING),
+    moveOf(3, 1, 4),
+    PROPERTY,
+    'The peer of region 3 on store 1 is pending',
+  );
   decisions.expectMove(
     inputOf(storesOf(SIZES), LED),
     moveOf(1, 1, 4),
@@ -88,9 +95,19 @@ async function nextStore(context: ScenarioContext): Promise<void> {
     { id: 7, range: ['', 'c'], stores: [2, 3, 4] },
     { id: 8, range: ['c', ''], stores: [3, 2, 5] },
   );
-  decisions.expectMove(later, moveOf(8, 2, 4), PROPERTY, 'No region can move from store 1, the fullest, so store 2 is the source');
+  decisions.expectMove(
+    later,
+    moveOf(8, 2, 4),
+    PROPERTY,
+    'No region can move from store 1, the fullest, so store 2 is the source',
+  );
   const third = inputOf(storesOf([100, 90, 80, 10]), { id: 8, range: ['c', ''], stores: [5, 3, 6] });
-  decisions.expectMove(third, moveOf(8, 3, 4), PROPERTY, 'No region can move from store 1 or 2, so store 3 is the source');
+  decisions.expectMove(
+    third,
+    moveOf(8, 3, 4),
+    PROPERTY,
+    'No region can move from store 1 or 2, so store 3 is the source',
+  );
 }
 
 /** The scheduler corrects the number of replicas first. */
@@ -101,7 +118,12 @@ async function replicas(context: ScenarioContext): Promise<void> {
     const incomplete = { id: 7, range: ['', 'p'], stores } as const;
     const why = `Region 7 has ${stores.length} peers instead of 3, so it is not moved`;
     decisions.expectMove(inputOf(storesOf([100, 90, 80, 10, 70]), incomplete), undefined, 'replicas', why);
-    decisions.expectMove(inputOf(storesOf([100, 90, 80, 10, 70]), incomplete, complete), moveOf(9, 1, 4), 'replicas', why);
+    decisions.expectMove(
+      inputOf(storesOf([100, 90, 80, 10, 70]), incomplete, complete),
+      moveOf(9, 1, 4),
+      'replicas',
+      why,
+    );
   }
   const five = { ...inputOf(storesOf([100, 90, 80, 70, 60, 10]), { id: 7, stores: [1, 2, 3, 4, 5] }), maxReplicas: 5 };
   decisions.expectMove(five, moveOf(7, 1, 6), 'replicas', 'maxReplicas is 5, and the region has 5 peers');

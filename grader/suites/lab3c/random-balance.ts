@@ -1,6 +1,6 @@
 /**
- * Goal: for any input the move is the one that the rules say, and the moves of a cluster end. Method: random inputs, each decision
- * compared with the best of all possible moves; then a random cluster executes the decisions.
+ * Goal: for any input the move is the one that the rules say, and the moves of a cluster end. Method: random inputs,
+ * each decision compared with the best of all possible moves; then a random cluster executes the decisions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
@@ -42,7 +42,8 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
 });
 
 export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
-  title: 'A cluster that executes the moves gets balanced, no move is undone by the next, and then nothing moves any more',
+  title:
+    'A cluster that executes the moves gets balanced, no move is undone by the next, and then nothing moves any more',
   points: 1,
   seeds: 20,
   recordsName: true,
@@ -64,7 +65,8 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
         moves < movesMax,
         'back and forth',
         () =>
-          `Expected that ${regions.length} regions are balanced after at most ${movesMax} moves, found another one: ${describeMove(next)}.`,
+          `Expected that ${regions.length} regions are balanced after at most ${movesMax} moves, found another ` +
+          `one: ${describeMove(next)}.`,
       );
       regions = regions.map((info) => (info.region.id === next.regionId ? moved(info, next) : info));
       last = next;
@@ -92,20 +94,31 @@ function drawRegions(draws: Draws, replicas: number | undefined): readonly Regio
 
 /** All stores are up, and have the sizes of their regions. */
 function inputFor(regions: readonly RegionInfo[]): BalanceInput {
-  const sizeOn = (id: number): number => regions.reduce((sum, info) => sum + (peerOnStore(info.region, id) ? info.approximateSize : 0), 0);
+  const sizeOn = (id: number): number =>
+    regions.reduce((sum, info) => sum + (peerOnStore(info.region, id) ? info.approximateSize : 0), 0);
   return { stores: STORES.map((id) => ({ id, isUp: true, size: sizeOn(id) })), regions, maxReplicas: 3 };
 }
 
 function expectUseful(input: BalanceInput, move: RegionMove, last: RegionMove | undefined): void {
   const info = input.regions.find(({ region }) => region.id === move.regionId);
-  const isPossible = info !== undefined && peerOnStore(info.region, move.fromStore) && !peerOnStore(info.region, move.toStore);
+  const isPossible =
+    info !== undefined && peerOnStore(info.region, move.fromStore) && !peerOnStore(info.region, move.toStore);
   const what = (): string => `found ${describeMove(move)}. The input:\n${indented(describeInput(input))}`;
-  check(Boolean(isPossible), 'source and target', () => `Expected a move from a store with a peer to one without, ${what()}`);
-  const isUndone = last?.regionId === move.regionId && last.fromStore === move.toStore && last.toStore === move.fromStore;
+  check(
+    Boolean(isPossible),
+    'source and target',
+    () => `Expected a move from a store with a peer to one without, ${what()}`,
+  );
+  const isUndone =
+    last?.regionId === move.regionId && last.fromStore === move.toStore && last.toStore === move.fromStore;
   check(!isUndone, 'back and forth', () => `Expected that the last move is not undone, ${what()}`);
   const sizeOf = (storeId: number): number => input.stores.find(({ id }) => id === storeId)?.size ?? 0;
   const left = sizeOf(move.fromStore) - sizeOf(move.toStore) - 2 * info!.approximateSize;
-  check(left >= 0, 'back and forth', () => `Expected that the source is at least as full as the target after the move, ${what()}`);
+  check(
+    left >= 0,
+    'back and forth',
+    () => `Expected that the source is at least as full as the target after the move, ${what()}`,
+  );
 }
 
 function expectBalanced(input: BalanceInput): void {

@@ -1,6 +1,7 @@
 /**
- * Goal: after any history of a cluster, the scheduler knows what the newest heartbeats say. Method: random splits, changes of members,
- * elections and sizes. Their heartbeats are delayed and repeated. Each is compared with a list that is searched completely.
+ * Goal: after any history of a cluster, the scheduler knows what the newest heartbeats say. Method: random splits,
+ * changes of members, elections and sizes. Their heartbeats are delayed and repeated. Each is compared with a list that
+ * is searched completely.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
@@ -18,7 +19,9 @@ const HEARTBEATS = purpose('random heartbeats');
 const STEPS = 120;
 
 export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
-  title: 'After any delayed and repeated heartbeats, the regions are those of the newest ones, and the counters are the sums over them',
+  title:
+    'After any delayed and repeated heartbeats, the regions are those of the newest ones, and the counters are ' +
+    'the sums over them',
   points: 1,
   seeds: 20,
   recordsName: true,
@@ -48,7 +51,11 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
     }
     for (const info of draws.shuffled(inFlight)) deliver(info);
     for (const info of draws.shuffled(regions.all)) deliver(info);
-    cluster.expectRegions(regions.all, 'region heartbeats', 'At the end, after all others, the newest heartbeat of each region arrived');
+    cluster.expectRegions(
+      regions.all,
+      'region heartbeats',
+      'At the end, after all others, the newest heartbeat of each region arrived',
+    );
   },
 });
 
@@ -60,7 +67,8 @@ function report(cluster: ReportedCluster, model: ClusterModel, info: RegionInfo)
     found === expected,
     'stale heartbeats',
     () =>
-      `Expected that this heartbeat is ${expected ? 'accepted' : 'refused, as stale'}:\n${indented(describeInfo(info))}\n` +
+      `Expected that this heartbeat is ${expected ? 'accepted' : 'refused, as stale'}:\n` +
+      `${indented(describeInfo(info))}\n` +
       `The scheduler knew\n${indented(describeInfos(known))}\nFound ${found}.`,
   );
   const when = `This heartbeat was ${expected ? 'accepted' : 'refused'}:\n${indented(describeInfo(info))}\n`;

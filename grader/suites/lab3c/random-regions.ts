@@ -22,14 +22,21 @@ export class RandomRegions {
     return this.infos;
   }
 
-  /** A random change. @returns the heartbeats that leaders send because of it, maybe also one of a leader that was deposed by it */
+  /**
+   * A random change.
+   * @returns the heartbeats that leaders send because of it, maybe also one of a leader that was deposed by it
+   */
   change(): readonly RegionInfo[] {
     const info = this.draws.oneOf(this.infos);
     const what = this.draws.below(8);
     if (what === 0 && this.infos.length < REGIONS_MAX) return this.split(info);
     if (what <= 2) return this.changePeers(info);
     if (what === 3) return this.elect(info);
-    return this.replace(info, { ...info, approximateSize: this.draws.between(1, 99), pendingPeers: this.drawPending(info) });
+    return this.replace(info, {
+      ...info,
+      approximateSize: this.draws.between(1, 99),
+      pendingPeers: this.drawPending(info),
+    });
   }
 
   private replace(info: RegionInfo, ...next: readonly RegionInfo[]): readonly RegionInfo[] {
@@ -46,8 +53,18 @@ export class RandomRegions {
     const id = this.nextId++;
     const peers = region.peers.map(({ storeId }) => ({ id: id * 100 + storeId, storeId }));
     const half = { pendingPeers: [], approximateSize: this.draws.between(1, 99) };
-    const left = { ...half, region: { id, startKey: region.startKey, endKey: key, regionEpoch, peers }, leader: peers[0]!, term: 1 };
-    const right = { ...info, ...half, approximateSize: this.draws.between(1, 99), region: { ...region, startKey: key, regionEpoch } };
+    const left = {
+      ...half,
+      region: { id, startKey: region.startKey, endKey: key, regionEpoch, peers },
+      leader: peers[0]!,
+      term: 1,
+    };
+    const right = {
+      ...info,
+      ...half,
+      approximateSize: this.draws.between(1, 99),
+      region: { ...region, startKey: key, regionEpoch },
+    };
     return this.replace(info, left, right);
   }
 

@@ -11,7 +11,14 @@ import type { RegionInfo } from '#kit/scheduler/region-info';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
 
 import { recount } from './cluster-model';
-import { describeContent, describeCounters, describeInfo, describeInfos, describeStore, indented } from '#grader/scenarios/describe';
+import {
+  describeContent,
+  describeCounters,
+  describeInfo,
+  describeInfos,
+  describeStore,
+  indented,
+} from '#grader/scenarios/describe';
 
 interface HeartbeatModule {
   readonly handleRegionHeartbeat: typeof handleRegionHeartbeat;
@@ -22,7 +29,10 @@ export type HeartbeatOptions = Omit<SampleOptions, 'range'> & { readonly range?:
 
 export function heartbeatOf({ range: [start, end] = ['', ''], ...options }: HeartbeatOptions): RegionInfo {
   const info = sampleInfo(options);
-  return { ...info, region: { ...info.region, startKey: copyBytes(dataBytes(start)), endKey: copyBytes(dataBytes(end)) } };
+  return {
+    ...info,
+    region: { ...info.region, startKey: copyBytes(dataBytes(start)), endKey: copyBytes(dataBytes(end)) },
+  };
 }
 
 /** The cluster as a scheduler knows it. The test sends the heartbeats; the solution handles them. */
@@ -92,7 +102,10 @@ export class ReportedCluster {
     for (const { region } of this.cluster.regions.all()) this.shown.set(`region ${region.id}`, '');
     const regions = this.cluster.regions.all().map((info) => [`region ${info.region.id}`, describeContent(info)]);
     const stores = [...this.cluster.counters].map(([id, counters]) => [`store ${id}`, describeStore(counters)]);
-    return { ...Object.fromEntries(this.shown), ...Object.fromEntries([...regions, ...stores]) } as Record<string, string>;
+    return { ...Object.fromEntries(this.shown), ...Object.fromEntries([...regions, ...stores]) } as Record<
+      string,
+      string
+    >;
   }
 
   expectAccepted(options: HeartbeatOptions, property: Property, why: string): void {
@@ -102,7 +115,8 @@ export class ReportedCluster {
       isAccepted,
       property,
       () =>
-        `Expected that this heartbeat is accepted, because ${why}:\n${indented(describeInfo(info))}\n${knew(known)}\nFound that it is refused.`,
+        `Expected that this heartbeat is accepted, because ${why}:\n${indented(describeInfo(info))}\n` +
+        `${knew(known)}\nFound that it is refused.`,
     );
   }
 
@@ -111,7 +125,11 @@ export class ReportedCluster {
     const [info, known, counters] = [heartbeatOf(options), this.regions, this.counters];
     const refused = (): string => `because ${why}:\n${indented(describeInfo(info))}\n${knew(known)}`;
     const isAccepted = this.report(info);
-    check(!isAccepted, property, () => `Expected that this heartbeat is refused, ${refused()}\nFound that it is accepted.`);
+    check(
+      !isAccepted,
+      property,
+      () => `Expected that this heartbeat is refused, ${refused()}\nFound that it is accepted.`,
+    );
     const changed = this.regions !== known || this.counters !== counters;
     check(
       !changed,
@@ -125,7 +143,11 @@ export class ReportedCluster {
   /** @param expected in ascending order of the keys */
   expectRegions(expected: readonly RegionInfo[], property: Property, when: string): void {
     const [wanted, found] = [describeInfos(expected), this.regions];
-    check(wanted === found, property, () => `${sentence(when)}Expected the regions\n${indented(wanted)}\nFound:\n${indented(found)}`);
+    check(
+      wanted === found,
+      property,
+      () => `${sentence(when)}Expected the regions\n${indented(wanted)}\nFound:\n${indented(found)}`,
+    );
   }
 
   /** The counters are the sums over the known regions. */

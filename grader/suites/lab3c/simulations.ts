@@ -20,13 +20,21 @@ const UNTIL_MS = 3_000;
 
 export const mixed = gradedTest('lab3c', 'everything', {
   ...STORE_DEFAULTS,
-  title: 'Requests are linearizable while the scheduler moves regions that are split by size, and all faults hit stores and scheduler',
+  title:
+    'Requests are linearizable while the scheduler moves regions that are split by size, and all faults hit ' +
+    'stores and scheduler',
   points: 4,
   seeds: 10,
   faults: ALL_FAULTS,
   references: LINEARIZABILITY,
   docsAnchor: 'whole-stores',
-  coveragePoints: ['a region was split', 'a peer was added', 'a peer was removed', 'the scheduler crashed', 'a store crashed'],
+  coveragePoints: [
+    'a region was split',
+    'a peer was added',
+    'a peer was removed',
+    'the scheduler crashed',
+    'a store crashed',
+  ],
   async run(context) {
     const stores = context.storeCount(chooseBetween(context.simulation.choices, STORES, 0, 0, 4, 5), 4);
     const group = await startScheduled(context, { stores, config: { regionMaxBytes: 14, splitCheckTicks: 4 } });
@@ -46,7 +54,8 @@ const STILL_MS = 3_000;
 
 export const newStore = gradedTest('lab3c', 'new-store', {
   ...STORE_DEFAULTS,
-  title: 'A store that joins empty gets its share of the regions in as few moves as possible, then nothing moves any more',
+  title:
+    'A store that joins empty gets its share of the regions in as few moves as possible, then nothing moves any more',
   points: 2,
   seeds: 4,
   references: LINEARIZABILITY,
@@ -65,14 +74,18 @@ export const newStore = gradedTest('lab3c', 'new-store', {
       check(
         moves <= needed + 1,
         'convergence',
-        () => `A store joined three others with ${PEERS} peers. Expected at most ${needed + 1} moves to it, found ${moves}.`,
+        () =>
+          `A store joined three others with ${PEERS} peers. ` +
+          `Expected at most ${needed + 1} moves to it, found ${moves}.`,
       );
       await context.simulation.sleep(STILL_MS);
       check(
         movesOf(group) === moves,
         'back and forth',
         () =>
-          `After ${moves} moves the stores had about the same number of regions. Expected no further move in ${STILL_MS} ms, found ${movesOf(group) - moves}; the stores have ${[...countsOf(group)].join(', ')} regions.`,
+          `After ${moves} moves the stores had about the same number of regions. Expected no further move in ` +
+          `${STILL_MS} ms, found ${movesOf(group) - moves}; ` +
+          `the stores have ${[...countsOf(group)].join(', ')} regions.`,
       );
     };
     await Promise.all([workload.run(), balance()]);
@@ -112,13 +125,15 @@ function checkReplaced({ id, peers }: Region, down: number): void {
     peers.length === 3 && !stores.includes(down),
     'replicas',
     () =>
-      `Store ${down} is down for ${DOWN_MS} ms. Expected three peers of region ${id} on other stores, found peers on stores ${stores.join(', ')}.`,
+      `Store ${down} is down for ${DOWN_MS} ms. Expected three peers of region ${id} on other stores, found ` +
+      `peers on stores ${stores.join(', ')}.`,
   );
 }
 
 /** The number of regions with a peer on each store. */
 function countsOf(group: StoreGroup): readonly number[] {
-  const on = (id: number): number => group.newestRegions().filter(({ peers }) => peers.some(({ storeId }) => storeId === id)).length;
+  const on = (id: number): number =>
+    group.newestRegions().filter(({ peers }) => peers.some(({ storeId }) => storeId === id)).length;
   return group.stores.map(({ id }) => on(id));
 }
 

@@ -14,7 +14,8 @@ export const sourceAndTarget = gradedTest('lab3c', 'source-and-target', {
   references: tidb('section 3.1'),
   docsAnchor: 'source-and-target',
   async run(context) {
-    for (const part of [fullestToEmptiest, onlyUp, sameSize, sizesOfTheInput, nothingToMove, oneMoveAmongMany]) await context.part(part);
+    for (const part of [fullestToEmptiest, onlyUp, sameSize, sizesOfTheInput, nothingToMove, oneMoveAmongMany])
+      await context.part(part);
   },
 });
 
@@ -50,7 +51,12 @@ async function onlyUp(context: ScenarioContext): Promise<void> {
 async function sameSize(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const why = 'Of stores with the same size, the one with the lower id comes first';
-  decisions.expectMove(inputOf(storesOf([10, 90, 90, 90, 10]), { id: 7, stores: [4, 3, 2] }), moveOf(7, 2, 1), PROPERTY, why);
+  decisions.expectMove(
+    inputOf(storesOf([10, 90, 90, 90, 10]), { id: 7, stores: [4, 3, 2] }),
+    moveOf(7, 2, 1),
+    PROPERTY,
+    why,
+  );
   const many = [...Array.from({ length: 8 }, () => 10), 90, 90, 90];
   decisions.expectMove(inputOf(storesOf(many), { id: 7, stores: [11, 10, 9] }), moveOf(7, 9, 1), PROPERTY, why);
 }
@@ -63,13 +69,28 @@ async function sizesOfTheInput(context: ScenarioContext): Promise<void> {
     { id: 1, range: ['', 'm'], stores: [1, 2, 4], size: 30 },
     { id: 2, range: ['m', ''], stores: [1, 3, 4], size: 30 },
   );
-  decisions.expectMove(input, moveOf(2, 3, 5), PROPERTY, 'The size of a store is the one in the input, not the sum over the regions');
+  decisions.expectMove(
+    input,
+    moveOf(2, 3, 5),
+    PROPERTY,
+    'The size of a store is the one in the input, not the sum over the regions',
+  );
 }
 
 async function nothingToMove(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   decisions.expectMove(inputOf(storesOf([90, 80, 10])), undefined, PROPERTY, 'There are no regions');
   decisions.expectMove(inputOf([]), undefined, PROPERTY, 'There are no stores');
-  decisions.expectMove(inputOf(storesOf([90, 80, 10]), {}), undefined, PROPERTY, 'Every store has a peer of the region');
-  decisions.expectMove(inputOf(storesOf([10, 20, 30, 90]), {}), undefined, PROPERTY, 'The fullest store has no peer of the region');
+  decisions.expectMove(
+    inputOf(storesOf([90, 80, 10]), {}),
+    undefined,
+    PROPERTY,
+    'Every store has a peer of the region',
+  );
+  decisions.expectMove(
+    inputOf(storesOf([10, 20, 30, 90]), {}),
+    undefined,
+    PROPERTY,
+    'The fullest store has no peer of the region',
+  );
 }

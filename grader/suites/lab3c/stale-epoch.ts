@@ -51,5 +51,9 @@ async function notLower(context: ScenarioContext): Promise<void> {
   cluster.expectAccepted({ version: 9, confVer: 10, stores: [1, 2] }, PROPERTY, why);
   // As text, 10 would be lower than 9.
   cluster.expectAccepted({ range: ['m', ''], version: 10, confVer: 10, stores: [1, 2] }, PROPERTY, why);
-  cluster.expectRefused({ range: ['m', ''], version: 9, confVer: 11, stores: [1, 2] }, PROPERTY, 'its version is lower');
+  cluster.expectRefused(
+    { range: ['m', ''], version: 9, confVer: 11, stores: [1, 2] },
+    PROPERTY,
+    'its version is lower',
+  );
 }

@@ -8,17 +8,23 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'stale heartbeats';
 
 export const staleOverlap = gradedTest('lab3c', 'stale-overlap', {
-  title: 'A heartbeat with a lower epoch than any region that it overlaps is refused, also if the scheduler does not know its region',
+  title:
+    'A heartbeat with a lower epoch than any region that it overlaps is refused, also if the scheduler does not ' +
+    'know its region',
   points: 2,
   recordsName: true,
   references: tidb('section 3.1'),
   docsAnchor: 'stale-heartbeats',
   async run(context) {
-    for (const part of [beforeSplit, everyNeighbour, ownRegionToo, noOverlap, orderOfBytes, similarBounds]) await context.part(part);
+    for (const part of [beforeSplit, everyNeighbour, ownRegionToo, noOverlap, orderOfBytes, similarBounds])
+      await context.part(part);
   },
 });
 
-/** Region 2 was split from region 1, and reports first. Then a heartbeat of region 1 comes that was sent before the split. */
+/**
+ * Region 2 was split from region 1, and reports first. Then a heartbeat of region 1 comes that was sent before the
+ * split.
+ */
 async function beforeSplit(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { id: 2, range: ['', 'm'], version: 2 });
   cluster.expectRefused({ id: 1, version: 1, size: 99 }, PROPERTY, 'it overlaps region 2, whose version is higher');
@@ -51,8 +57,16 @@ async function ownRegionToo(context: ScenarioContext): Promise<void> {
     { id: 2, range: ['g', ''], version: 1 },
   ] as const;
   const cluster = await ReportedCluster.knowing(context, ...known);
-  cluster.expectRefused({ id: 1, range: ['c', 'k'], version: 2 }, PROPERTY, 'its region is known with a higher version');
-  cluster.expectRefused({ id: 2, range: ['c', ''], version: 2 }, PROPERTY, 'it overlaps region 1, whose version is higher');
+  cluster.expectRefused(
+    { id: 1, range: ['c', 'k'], version: 2 },
+    PROPERTY,
+    'its region is known with a higher version',
+  );
+  cluster.expectRefused(
+    { id: 2, range: ['c', ''], version: 2 },
+    PROPERTY,
+    'it overlaps region 1, whose version is higher',
+  );
 }
 
 /** A region includes its start key, and not its end key. */
@@ -64,7 +78,10 @@ async function noOverlap(context: ScenarioContext): Promise<void> {
   cluster.expectAccepted({ id: 3, range: ['p', ''] }, PROPERTY, why);
 }
 
-/** Keys are compared byte by byte: "M" < "Z" < "a" < "c" < "d" < "z" < "é", and a prefix comes first. As text, byte 100 is below byte 99. */
+/**
+ * Keys are compared byte by byte: "M" < "Z" < "a" < "c" < "d" < "z" < "é", and a prefix comes first. As text, byte 100
+ * is below byte 99.
+ */
 async function orderOfBytes(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(
     context,
@@ -89,7 +106,10 @@ async function orderOfBytes(context: ScenarioContext): Promise<void> {
   cluster.expectAccepted({ id: 5, range: ['éa', ''] }, PROPERTY, 'as bytes, it lies after region 3');
 }
 
-/** Region 2 lies between two similar keys. A comparison that takes them for equal, or swaps them, misses an overlap or finds a false one. */
+/**
+ * Region 2 lies between two similar keys. A comparison that takes them for equal, or swaps them, misses an overlap or
+ * finds a false one.
+ */
 async function similarBounds(context: ScenarioContext): Promise<void> {
   for (const [start, end] of awkwardRanges()) {
     const cluster = await ReportedCluster.knowing(context, { id: 2, range: [start, end], version: 9, confVer: 9 });

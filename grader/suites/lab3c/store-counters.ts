@@ -8,7 +8,8 @@ const PROPERTY = 'store counters';
 
 export const storeCounters = gradedTest('lab3c', 'store-counters', {
   title:
-    'After a heartbeat, the counters of a store are the sums over its peers: also if it has lost a peer, or the leader or the size changed',
+    'After a heartbeat, the counters of a store are the sums over its peers: ' +
+    'also if it has lost a peer, or the leader or the size changed',
   points: 2,
   recordsName: true,
   references: tidb('section 3.1'),
@@ -38,10 +39,21 @@ async function lostPeers(context: ScenarioContext): Promise<void> {
     { id: 2, range: ['m', ''], stores: [3, 2, 4], size: 7 },
   );
   cluster.expectCounters(PROPERTY, 'Two regions are known');
-  cluster.expectAccepted({ id: 1, range: ['', 'm'], stores: [1, 2], confVer: 2, size: 5 }, PROPERTY, 'its confVer is higher');
+  cluster.expectAccepted(
+    { id: 1, range: ['', 'm'], stores: [1, 2], confVer: 2, size: 5 },
+    PROPERTY,
+    'its confVer is higher',
+  );
   cluster.expectCounters(PROPERTY, 'Region 1 has lost its peer on store 3');
-  cluster.expectAccepted({ id: 2, range: ['m', ''], stores: [2, 4, 5], confVer: 3, size: 7 }, PROPERTY, 'its confVer is higher');
-  cluster.expectCounters(PROPERTY, 'Region 2 has moved from store 3 to store 5, and its leader to store 2. Store 3 has no peers');
+  cluster.expectAccepted(
+    { id: 2, range: ['m', ''], stores: [2, 4, 5], confVer: 3, size: 7 },
+    PROPERTY,
+    'its confVer is higher',
+  );
+  cluster.expectCounters(
+    PROPERTY,
+    'Region 2 has moved from store 3 to store 5, and its leader to store 2. Store 3 has no peers',
+  );
 }
 
 /** The old size is that of both halves. The size of the half that reports first replaces the old one. */
@@ -56,7 +68,9 @@ async function splitSizes(context: ScenarioContext): Promise<void> {
   ] as const) {
     const cluster = await ReportedCluster.knowing(context, { id: 1, size: 100 });
     cluster.expectAccepted(first, PROPERTY, 'its version is higher');
-    const half = `Region 1 had 100 bytes and was split. Region ${first.id} has reported ${first.size} bytes, the other half nothing yet`;
+    const half =
+      `Region 1 had 100 bytes and was split. Region ${first.id} has reported ${first.size} bytes, the other ` +
+      'half nothing yet';
     cluster.expectStore(2, `regionCount 1, leaderCount 0, pendingCount 0, regionSize ${first.size}`, PROPERTY, half);
     cluster.expectAccepted(second, PROPERTY, 'it overlaps no region with a higher epoch');
     const both = 'Region 1 was split, and both halves have reported, 60 and 45 bytes';
@@ -73,6 +87,10 @@ async function replacedRegions(context: ScenarioContext): Promise<void> {
     { id: 2, range: ['g', 'p'], stores: [4, 2, 3], pending: [3] },
     { id: 3, range: ['p', ''], stores: [3, 4, 5] },
   );
-  cluster.expectAccepted({ id: 4, range: ['', 'p'], stores: [5, 6, 7], version: 2, size: 33 }, PROPERTY, 'its version is higher');
+  cluster.expectAccepted(
+    { id: 4, range: ['', 'p'], stores: [5, 6, 7], version: 2, size: 33 },
+    PROPERTY,
+    'its version is higher',
+  );
   cluster.expectCounters(PROPERTY, 'Region 4 has replaced the regions 1 and 2');
 }

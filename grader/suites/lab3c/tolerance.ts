@@ -7,7 +7,9 @@ import { BalanceDecisions, inputOf, moveOf, storesOf } from './balance-decisions
 const PROPERTY = 'tolerance';
 
 export const tolerance = gradedTest('lab3c', 'tolerance', {
-  title: 'A region moves if the source is larger than the target by twice the size of the region or more, and not if by less',
+  title:
+    'A region moves if the source is larger than the target by twice the size of the region or more, and ' +
+    'not if by less',
   points: 1,
   recordsName: true,
   references: tidb('section 3.1'),
@@ -19,7 +21,8 @@ export const tolerance = gradedTest('lab3c', 'tolerance', {
 
 async function atTheBorder(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
-  const twice = (size: number): string => `The difference of the sizes is 20, and twice the size of the region is ${2 * size}`;
+  const twice = (size: number): string =>
+    `The difference of the sizes is 20, and twice the size of the region is ${2 * size}`;
   for (const sizes of [
     [100, 100, 100, 80],
     [20, 20, 20, 0],
@@ -29,8 +32,18 @@ async function atTheBorder(context: ScenarioContext): Promise<void> {
       decisions.expectMove(inputOf(storesOf(sizes), { size }), expected, PROPERTY, twice(size));
     }
   const large = 2 ** 32;
-  decisions.expectMove(inputOf(storesOf([3 * large, 0, 0, large]), { size: large }), moveOf(1, 1, 4), PROPERTY, 'The sizes are large');
-  decisions.expectMove(inputOf(storesOf([3 * large - 1, 0, 0, large]), { size: large }), undefined, PROPERTY, 'The sizes are large');
+  decisions.expectMove(
+    inputOf(storesOf([3 * large, 0, 0, large]), { size: large }),
+    moveOf(1, 1, 4),
+    PROPERTY,
+    'The sizes are large',
+  );
+  decisions.expectMove(
+    inputOf(storesOf([3 * large - 1, 0, 0, large]), { size: large }),
+    undefined,
+    PROPERTY,
+    'The sizes are large',
+  );
 }
 
 async function balanced(context: ScenarioContext): Promise<void> {

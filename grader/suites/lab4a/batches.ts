@@ -11,10 +11,20 @@ import { WriteKind } from '#kit/mvcc/write';
 import { describeBatch } from '#kit/store/describe-record';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
-import { committedPut, lockedBy, removedValue, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
+import {
+  committedPut,
+  lockedBy,
+  removedValue,
+  rolledBack,
+  storedValue,
+  unlocked,
+} from '#grader/scenarios/mvcc/records';
 import { type MvccFunctions, ScriptedTransaction } from './scripted-transaction';
 
-/** A call with its name in messages, and the operation that it adds: column family, key and value as hexadecimal digits. No value: a delete. */
+/**
+ * A call with its name in messages, and the operation that it adds: column family, key and value as hexadecimal digits.
+ * No value: a delete.
+ */
 type Call = readonly [
   name: string,
   call: (functions: MvccFunctions, transaction: MvccTransaction) => void,
@@ -36,12 +46,22 @@ const CALLS: readonly Call[] = [
   [
     'putLock "k"',
     (functions, transaction) =>
-      functions.putLock(transaction, bytesOf('k'), { primary: bytesOf('pk'), startTimestamp: START, ttlMs: 3000, kind: WriteKind.Put }),
+      functions.putLock(transaction, bytesOf('k'), {
+        primary: bytesOf('pk'),
+        startTimestamp: START,
+        ttlMs: 3000,
+        kind: WriteKind.Put,
+      }),
     'lock',
     K,
     `706b 01 0102030405060708 0000000000000bb8`,
   ],
-  ['deleteLock "abcdefgh"', (functions, transaction) => functions.deleteLock(transaction, bytesOf('abcdefgh')), 'lock', EIGHT_BYTES],
+  [
+    'deleteLock "abcdefgh"',
+    (functions, transaction) => functions.deleteLock(transaction, bytesOf('abcdefgh')),
+    'lock',
+    EIGHT_BYTES,
+  ],
   [
     'putValue "k"="v"',
     (functions, transaction) => functions.putValue(transaction, bytesOf('k'), bytesOf('v')),
@@ -65,14 +85,18 @@ const CALLS: readonly Call[] = [
   [
     'putWrite "k"',
     (functions, transaction) =>
-      functions.putWrite(transaction, bytesOf('k'), MAX_TIMESTAMP - 1n, { kind: WriteKind.Delete, startTimestamp: START }),
+      functions.putWrite(transaction, bytesOf('k'), MAX_TIMESTAMP - 1n, {
+        kind: WriteKind.Delete,
+        startTimestamp: START,
+      }),
     'write',
     `${K} 0000000000000001`,
     '02 0102030405060708',
   ],
   [
     'putWrite "" of a rollback',
-    (functions, transaction) => functions.putWrite(transaction, bytesOf(''), START, { kind: WriteKind.Rollback, startTimestamp: START }),
+    (functions, transaction) =>
+      functions.putWrite(transaction, bytesOf(''), START, { kind: WriteKind.Rollback, startTimestamp: START }),
     'write',
     `${EMPTY} ${INVERTED}`,
     '03 0102030405060708',
@@ -80,7 +104,9 @@ const CALLS: readonly Call[] = [
 ];
 
 export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
-  title: 'Each function that writes adds exactly one operation to the batch, with the documented key and value, byte for byte',
+  title:
+    'Each function that writes adds exactly one operation to the batch, with the documented key and value, ' +
+    'byte for byte',
   points: 3,
   seeds: 1,
   recordsName: true,
@@ -92,8 +118,15 @@ export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
       const scripted = new ScriptedTransaction(region, START);
       call(scripted.functions, scripted.transaction);
       const expected: WriteOperation =
-        value === undefined ? { type: 'delete', cf, key: fromHex(key) } : { type: 'put', cf, key: fromHex(key), value: fromHex(value) };
-      expectBatch(scripted.transaction.batch, [expected], 'records on disk', `${name} in transaction ${START}, with an empty batch`);
+        value === undefined
+          ? { type: 'delete', cf, key: fromHex(key) }
+          : { type: 'put', cf, key: fromHex(key), value: fromHex(value) };
+      expectBatch(
+        scripted.transaction.batch,
+        [expected],
+        'records on disk',
+        `${name} in transaction ${START}, with an empty batch`,
+      );
       scripted.end();
     }
     writesAnyBytes(region);
@@ -149,7 +182,12 @@ export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
     expectBatch(transaction.batch, batch, 'batch of a request', 'Functions that read were called');
     functions.deleteValue(transaction, k);
     const all: WriteOperation[] = [...batch, { type: 'delete', cf: 'default', key: fromHex(`${K} fffffffffffffff8`) }];
-    expectBatch(transaction.batch, all, 'batch of a request', `The batch had ${batch.length} operations, and deleteValue "k" was called`);
+    expectBatch(
+      transaction.batch,
+      all,
+      'batch of a request',
+      `The batch had ${batch.length} operations, and deleteValue "k" was called`,
+    );
     // The disk may have an older lock of the key.
     functions.deleteLock(transaction, other);
     all.push({ type: 'delete', cf: 'lock', key: lockKey(other) });
@@ -176,7 +214,8 @@ function expectBatch(found: WriteBatch, expected: WriteBatch, property: Property
 /** All bytes of a batch: equal texts mean equal batches. */
 function printBytesOf(batch: WriteBatch): string {
   const print = (operation: WriteOperation): string =>
-    `${operation.type} ${operation.cf} ${toHex(operation.key)}${operation.type === 'put' ? `=${printHex(operation.value)}` : ''}`;
+    `${operation.type} ${operation.cf} ` +
+    `${toHex(operation.key)}${operation.type === 'put' ? `=${printHex(operation.value)}` : ''}`;
   return batch.map(print).join('; ') || 'no operations';
 }
 

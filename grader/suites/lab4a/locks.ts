@@ -40,12 +40,20 @@ const LOCKS: readonly (readonly [Data, Lock])[] = [
   ['a', { primary: bytesOf('a'), startTimestamp: 5n, ttlMs: 0, kind: WriteKind.Delete }],
   ['ab', { primary: bytesOf('a'), startTimestamp: 9n, ttlMs: 10_000, kind: WriteKind.Lock }],
   ['abcdefgh', { primary: bytesOf('a'), startTimestamp: LARGE + 1n, ttlMs: 3000, kind: WriteKind.Put }],
-  [Uint8Array.of(0xff, 0x00), { primary: Uint8Array.of(0x00), startTimestamp: LARGE, ttlMs: 3000, kind: WriteKind.Put }],
+  [
+    Uint8Array.of(0xff, 0x00),
+    { primary: Uint8Array.of(0x00), startTimestamp: LARGE, ttlMs: 3000, kind: WriteKind.Put },
+  ],
 ];
 
 /** Each key is locked by another transaction. */
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const all = awkwardUserKeys().map((key, i): Lock => ({ primary: key, startTimestamp: BigInt(i + 1), ttlMs: 3000, kind: WriteKind.Put }));
+  const all = awkwardUserKeys().map((key, i): Lock => ({
+    primary: key,
+    startTimestamp: BigInt(i + 1),
+    ttlMs: 3000,
+    kind: WriteKind.Put,
+  }));
   const region = await MvccRegion.start(
     context,
     all.map((lock) => lockedBy(lock.primary, lock.startTimestamp, lock)),

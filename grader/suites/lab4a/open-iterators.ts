@@ -10,7 +10,8 @@ import { committed, committedPut, rolledBack } from '#grader/scenarios/mvcc/reco
 import { ScriptedTransaction } from './scripted-transaction';
 
 export const openIterators = gradedTest('lab4a', 'open-iterators', {
-  title: 'Every function closes its iterators, whether it finds something or not, and leaves the reader of the request open',
+  title:
+    'Every function closes its iterators, whether it finds something or not, and leaves the reader of the request open',
   points: 1,
   seeds: 1,
   recordsName: true,
@@ -30,7 +31,11 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
           await functions[name](transaction, bytesOf(key));
           const { snapshots, iterators } = region.store.openHandles();
           const call = `${name} "${key}" in transaction ${transaction.startTimestamp}`;
-          check(iterators === 0, 'open iterators', () => `${call}: expected that all iterators are closed, found ${iterators} open.`);
+          check(
+            iterators === 0,
+            'open iterators',
+            () => `${call}: expected that all iterators are closed, found ${iterators} open.`,
+          );
           check(
             snapshots === 2,
             'open iterators',
@@ -54,16 +59,27 @@ async function readFails(region: MvccRegion): Promise<void> {
     const opened = reader.iterator(cf, range);
     return { next: () => Promise.reject(error), close: () => opened.close() };
   };
-  const failing = { ...transaction, reader: { get: () => Promise.reject(error), iterator, close: () => reader.close() } };
+  const failing = {
+    ...transaction,
+    reader: { get: () => Promise.reject(error), iterator, close: () => reader.close() },
+  };
   for (const name of ['getLock', 'getValue', 'currentWrite', 'mostRecentWrite'] as const) {
     const outcome = await functions[name](failing, bytesOf('put')).then(
       () => 'it returned a result',
       (thrown: unknown) => (thrown === error ? undefined : `it threw ${String(thrown)}`),
     );
     const what = `${name} "put", while the disk fails`;
-    check(outcome === undefined, 'open iterators', () => `${what}: expected that it throws the error of the disk; ${outcome}.`);
+    check(
+      outcome === undefined,
+      'open iterators',
+      () => `${what}: expected that it throws the error of the disk; ${outcome}.`,
+    );
     const { iterators } = region.store.openHandles();
-    check(iterators === 0, 'open iterators', () => `${what}: expected that all iterators are closed, found ${iterators} open.`);
+    check(
+      iterators === 0,
+      'open iterators',
+      () => `${what}: expected that all iterators are closed, found ${iterators} open.`,
+    );
   }
   reader.close();
 }

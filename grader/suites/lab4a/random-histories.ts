@@ -1,6 +1,7 @@
 /**
- * Goal: the functions that read are right after any history. Method: random transactions on a model of the region, with commits, rollbacks
- * and locks. Its records are written to the disk. Then each function is called for each key, in transactions before, between and after them.
+ * Goal: the functions that read are right after any history. Method: random transactions on a model of the region, with
+ * commits, rollbacks and locks. Its records are written to the disk. Then each function is called for each key, in
+ * transactions before, between and after them.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
@@ -87,8 +88,17 @@ function randomRegion(draws: Draws, base: bigint): { model: RegionModel; end: bi
   for (let i = 0; i < TRANSACTIONS; i++) {
     const keys = draws.some(KEYS, draws.between(1, 3));
     const startTimestamp = ++now;
-    const mutations = keys.map((key) => ({ key, op: draws.oneOf([Op.Put, Op.Put, Op.Put, Op.Del, Op.Lock]), value: bytesOf(`v${i}`) }));
-    const request = PrewriteRequest.create({ mutations, primaryLock: keys[0]!, startVersion: startTimestamp, lockTtl: 3000 });
+    const mutations = keys.map((key) => ({
+      key,
+      op: draws.oneOf([Op.Put, Op.Put, Op.Put, Op.Del, Op.Lock]),
+      value: bytesOf(`v${i}`),
+    }));
+    const request = PrewriteRequest.create({
+      mutations,
+      primaryLock: keys[0]!,
+      startVersion: startTimestamp,
+      lockTtl: 3000,
+    });
     model = prewrite(model, request).region;
     open.push({ keys, startTimestamp });
     while (open.length > draws.below(4)) endOne();

@@ -10,7 +10,9 @@ import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 
 export const newestRecord = gradedTest('lab4a', 'newest-record', {
-  title: 'mostRecentWrite returns the newest record of a key, of any transaction and any kind, also if it is later than the transaction',
+  title:
+    'mostRecentWrite returns the newest record of a key, of any transaction and any kind, also if it is later ' +
+    'than the transaction',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -55,7 +57,10 @@ export const ownRecord = gradedTest('lab4a', 'own-record', {
 });
 
 /** Every second key has a record, so each key without one is beside a similar key that has one. */
-async function similarKeysApart(context: ScenarioContext, expect: 'expectCurrentWrite' | 'expectMostRecentWrite'): Promise<void> {
+async function similarKeysApart(
+  context: ScenarioContext,
+  expect: 'expectCurrentWrite' | 'expectMostRecentWrite',
+): Promise<void> {
   const keys = awkwardUserKeys();
   const write = { kind: WriteKind.Delete, startTimestamp: 3n, commitTimestamp: 5n };
   for (const parity of [0, 1]) {
@@ -79,7 +84,10 @@ async function manyNewer(context: ScenarioContext): Promise<void> {
   transaction.end();
 }
 
-/** Between the start and the commit there can be any time: the client may have waited, or another one finished its transaction. */
+/**
+ * Between the start and the commit there can be any time: the client may have waited, or another one finished its
+ * transaction.
+ */
 async function committedLongAfter(context: ScenarioContext): Promise<void> {
   const region = await MvccRegion.start(context, committedPut('k', 'v', 3n, LARGE));
   const transaction = new ScriptedTransaction(region, 3n);

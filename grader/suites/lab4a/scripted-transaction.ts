@@ -30,7 +30,9 @@ export class ScriptedTransaction {
   ) {
     this.transaction = region.transaction(startTimestamp);
     const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`);
-    const state = (): { batch: string } => ({ batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch) });
+    const state = (): { batch: string } => ({
+      batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
+    });
     this.functions = notes.traced({ ...region.load<MvccFunctions>('#labs/lab4a/mvcc') }, CALLS, state);
   }
 
@@ -64,7 +66,9 @@ export class ScriptedTransaction {
   private expect(name: string, key: Data, property: Property, expected: string, found: string): void {
     check(found === expected, property, () => {
       const records = this.region.recordsOf(dataBytes(key)).join('\n') || 'nothing';
-      const call = `${name} ${printDistinctly(dataBytes(key))} in transaction ${printTimestamp(this.transaction.startTimestamp)}`;
+      const call =
+        `${name} ${printDistinctly(dataBytes(key))} in transaction ` +
+        `${printTimestamp(this.transaction.startTimestamp)}`;
       return `${call}: expected ${expected}, found ${found}. The region has of this key:\n${indented(records)}`;
     });
   }
@@ -105,8 +109,15 @@ const CALLS: MethodTexts<MvccFunctions> = {
   putValue: { call: (_, key, value) => `putValue ${printBytes(key)}, ${printBytes(value)}` },
   deleteValue: { call: (_, key) => `deleteValue ${printBytes(key)}` },
   putWrite: {
-    call: (_, key, commitTimestamp, write) => `putWrite ${printBytes(key)}, at ${printTimestamp(commitTimestamp)}, ${describeWrite(write)}`,
+    call: (_, key, commitTimestamp, write) =>
+      `putWrite ${printBytes(key)}, at ${printTimestamp(commitTimestamp)}, ${describeWrite(write)}`,
   },
-  currentWrite: { call: (_, key) => `currentWrite ${printBytes(key)}`, result: (write) => `returns ${printWrite(write)}` },
-  mostRecentWrite: { call: (_, key) => `mostRecentWrite ${printBytes(key)}`, result: (write) => `returns ${printWrite(write)}` },
+  currentWrite: {
+    call: (_, key) => `currentWrite ${printBytes(key)}`,
+    result: (write) => `returns ${printWrite(write)}`,
+  },
+  mostRecentWrite: {
+    call: (_, key) => `mostRecentWrite ${printBytes(key)}`,
+    result: (write) => `returns ${printWrite(write)}`,
+  },
 };

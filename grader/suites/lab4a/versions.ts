@@ -70,7 +70,8 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
       stored.flatMap(({ key, value }) => committedPut(key, value, 3n, 5n)),
     );
     const transaction = new ScriptedTransaction(region, 7n);
-    for (const entry of entries) await transaction.expectValue(entry.key, stored.includes(entry) ? entry.value : undefined);
+    for (const entry of entries)
+      await transaction.expectValue(entry.key, stored.includes(entry) ? entry.value : undefined);
     transaction.end();
   }
 }
@@ -84,7 +85,11 @@ export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
   run: (context) =>
     expectValues(
       context,
-      [...committedPut('k', 'old', 1n, 2n), committed('k', WriteKind.Delete, 4n, 6n), ...committedPut('k', 'new', 8n, 9n)],
+      [
+        ...committedPut('k', 'old', 1n, 2n),
+        committed('k', WriteKind.Delete, 4n, 6n),
+        ...committedPut('k', 'new', 8n, 9n),
+      ],
       [
         [1n, undefined],
         [5n, 'old'],
@@ -102,7 +107,12 @@ export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
   references: '',
   docsAnchor: 'the-visible-version',
   async run(context) {
-    const unchanged = [rolledBack('k', 7n), committed('k', WriteKind.Lock, 8n, 10n), rolledBack('k', 11n), rolledBack('k', 12n)];
+    const unchanged = [
+      rolledBack('k', 7n),
+      committed('k', WriteKind.Lock, 8n, 10n),
+      rolledBack('k', 11n),
+      rolledBack('k', 12n),
+    ];
     // The value of a transaction that was rolled back may still be there.
     const leftOver = storedValue('k', 'never committed', 12n);
     await context.part(() =>

@@ -26,7 +26,10 @@ interface Transfer {
   readonly amount: number;
 }
 
-/** Accounts in a region. Each client is a transaction client without lab4c: nobody crashes, so each lock goes away by itself. */
+/**
+ * Accounts in a region. Each client is a transaction client without lab4c: nobody crashes, so each lock goes away by
+ * itself.
+ */
 export class Bank {
   private now = 2n;
   /** The committed transfers. `text` describes a transfer with its effect. */
@@ -77,7 +80,8 @@ export class Bank {
       error === undefined,
       'latches',
       () =>
-        `The prewrite of ${text}, had no errors. Nobody rolls back transactions here, so expected that it can commit. ` +
+        `The prewrite of ${text}, had no errors. Nobody rolls back transactions here, so expected that it ` +
+        'can commit. ' +
         `Found the error ${describeKeyError(error!)}. Another request has replaced its lock.`,
     );
     this.committed.push({ ...transfer, text: `${text}; committed at ${commit}` });
@@ -106,7 +110,8 @@ export class Bank {
         total === TOTAL,
         'reads of locked keys',
         () =>
-          `Expected that all accounts have ${TOTAL} together at ${printTimestamp(timestamp)}, found ${total}: ${found}. ${this.history()}`,
+          `Expected that all accounts have ${TOTAL} together at ${printTimestamp(timestamp)}, found ${total}: ` +
+          `${found}. ${this.history()}`,
       );
       await this.context.simulation.sleep(PAUSE_MS);
     }
@@ -129,12 +134,17 @@ export class Bank {
       check(
         balances[i] === expected,
         'write conflicts',
-        () => `Expected that ${account} has ${expected} after all transfers, found ${balances[i]}: a transfer was lost. ${this.history()}`,
+        () =>
+          `Expected that ${account} has ${expected} after all transfers, found ${balances[i]}: ` +
+          `a transfer was lost. ${this.history()}`,
       );
     }
   }
 
   private history(): string {
-    return `Each account had ${START_BALANCE}. The transfers in the order of their commits:\n${indented(this.committed.map(({ text }) => text).join('\n') || 'none')}`;
+    return (
+      `Each account had ${START_BALANCE}. The transfers in the order of their commits:\n` +
+      `${indented(this.committed.map(({ text }) => text).join('\n') || 'none')}`
+    );
   }
 }

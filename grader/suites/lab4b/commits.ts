@@ -1,6 +1,14 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
+import {
+  MANY_KEYS,
+  committed,
+  committedPut,
+  lockedBy,
+  rolledBack,
+  storedValue,
+  unlocked,
+} from '#grader/scenarios/mvcc/records';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -13,7 +21,8 @@ import { commitOf } from '#grader/scenarios/transactions/requests';
 const REFERENCES = percolator('figure 6');
 
 export const commitWrites = gradedTest('lab4b', 'commit-writes', {
-  title: 'kvCommit replaces each lock by a record at the commit timestamp, and from this timestamp on reads see the writes',
+  title:
+    'kvCommit replaces each lock by a record at the commit timestamp, and from this timestamp on reads see the writes',
   points: 3,
   recordsName: true,
   references: REFERENCES,
@@ -31,7 +40,10 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
         storedValue('d', 'new', start),
         lockedBy('slow', start, { ttlMs: 10 }),
       ]);
-      await region.expectCommit(commitOf(start, commit, 'a'), [unlocked('a'), committed('a', WriteKind.Put, start, commit)]);
+      await region.expectCommit(commitOf(start, commit, 'a'), [
+        unlocked('a'),
+        committed('a', WriteKind.Put, start, commit),
+      ]);
       await region.expectCommit(commitOf(start, commit, 'b', 'c'), [
         unlocked('b'),
         committed('b', WriteKind.Delete, start, commit),
@@ -39,7 +51,10 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
         committed('c', WriteKind.Lock, start, commit),
       ]);
       const late = start + composeTimestamp({ physicalMs: 1000, logical: 0 });
-      await region.expectCommit(commitOf(start, late, 'slow'), [unlocked('slow'), committed('slow', WriteKind.Put, start, late)]);
+      await region.expectCommit(commitOf(start, late, 'slow'), [
+        unlocked('slow'),
+        committed('slow', WriteKind.Put, start, late),
+      ]);
       await region.expectGet(commit - 1n, 'a', undefined, 'commit of a transaction');
       await region.expectGet(commit, 'a', 'new', 'commit of a transaction');
       await region.expectGet(commit - 1n, 'b', 'old', 'commit of a transaction');
@@ -67,7 +82,9 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 }
 
 export const commitRefused = gradedTest('lab4b', 'commit-refused', {
-  title: 'kvCommit fails with abort if the transaction was rolled back or has no lock, and leaves the lock of another transaction',
+  title:
+    'kvCommit fails with abort if the transaction was rolled back or has no lock, and leaves the lock of ' +
+    'another transaction',
   points: 3,
   recordsName: true,
   references: REFERENCES,

@@ -1,6 +1,7 @@
 /**
- * Goal: a commit is atomic. Method: the commit of transaction 5 arrives twice, because its client did not wait for the response. At the same time,
- * transaction 7 wants to lock the key. Without latches, the second commit finds the lock of transaction 5, and then deletes the lock of transaction 7.
+ * Goal: a commit is atomic. Method: the commit of transaction 5 arrives twice, because its client did not wait for the
+ * response. At the same time, transaction 7 wants to lock the key. Without latches, the second commit finds the lock of
+ * transaction 5, and then deletes the lock of transaction 7.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { MvccRegion, describeRecords } from '#grader/scenarios/mvcc/mvcc-region';
@@ -29,21 +30,33 @@ export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
     const value = storedValue('k', 'by 5', 5n);
     const region = await MvccRegion.start(context, [lockedBy('k', 5n), value]);
     context.injectFaults([region.store], { untilMs: 5 });
-    const commit = async (): Promise<string> => describeCommitResponse(await region.client().kvCommit(commitOf(5n, 6n, 'k')));
+    const commit = async (): Promise<string> =>
+      describeCommitResponse(await region.client().kvCommit(commitOf(5n, 6n, 'k')));
     const firstCommit = commit();
     await context.simulation.sleep(BETWEEN_MS);
     const prewrite = region.client().kvPrewrite(prewriteOf(7n, [put('k', 'by 7')]));
     await context.simulation.sleep(BETWEEN_MS);
     const [first, second, { errors }] = await Promise.all([firstCommit, commit(), prewrite]);
-    const when = 'The commit of transaction 5 at 6 arrived twice, at the same time as the prewrite of transaction 7, all for the key "k".';
+    const when =
+      'The commit of transaction 5 at 6 arrived twice, at the same time as the prewrite of transaction 7, all ' +
+      'for the key "k".';
     for (const response of [first, second])
-      check(response === COMMITTED, 'latches', () => `${when} Expected ${COMMITTED} for both commits, found ${response}.`);
+      check(
+        response === COMMITTED,
+        'latches',
+        () => `${when} Expected ${COMMITTED} for both commits, found ${response}.`,
+      );
     const isLocked = errors.length === 0;
     if (isLocked) context.cover('the other transaction got the lock');
     const lock = isLocked ? [lockedBy('k', 7n), storedValue('k', 'by 7', 7n)] : [];
     const expected = MemTree.empty().apply([value, committed('k', WriteKind.Put, 5n, 6n), ...lock]);
     const differences = compareRecords(describeRecords(expected), region.records);
-    const outcome = `The response to the prewrite had ${isLocked ? 'no errors: transaction 7 has the lock' : 'an error'}.`;
-    check(differences.length === 0, 'latches', () => `${when} ${outcome} The disk is wrong afterwards:\n${differences.join('\n')}`);
+    const outcome =
+      'The response to the prewrite had ' + `${isLocked ? 'no errors: transaction 7 has the lock' : 'an error'}.`;
+    check(
+      differences.length === 0,
+      'latches',
+      () => `${when} ${outcome} The disk is wrong afterwards:\n${differences.join('\n')}`,
+    );
   },
 });

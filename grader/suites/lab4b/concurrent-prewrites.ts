@@ -1,6 +1,6 @@
 /**
- * Goal: a prewrite is atomic. Method: three transactions with common keys send their prewrites at the same time. Without latches, each of them sees
- * that no key is locked, and the last one to write takes the locks of the others.
+ * Goal: a prewrite is atomic. Method: three transactions with common keys send their prewrites at the same time.
+ * Without latches, each of them sees that no key is locked, and the last one to write takes the locks of the others.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { indented } from '#grader/scenarios/describe';
@@ -21,7 +21,8 @@ const TRANSACTIONS: readonly (readonly [start: bigint, keys: readonly string[]])
 ];
 
 export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
-  title: 'Of transactions that prewrite common keys at the same time, one gets all of its locks, and the others get none',
+  title:
+    'Of transactions that prewrite common keys at the same time, one gets all of its locks, and the others get none',
   points: 2,
   seeds: 20,
   faults: ['slow disk'],
@@ -52,10 +53,15 @@ export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
           'latches',
           () =>
             `${who} The response to transaction ${start} had no errors, so expected its lock on "${key}". Found ` +
-            `${owner === undefined ? 'no lock' : `the lock of transaction ${owner}, which has replaced it`}. ${found()}`,
+            `${owner === undefined ? 'no lock' : `the lock of transaction ${owner}, which has replaced it`}. ` +
+            `${found()}`,
         );
       }
     }
-    check(succeeded.length === 1, 'latches', () => `${who} Expected that one succeeds, found ${succeeded.length}. ${found()}`);
+    check(
+      succeeded.length === 1,
+      'latches',
+      () => `${who} Expected that one succeeds, found ${succeeded.length}. ${found()}`,
+    );
   },
 });

@@ -1,6 +1,6 @@
 /**
- * Goal: each request is atomic. Method: clients send requests of transactions on few keys at the same time. The responses, and the data on the disk at the
- * end, must be those of the same requests one after another, in some order.
+ * Goal: each request is atomic. Method: clients send requests of transactions on few keys at the same time. The
+ * responses, and the data on the disk at the end, must be those of the same requests one after another, in some order.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { indented } from '#grader/scenarios/describe';
@@ -55,7 +55,9 @@ function printRecords(tree: MemTree): string {
 }
 
 export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
-  title: 'Requests of several clients at the same time have the effect and the responses of the same requests one after another',
+  title:
+    'Requests of several clients at the same time have the effect and the responses of the same requests one ' +
+    'after another',
   points: 1,
   seeds: 40,
   faults: ['slow disk'],
@@ -84,9 +86,14 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
 /** The requests up to the first response that fits no order of them. */
 function describeIllegal({ longestPrefix, stuck }: IllegalExplanation<Input, string>): string {
   const lines = [...longestPrefix, ...stuck].map(({ client, input, output }) =>
-    input.kind === 'disk' ? regionModel.describe(input, output) : `client ${client}: ${regionModel.describe(input, output)}`,
+    input.kind === 'disk'
+      ? regionModel.describe(input, output)
+      : `client ${client}: ${regionModel.describe(input, output)}`,
   );
-  return `If requests are atomic, their responses are those of the same requests one after another, in some order. Found:\n${indented(lines.join('\n'))}`;
+  return (
+    'If requests are atomic, their responses are those of the same requests one after another, in some order. ' +
+    `Found:\n${indented(lines.join('\n'))}`
+  );
 }
 
 /** Transactions one after another: reads, a prewrite that may be repeated, and the commit of what was locked. */

@@ -29,7 +29,10 @@ export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
           ...committedPut('a', 'old', base + 2n, base + 4n),
           ...committedPut('b', 'old', base + 2n, base + 6n),
         ]);
-        const request = prewriteOf(start, [put('a', 'new'), remove('b'), lockOnly('c'), put('', '')], { primary, ttlMs: 4321 });
+        const request = prewriteOf(start, [put('a', 'new'), remove('b'), lockOnly('c'), put('', '')], {
+          primary,
+          ttlMs: 4321,
+        });
         const lock = { primary, ttlMs: 4321 };
         await region.expectPrewrite(request, [
           lockedBy('a', start, lock),
@@ -72,7 +75,9 @@ function conflict(key: Data, start: bigint, commit: bigint): KeyError {
 }
 
 export const prewriteConflicts = gradedTest('lab4b', 'prewrite-conflicts', {
-  title: 'kvPrewrite refuses a key that has a record at or after the start of the transaction, and accepts one with older records',
+  title:
+    'kvPrewrite refuses a key that has a record at or after the start of the transaction, and accepts one with ' +
+    'older records',
   points: 4,
   recordsName: true,
   references: REFERENCES,
@@ -100,7 +105,11 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
   const refused = { overlapping: 9n, 'at the start': 7n, 'just after': 8n, deleted: 10n, 'locked once': 11n };
   for (const [key, commit] of Object.entries({ ...refused, 'rolled back': 7n, 'written after the rollback': 12n })) {
     for (const mutation of [put(key, 'new'), remove(key), lockOnly(key)])
-      await region.expectPrewriteRefused(prewriteOf(start, [mutation]), [conflict(key, start, base + commit)], 'write conflicts');
+      await region.expectPrewriteRefused(
+        prewriteOf(start, [mutation]),
+        [conflict(key, start, base + commit)],
+        'write conflicts',
+      );
   }
   for (const key of ['older', 'older rollback', 'new'])
     await region.expectPrewrite(
@@ -137,7 +146,8 @@ export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
 });
 
 export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing', {
-  title: 'If kvPrewrite fails for some keys, it reports an error for each of them, and writes nothing for the others either',
+  title:
+    'If kvPrewrite fails for some keys, it reports an error for each of them, and writes nothing for the others either',
   points: 2,
   recordsName: true,
   references: REFERENCES,
@@ -173,7 +183,8 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
 });
 
 export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {
-  title: 'A repeated kvPrewrite succeeds and leaves the locks that it finds as they are; after the commit it is refused',
+  title:
+    'A repeated kvPrewrite succeeds and leaves the locks that it finds as they are; after the commit it is refused',
   points: 1,
   recordsName: true,
   references: '',

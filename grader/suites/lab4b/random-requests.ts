@@ -1,11 +1,19 @@
 /**
- * Goal: after any sequence of requests, the next one is answered and written as Percolator says. Method: random requests, each compared with
- * a plain model of the region. The test itself rolls back some keys, because that is a request of lab4c.
+ * Goal: after any sequence of requests, the next one is answered and written as Percolator says. Method: random
+ * requests, each compared with a plain model of the region. The test itself rolls back some keys, because that is a
+ * request of lab4c.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { removedValue, rolledBack, unlocked } from '#grader/scenarios/mvcc/records';
-import { EMPTY_REGION, type RegionModel, lockOf, recordsOf, rollback, writeOf } from '#grader/scenarios/mvcc/region-model';
+import {
+  EMPTY_REGION,
+  type RegionModel,
+  lockOf,
+  recordsOf,
+  rollback,
+  writeOf,
+} from '#grader/scenarios/mvcc/region-model';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { percolator } from '#grader/suites/references';
 import type { Property } from '#harness/scenario/property';
@@ -33,7 +41,9 @@ function propertyOf(before: RegionModel, { kind }: AnyRequest, { region, respons
 }
 
 export const randomRequests = gradedTest('lab4b', 'random-requests', {
-  title: 'After any sequence of requests, also repeated and late ones, the next one does what a plain model of Percolator does',
+  title:
+    'After any sequence of requests, also repeated and late ones, the next one does what a plain model of ' +
+    'Percolator does',
   points: 2,
   seeds: 30,
   recordsName: true,
@@ -55,21 +65,35 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
       const expected = executeOnModel(model, request);
       for (const point of coveredBy(model, request, expected)) context.cover(point);
       const disk = MemTree.empty().apply(recordsOf(expected.region));
-      await region.expect(request, { response: expected.response, disk, property: propertyOf(model, request, expected) });
+      await region.expect(request, {
+        response: expected.response,
+        disk,
+        property: propertyOf(model, request, expected),
+      });
       model = expected.region;
     }
   },
 });
 
 /** The operations of a rollback. */
-function rollbackOf(region: RegionModel, { key, start }: { readonly key: Uint8Array; readonly start: bigint }): WriteBatch {
+function rollbackOf(
+  region: RegionModel,
+  { key, start }: { readonly key: Uint8Array; readonly start: bigint },
+): WriteBatch {
   const isLocked = lockOf(region, key)?.startTimestamp === start;
   return [rolledBack(key, start), ...(isLocked ? [unlocked(key), removedValue(key, start)] : [])];
 }
 
-function coveredBy(before: RegionModel, { kind, request }: AnyRequest, { region, response }: Executed): readonly string[] {
+function coveredBy(
+  before: RegionModel,
+  { kind, request }: AnyRequest,
+  { region, response }: Executed,
+): readonly string[] {
   if (kind === 'get') return response.startsWith('the error') ? ['a read of a locked key'] : [];
   if (kind === 'commit') return response === COMMITTED && region === before ? ['a repeated commit'] : [];
   const wasRolledBack = request.mutations.some(({ key }) => writeOf(before, key, request.startVersion) !== undefined);
-  return [...(response.includes('conflict') ? ['a write conflict'] : []), ...(wasRolledBack ? ['a prewrite after the rollback'] : [])];
+  return [
+    ...(response.includes('conflict') ? ['a write conflict'] : []),
+    ...(wasRolledBack ? ['a prewrite after the rollback'] : []),
+  ];
 }

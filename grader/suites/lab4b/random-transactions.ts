@@ -30,7 +30,9 @@ export class RandomTransactions {
   private begin(): RandomTransaction {
     const keys = this.draws.some(this.keys, this.draws.between(1, 2));
     const start = ++this.now;
-    const mutations = keys.map((key) => this.draws.oneOf([put(key, `by ${start}`), put(key, ''), remove(key), lockOnly(key)]));
+    const mutations = keys.map((key) =>
+      this.draws.oneOf([put(key, `by ${start}`), put(key, ''), remove(key), lockOnly(key)]),
+    );
     return { start, mutations };
   }
 
@@ -48,13 +50,18 @@ export class RandomTransactions {
           request: prewriteOf(start, some, { primary: mutations[0]!.key, ttlMs: this.draws.between(1, 9) * 1000 }),
         };
       default:
-        return { kind: 'commit', request: commitOf(start, this.commitTimestamp(region, start), ...some.map(({ key }) => key)) };
+        return {
+          kind: 'commit',
+          request: commitOf(start, this.commitTimestamp(region, start), ...some.map(({ key }) => key)),
+        };
     }
   }
 
   /** All keys of a transaction are committed at the same timestamp. */
   private commitTimestamp(region: RegionModel, start: bigint): bigint {
-    const committed = region.writes.find(({ startTimestamp, kind }) => startTimestamp === start && kind !== WriteKind.Rollback);
+    const committed = region.writes.find(
+      ({ startTimestamp, kind }) => startTimestamp === start && kind !== WriteKind.Rollback,
+    );
     return committed?.commitTimestamp ?? ++this.now;
   }
 

@@ -11,7 +11,8 @@ import { WriteKind } from '#kit/mvcc/write';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 
 export const getVersions = gradedTest('lab4b', 'get-versions', {
-  title: 'kvGet returns the value that was committed last up to its timestamp, and tells an empty value from a missing key',
+  title:
+    'kvGet returns the value that was committed last up to its timestamp, and tells an empty value from a missing key',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -1,6 +1,7 @@
 /**
- * Goal: the three requests together are transactions with snapshot isolation. Method: clients transfer money between accounts, and another one adds up
- * all accounts at one timestamp. A conflict ends a transfer, and the client starts it again.
+ * Goal: the three requests together are transactions with snapshot isolation. Method: clients transfer money between
+ * accounts, and another one adds up all accounts at one timestamp. A conflict ends a transfer, and the client starts it
+ * again.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { percolator } from '#grader/suites/references';

@@ -1,4 +1,7 @@
-/** Goal: garbage collection is invisible for transactions. Method: whole transactions with and without faults; then the same with a known bug. */
+/**
+ * Goal: garbage collection is invisible for transactions. Method: whole transactions with and without faults; then the
+ * same with a known bug.
+ */
 import { GarbageCollector } from '#cluster/client/transactions/garbage-collector';
 import { ALL_FAULTS } from '#grader/scenarios/store/faults';
 import type { CodeSource } from '#harness/scenario/code-source';
@@ -13,15 +16,18 @@ const code: CodeSource = { instance: () => ({ load: <Exports>(name: string) => r
 test.each([
   ['without faults', []],
   ['under all faults', ALL_FAULTS],
-])('transactions keep snapshot isolation while old versions are deleted, and one version of each key stays: %s', async (_, faults) => {
-  const covered = new Set<string>();
-  for (let seed = 1; seed <= 5; seed++) {
-    const run = await runScenario(collectedTransactions(faults), { seed, code, keepEvents: false });
-    expect({ seed, failure: run.failure }).toEqual({ seed, failure: undefined });
-    for (const point of run.covered) covered.add(point);
-  }
-  expect(covered).toContain('a collection ended during transactions');
-});
+])(
+  'transactions keep snapshot isolation while old versions are deleted, and one version of each key stays: %s',
+  async (_, faults) => {
+    const covered = new Set<string>();
+    for (let seed = 1; seed <= 5; seed++) {
+      const run = await runScenario(collectedTransactions(faults), { seed, code, keepEvents: false });
+      expect({ seed, failure: run.failure }).toEqual({ seed, failure: undefined });
+      for (const point of run.covered) covered.add(point);
+    }
+    expect(covered).toContain('a collection ended during transactions');
+  },
+);
 
 test('this simulation fails if versions are deleted that transactions in progress read', async () => {
   const { collect } = GarbageCollector.prototype;

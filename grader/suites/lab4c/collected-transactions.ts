@@ -21,7 +21,10 @@ const COLLECTORS = 5;
 /** Short, so that a run has several collections. */
 const LIFETIME_MS = 800;
 
-/** Reads a key that is often written, most of its lifetime. All reads must find the same version, although there are newer ones. */
+/**
+ * Reads a key that is often written, most of its lifetime. All reads must find the same version, although there are
+ * newer ones.
+ */
 const readAgain: TransactionKind = {
   name: 'read a list again and again',
   async run(transaction, draw, _, { simulation }) {
@@ -50,12 +53,20 @@ async function run(context: ScenarioContext): Promise<void> {
   const options = { lifetimeMs: LIFETIME_MS };
   const cluster = await runTransactions(context, { workload, changesRegions: true, options, background });
   const { group } = cluster;
-  await context.within(HEALED_WITHIN_MS, 'A collection ends after all faults have ended', simulatedCollector(context, cluster).collect());
+  await context.within(
+    HEALED_WITHIN_MS,
+    'A collection ends after all faults have ended',
+    simulatedCollector(context, cluster).collect(),
+  );
   await waitUntil(context, 'Every peer applies the deletes', () => group.isCaughtUp(), HEALED_WITHIN_MS);
   for (const store of group.stores) checkOneVersion(store);
 }
 
-async function collectRepeatedly(context: ScenarioContext, cluster: TransactionCluster, position: number): Promise<void> {
+async function collectRepeatedly(
+  context: ScenarioContext,
+  cluster: TransactionCluster,
+  position: number,
+): Promise<void> {
   const collector = simulatedCollector(context, cluster);
   await context.simulation.sleep((position * 2 * LIFETIME_MS) / COLLECTORS);
   while (context.simulation.now < UNTIL_MS * MICROSECONDS_PER_MILLISECOND) {
@@ -73,7 +84,11 @@ function checkOneVersion({ actor, disk }: TransactionCluster['group']['stores'][
   const keys = new Set<string>();
   for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) {
     const key = new TextDecoder().decode(decodeUserKey(entry.key));
-    check(!keys.has(key), 'old versions', () => `Expected one version of ${key} on ${actor} after the last collection, found more.`);
+    check(
+      !keys.has(key),
+      'old versions',
+      () => `Expected one version of ${key} on ${actor} after the last collection, found more.`,
+    );
     keys.add(key);
   }
 }

@@ -22,16 +22,26 @@ export const committedStays = gradedTest('lab4c', 'committed-stays', {
 });
 
 /** The rollback of transaction 20 must be refused. */
-async function expectRefused(context: ScenarioContext, before: WriteBatch, keys: readonly string[], why: string): Promise<void> {
+async function expectRefused(
+  context: ScenarioContext,
+  before: WriteBatch,
+  keys: readonly string[],
+  why: string,
+): Promise<void> {
   const region = await CheckedRegion.start(context, before);
   const request = { startVersion: 20n, keys: keys.map(bytesOf) };
-  await expectRequest(region, 'kvBatchRollback', request, { property: 'committed transactions', response: REFUSED, why });
+  await expectRequest(region, 'kvBatchRollback', request, {
+    property: 'committed transactions',
+    response: REFUSED,
+    why,
+  });
 }
 
 async function oneKey(context: ScenarioContext): Promise<void> {
   const why = 'Transaction 20 has committed "a" at 25, which nobody can undo.';
   await expectRefused(context, committedPut('a', 'a1', 20n, 25n), ['a'], why);
-  for (const kind of [WriteKind.Delete, WriteKind.Lock]) await expectRefused(context, [committed('a', kind, 20n, 25n)], ['a'], why);
+  for (const kind of [WriteKind.Delete, WriteKind.Lock])
+    await expectRefused(context, [committed('a', kind, 20n, 25n)], ['a'], why);
 }
 
 async function newerRecords(context: ScenarioContext): Promise<void> {

@@ -1,6 +1,10 @@
 import { printObject } from '#harness/scenario/print-object';
 import type { RequestName } from '#grader/scenarios/mvcc/transaction-requests';
-import { describeCommitResponse, describeGetResponse, describePrewriteResponse } from '#grader/scenarios/transactions/describe-responses';
+import {
+  describeCommitResponse,
+  describeGetResponse,
+  describePrewriteResponse,
+} from '#grader/scenarios/transactions/describe-responses';
 import { printBytes } from '#kit/bytes';
 import { describeKeyError } from '#kit/mvcc/describe-requests';
 import { printTimestamp } from '#kit/timestamp';

@@ -17,18 +17,27 @@ const NEWER: WriteBatch = [...committedPut('a', 'a3', 30n, 35n), lockedBy('a', 4
 const CASES: readonly (readonly [records: WriteBatch, response: string, why: string])[] = [
   [committedPut('a', 'a1', 20n, 25n), COMMITTED, 'Transaction 20 has committed at 25.'],
   [[committed('a', WriteKind.Delete, 20n, 25n)], COMMITTED, 'Transaction 20 has deleted the key, and committed at 25.'],
-  [[committed('a', WriteKind.Lock, 20n, 25n)], COMMITTED, 'Transaction 20 has only locked the key, and committed at 25.'],
+  [
+    [committed('a', WriteKind.Lock, 20n, 25n)],
+    COMMITTED,
+    'Transaction 20 has only locked the key, and committed at 25.',
+  ],
   [
     [...committedPut('a', 'a1', 20n, 25n), ...NEWER],
     COMMITTED,
     'Transaction 20 has committed at 25. Later, others have written and locked the key.',
   ],
   [[rolledBack('a', 20n)], ROLLED_BACK, 'Transaction 20 was rolled back before, so this request does nothing.'],
-  [[rolledBack('a', 20n), ...NEWER], ROLLED_BACK, 'Transaction 20 was rolled back. Later, others have written and locked the key.'],
+  [
+    [rolledBack('a', 20n), ...NEWER],
+    ROLLED_BACK,
+    'Transaction 20 was rolled back. Later, others have written and locked the key.',
+  ],
 ];
 
 export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
-  title: 'The status of a transaction that has ended is its commit timestamp, or zeros after a rollback; nothing changes',
+  title:
+    'The status of a transaction that has ended is its commit timestamp, or zeros after a rollback; nothing changes',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

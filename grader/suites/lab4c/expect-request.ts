@@ -1,4 +1,8 @@
-import { type RequestName, type TransactionRequests, describeRequest } from '#grader/scenarios/mvcc/transaction-requests';
+import {
+  type RequestName,
+  type TransactionRequests,
+  describeRequest,
+} from '#grader/scenarios/mvcc/transaction-requests';
 import type { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import type { Property } from '#harness/scenario/property';
 import type { WriteBatch } from '#kit/engine';

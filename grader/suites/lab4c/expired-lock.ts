@@ -13,7 +13,8 @@ const LAST = LOGICAL_LIMIT - 1;
 const NOW_MS = 1_767_225_600_000;
 
 export const expiredLock = gradedTest('lab4c', 'expired-lock', {
-  title: 'A transaction is rolled back when more milliseconds than the TTL of its primary lock have passed, and not before',
+  title:
+    'A transaction is rolled back when more milliseconds than the TTL of its primary lock have passed, and not before',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -37,7 +38,8 @@ interface Check {
 
 async function aroundTheTtl(context: ScenarioContext, startMs: number): Promise<void> {
   for (const ttlMs of [3000, 1])
-    for (const passedMs of [0, ttlMs - 1, ttlMs, ttlMs + 1, 100 * ttlMs]) await expectStatus(context, { startMs, ttlMs, passedMs });
+    for (const passedMs of [0, ttlMs - 1, ttlMs, ttlMs + 1, 100 * ttlMs])
+      await expectStatus(context, { startMs, ttlMs, passedMs });
 }
 
 /** Whole timestamps differ by more, or by less, than their physical parts. */
@@ -52,7 +54,10 @@ async function earlierCaller(context: ScenarioContext, startMs: number): Promise
   await expectStatus(context, { startMs, ttlMs: 10, passedMs: 0, logical: [LAST, 0] });
 }
 
-async function expectStatus(context: ScenarioContext, { startMs, ttlMs, passedMs, logical = [0, 0] }: Check): Promise<void> {
+async function expectStatus(
+  context: ScenarioContext,
+  { startMs, ttlMs, passedMs, logical = [0, 0] }: Check,
+): Promise<void> {
   const start = composeTimestamp({ physicalMs: startMs, logical: logical[0] });
   const currentTs = composeTimestamp({ physicalMs: startMs + passedMs, logical: logical[1] });
   const region = await CheckedRegion.start(context, [lockedBy('a', start, { ttlMs }), storedValue('a', 'a1', start)]);
@@ -64,10 +69,13 @@ async function expectStatus(context: ScenarioContext, { startMs, ttlMs, passedMs
     { primaryKey: bytesOf('a'), lockTs: start, currentTs },
     {
       property: 'expired locks',
-      response: `lockTtl ${isExpired ? 0 : ttlMs}, commitVersion 0, action ${isExpired ? 'TTLExpireRollback' : 'NoAction'}`,
+      response:
+        `lockTtl ${isExpired ? 0 : ttlMs}, commitVersion 0, action ` +
+        `${isExpired ? 'TTLExpireRollback' : 'NoAction'}`,
       ...(isExpired && { after: [rolledBack('a', start)], ofRecords: 'rollback' }),
       why:
-        `The transaction started at ${startMs} ms (logical part ${logical[0]}), and currentTs is at ${startMs + passedMs} ms (logical part ${logical[1]}): ` +
+        `The transaction started at ${startMs} ms (logical part ${logical[0]}), and currentTs is at ` +
+        `${startMs + passedMs} ms (logical part ${logical[1]}): ` +
         `${passed}, and the TTL is ${ttlMs} ms. So the lock is ${isExpired ? '' : 'not '}expired.`,
     },
   );

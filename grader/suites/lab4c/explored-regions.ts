@@ -8,7 +8,10 @@ import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteBatch } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
 
-/** Runs each request of an exploration with the handlers of the solution, on a store that gets the data of the region first. */
+/**
+ * Runs each request of an exploration with the handlers of the solution, on a store that gets the data of the region
+ * first.
+ */
 export async function regionRunner(context: ScenarioContext): Promise<RunRequest> {
   const region = await MvccRegion.start(context);
   const { disk } = region.store;
@@ -21,7 +24,9 @@ export async function regionRunner(context: ScenarioContext): Promise<RunRequest
 
 /** The data of a region after one transaction has committed these values. */
 export function regionWith(values: Values): MemTree {
-  return MemTree.empty().apply(Object.entries(values).flatMap(([key, value]) => (value === null ? [] : committedPut(key, value, 1n, 2n))));
+  return MemTree.empty().apply(
+    Object.entries(values).flatMap(([key, value]) => (value === null ? [] : committedPut(key, value, 1n, 2n))),
+  );
 }
 
 function deletesOf(data: MemTree): WriteBatch {
@@ -32,7 +37,8 @@ function putsOf(data: MemTree): WriteBatch {
   return DATA_COLUMN_FAMILIES.flatMap((cf) => {
     const entries = data.cursor(cf);
     const puts = [];
-    for (let entry = entries.next(); entry !== undefined; entry = entries.next()) puts.push({ type: 'put', cf, ...entry } as const);
+    for (let entry = entries.next(); entry !== undefined; entry = entries.next())
+      puts.push({ type: 'put', cf, ...entry } as const);
     return puts;
   });
 }

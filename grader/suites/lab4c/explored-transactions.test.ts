@@ -11,14 +11,20 @@ import { DISTURBANCES, explorePair } from './explored-transactions';
 
 const [NOTHING] = DISTURBANCES as [Disturbances, Disturbances];
 
-// An exploration takes about a second of CPU time. The default limit counts real time, and is too short on a busy machine.
+// An exploration takes about a second of CPU time. The default limit counts real time, and is too short on a busy
+// machine.
 type Modules = Readonly<Record<string, object>>;
 
 /** @param replaced modules with a bug */
-async function explore(pair: ExploredPair, disturbances: Disturbances, replaced: Modules = {}): Promise<TransactionExploration> {
+async function explore(
+  pair: ExploredPair,
+  disturbances: Disturbances,
+  replaced: Modules = {},
+): Promise<TransactionExploration> {
   const load = <Exports>(name: string): Exports => (replaced[name] ?? jest.requireActual<object>(name)) as Exports;
   let result: TransactionExploration | undefined;
-  const run = async (context: ScenarioContext): Promise<void> => void (result = await explorePair(context, pair, disturbances));
+  const run = async (context: ScenarioContext): Promise<void> =>
+    void (result = await explorePair(context, pair, disturbances));
   const { failure } = await runScenario(
     { id: 'exploration', faults: [], run },
     { seed: 1, code: { instance: () => ({ load }) }, keepEvents: false },
@@ -30,7 +36,8 @@ async function explore(pair: ExploredPair, disturbances: Disturbances, replaced:
 test('the number of states equals a count by hand', async () => {
   const program = { name: 'reads x', writes: () => ({}) };
   const { states } = await explore({ programs: [program, program], keys: [['x']], before: { x: '1' } }, NOTHING);
-  // A client has not started, has a timestamp, or has read x. If both have started, either can have the first timestamp.
+  // A client has not started, has a timestamp, or has read x. If both have started, either can have the first
+  // timestamp.
   expect(states).toBe(1 + 2 + 2 + 2 * 2 * 2);
 });
 
@@ -40,7 +47,8 @@ test('write skew occurs only if each transaction reads what the other one writes
 });
 
 test('a bug is found with a shortest path to it', async () => {
-  const kvCheckTxnStatus = (): Promise<CheckTxnStatusResponse> => Promise.resolve({ lockTtl: 0, commitVersion: 0n, action: 0 });
+  const kvCheckTxnStatus = (): Promise<CheckTxnStatusResponse> =>
+    Promise.resolve({ lockTtl: 0, commitVersion: 0n, action: 0 });
   const { failure } = await explore(transfers, NOTHING, { '#labs/lab4c/check-txn-status': { kvCheckTxnStatus } });
   expect(`${failure?.message}\n${printPath(failure!.path)}`).toMatchInlineSnapshot(`
     "No order of the two transactions explains their results, and it is not write skew.

@@ -1,11 +1,14 @@
 /**
- * Goal: two transactions have snapshot isolation in whatever order their steps happen, and wherever their clients crash. Method: all orders are explored,
- * for several pairs of transactions.
+ * Goal: two transactions have snapshot isolation in whatever order their steps happen, and wherever their clients
+ * crash. Method: all orders are explored, for several pairs of transactions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { allStates } from '#grader/suites/all-states';
 import { percolator } from '#grader/suites/references';
-import { type TransactionExploration, exploreTransactions } from '#harness/exploration/transactions/explore-transactions';
+import {
+  type TransactionExploration,
+  exploreTransactions,
+} from '#harness/exploration/transactions/explore-transactions';
 import type { Disturbances } from '#harness/exploration/transactions/group-steps';
 import { recordPath } from '#harness/exploration/transactions/record-path';
 import { printPath } from '#harness/exploration/transactions/step';

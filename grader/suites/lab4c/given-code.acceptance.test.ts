@@ -1,6 +1,6 @@
 /**
- * Goal: the tests of whole transactions also check the given code: the client and the timestamps. Method: inject a known bug, and run a graded
- * test until a seed fails.
+ * Goal: the tests of whole transactions also check the given code: the client and the timestamps. Method: inject a
+ * known bug, and run a graded test until a seed fails.
  */
 import type { CommitRequests } from '#cluster/client/transactions/commit-requests';
 import { TwoPhaseCommit } from '#cluster/client/transactions/two-phase-commit';
@@ -45,7 +45,9 @@ const BUGS = {
   /** The timestamps count from the start of the process. */
   'a restarted scheduler allocates the same timestamps again'() {
     const started = new WeakMap<object, TimestampParts>();
-    jest.spyOn(TimestampOracle.prototype, 'allocate').mockImplementation(function (this: object): Promise<TimestampParts> {
+    jest.spyOn(TimestampOracle.prototype, 'allocate').mockImplementation(function (
+      this: object,
+    ): Promise<TimestampParts> {
       const nowMs = Math.floor((this as { now(): number }).now());
       const { physicalMs, logical } = started.get(this) ?? { physicalMs: nowMs, logical: 0 };
       started.set(this, { physicalMs, logical: logical + 1 });

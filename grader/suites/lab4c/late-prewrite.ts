@@ -33,7 +33,10 @@ async function afterRollback(context: ScenarioContext): Promise<void> {
 async function afterStatus(context: ScenarioContext): Promise<void> {
   const region = await CheckedRegion.start(context, []);
   await region.region.requests.kvCheckTxnStatus({ primaryKey: KEY, lockTs: 20n, currentTs: 21n });
-  await expectLate(region, 'kvCheckTxnStatus has answered that transaction 20 is rolled back, before its prewrite arrived.');
+  await expectLate(
+    region,
+    'kvCheckTxnStatus has answered that transaction 20 is rolled back, before its prewrite arrived.',
+  );
 }
 
 async function afterExpiry(context: ScenarioContext): Promise<void> {

@@ -20,11 +20,16 @@ const CASES: readonly (readonly [records: WriteBatch, why: string])[] = [
     'The lock of "a" belongs to transaction 30. It says nothing about transaction 20, and must stay.',
   ],
   // A secondary key of the transaction.
-  [[lockedBy('b', 20n, { primary: 'a' })], 'Transaction 20 has locked "b", but not its primary key "a". Only the primary key decides.'],
+  [
+    [lockedBy('b', 20n, { primary: 'a' })],
+    'Transaction 20 has locked "b", but not its primary key "a". Only the primary key decides.',
+  ],
 ];
 
 export const missingLock = gradedTest('lab4c', 'missing-lock', {
-  title: 'A transaction that has left nothing on its primary key is rolled back there, also if the key has the lock of another one',
+  title:
+    'A transaction that has left nothing on its primary key is rolled back there, also if the key has the lock ' +
+    'of another one',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -36,7 +41,12 @@ export const missingLock = gradedTest('lab4c', 'missing-lock', {
         const request = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs: 21n };
         const after = [...records, rolledBack('a', 20n)];
         const response = 'lockTtl 0, commitVersion 0, action LockNotExistRollback';
-        await expectRequest(region, 'kvCheckTxnStatus', request, { property: 'status of a transaction', response, after, why });
+        await expectRequest(region, 'kvCheckTxnStatus', request, {
+          property: 'status of a transaction',
+          response,
+          after,
+          why,
+        });
         await expectRequest(region, 'kvCheckTxnStatus', request, {
           property: 'status of a transaction',
           response: 'lockTtl 0, commitVersion 0, action NoAction',

@@ -1,6 +1,6 @@
 /**
- * Goal: no request leaves an iterator open. The store closes them with the snapshot at the end, so nobody would notice. Method: the requests get a store
- * that counts the open iterators when their function returns.
+ * Goal: no request leaves an iterator open. The store closes them with the snapshot at the end, so nobody would notice.
+ * Method: the requests get a store that counts the open iterators when their function returns.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { committed, committedPut, lockedBy } from '#grader/scenarios/mvcc/records';

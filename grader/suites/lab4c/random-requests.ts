@@ -1,6 +1,7 @@
 /**
- * Goal: in every situation that transactions can leave, each request does what the contract says. Method: random requests of a few transactions on a few
- * keys. Each response and the whole region are compared with an obvious model, which searches all records.
+ * Goal: in every situation that transactions can leave, each request does what the contract says. Method: random
+ * requests of a few transactions on a few keys. Each response and the whole region are compared with an obvious model,
+ * which searches all records.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { percolator } from '#grader/suites/references';
@@ -23,7 +24,8 @@ export const randomRequests = gradedTest('lab4c', 'random-requests', {
 });
 
 export const concurrentRecovery = gradedTest('lab4c', 'concurrent-recovery', {
-  title: 'Requests of several clients on the same keys at the same time have the effects of some order, one after the other',
+  title:
+    'Requests of several clients on the same keys at the same time have the effects of some order, one after the other',
   points: 3,
   seeds: 60,
   faults: ['slow disk'],

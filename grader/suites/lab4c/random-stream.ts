@@ -16,8 +16,8 @@ export interface StreamOptions {
 }
 
 /**
- * Sends random requests, one after the other, as a new client. All clients of a run use the same transactions. A request depends only on its own draws: a
- * shrunk run leaves out requests, and the others stay as they are.
+ * Sends random requests, one after the other, as a new client. All clients of a run use the same transactions. A
+ * request depends only on its own draws: a shrunk run leaves out requests, and the others stay as they are.
  */
 export async function sendRandomRequests(
   context: ScenarioContext,
@@ -60,7 +60,11 @@ class RandomRequest {
     if (kind < 10) return this.askStatus(client);
     if (kind < 11) return client.kvResolveLock({ startVersion, commitVersion: draws.oneIn(2) ? 0n : commitVersion });
     if (kind < 12) return client.kvGet({ key: this.key(), version: this.version() });
-    return client.kvScan({ startKey: this.key(), limit: draws.below(this.options.keys.length + 2), version: this.version() });
+    return client.kvScan({
+      startKey: this.key(),
+      limit: draws.below(this.options.keys.length + 2),
+      version: this.version(),
+    });
   }
 
   /** Now, or so late that the lock is expired. */

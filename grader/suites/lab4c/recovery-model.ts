@@ -7,7 +7,13 @@ import { EMPTY_BYTES, compareBytes, toHex } from '#kit/bytes';
 import { locked } from '#kit/mvcc/key-errors';
 import { WriteKind } from '#kit/mvcc/write';
 import { decomposeTimestamp } from '#kit/timestamp';
-import { Action, type CheckTxnStatusRequest, type KvPair, type ResolveLockRequest, type ScanRequest } from '#kit/wire/kvrpc';
+import {
+  Action,
+  type CheckTxnStatusRequest,
+  type KvPair,
+  type ResolveLockRequest,
+  type ScanRequest,
+} from '#kit/wire/kvrpc';
 
 import { describeAnswer } from './describe-answer';
 
@@ -39,7 +45,8 @@ function scan(region: RegionModel, { startKey, limit, version }: ScanRequest): K
   const inRange = [...all.values()].sort(compareBytes).filter((key) => compareBytes(key, startKey) >= 0);
   const found = inRange.flatMap((key): KvPair[] => {
     const lock = lockOf(region, key);
-    if (lock !== undefined && lock.startTimestamp <= version) return [{ key, value: EMPTY_BYTES, error: locked(key, lock) }];
+    if (lock !== undefined && lock.startTimestamp <= version)
+      return [{ key, value: EMPTY_BYTES, error: locked(key, lock) }];
     const value = valueAt(region, key, version);
     return value === undefined ? [] : [{ key, value }];
   });
@@ -47,7 +54,8 @@ function scan(region: RegionModel, { startKey, limit, version }: ScanRequest): K
 }
 
 function rollbackKeys(region: RegionModel, keys: readonly Uint8Array[], start: bigint): Executed {
-  const isCommitted = (key: Uint8Array): boolean => (writeOf(region, key, start)?.kind ?? WriteKind.Rollback) !== WriteKind.Rollback;
+  const isCommitted = (key: Uint8Array): boolean =>
+    (writeOf(region, key, start)?.kind ?? WriteKind.Rollback) !== WriteKind.Rollback;
   if (keys.some(isCommitted)) return { region, response: REFUSED };
   return { region: keys.reduce((before, key) => rollback(before, key, start), region), response: COMMITTED };
 }
@@ -63,8 +71,11 @@ function checkStatus(region: RegionModel, { primaryKey: key, lockTs, currentTs }
   const passedMs = decomposeTimestamp(currentTs).physicalMs - decomposeTimestamp(lockTs).physicalMs;
   if (isOwn && passedMs <= lock.ttlMs) return respond(region, { lockTtl: lock.ttlMs });
   const write = writeOf(region, key, lockTs);
-  if (write !== undefined) return respond(region, write.kind === WriteKind.Rollback ? {} : { commitVersion: write.commitTimestamp });
-  return respond(rollback(region, key, lockTs), { action: isOwn ? Action.TTLExpireRollback : Action.LockNotExistRollback });
+  if (write !== undefined)
+    return respond(region, write.kind === WriteKind.Rollback ? {} : { commitVersion: write.commitTimestamp });
+  return respond(rollback(region, key, lockTs), {
+    action: isOwn ? Action.TTLExpireRollback : Action.LockNotExistRollback,
+  });
 }
 
 /** The keys that have a lock of the transaction. */
@@ -73,7 +84,11 @@ export function lockedKeys({ locks }: RegionModel, start: bigint): Uint8Array[] 
 }
 
 /** Resolves the locks of some keys. */
-export function resolveKeys(region: RegionModel, keys: Uint8Array[], { startVersion, commitVersion }: ResolveLockRequest): Executed {
+export function resolveKeys(
+  region: RegionModel,
+  keys: Uint8Array[],
+  { startVersion, commitVersion }: ResolveLockRequest,
+): Executed {
   if (commitVersion === 0n) return rollbackKeys(region, keys, startVersion);
   const after = commit(region, { startVersion, commitVersion, keys });
   return { region: after ?? region, response: after === undefined ? REFUSED : COMMITTED };

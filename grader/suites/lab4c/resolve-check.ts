@@ -1,6 +1,7 @@
 /**
- * `kvResolveLock` reads the locks before it has their latches. Other requests may lock or unlock keys in between, so these checks accept a write for any
- * subset of the locks. The test `resolve-locks` checks that there is only one write.
+ * `kvResolveLock` reads the locks before it has their latches. Other requests may lock or unlock keys in between, so
+ * these checks accept a write for any subset of the locks. The test `resolve-locks` checks that there is only one
+ * write.
  */
 import { type RegionModel, lockOf } from '#grader/scenarios/mvcc/region-model';
 import type { Executed } from '#grader/scenarios/transactions/any-request';
@@ -17,7 +18,10 @@ import type { ResolveLockRequest } from '#kit/wire/kvrpc';
 
 import { lockedKeys, resolveKeys } from './recovery-model';
 
-/** The expected writes of a request that ended the transaction on the keys without its lock. @param after the data after its write */
+/**
+ * The expected writes of a request that ended the transaction on the keys without its lock.
+ * @param after the data after its write
+ */
 export function resolveWritten(before: RegionModel, after: MemTree, request: ResolveLockRequest): Executed {
   const isLocked = (key: Uint8Array): boolean => {
     const lock = after.get('lock', lockKey(key));
@@ -51,7 +55,10 @@ export function checkResolved({ request, found, seen, property, fail }: ResolveA
   );
 }
 
-/** Whether another request has rolled back a key that this one should commit, or has committed one that it should roll back. */
+/**
+ * Whether another request has rolled back a key that this one should commit, or has committed one that it should roll
+ * back.
+ */
 function isContradicted({ writes }: RegionModel, { startVersion, commitVersion }: ResolveLockRequest): boolean {
   const own = writes.filter(({ startTimestamp }) => startTimestamp === startVersion);
   return own.some(({ kind }) => (kind === WriteKind.Rollback) === (commitVersion !== 0n));

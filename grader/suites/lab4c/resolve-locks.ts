@@ -11,7 +11,10 @@ import { WriteKind } from '#kit/mvcc/write';
 
 import { expectRequest } from './expect-request';
 
-/** Records that must stay: those of other transactions, and keys without a lock. Two of the locks have the same primary key as transaction 20. */
+/**
+ * Records that must stay: those of other transactions, and keys without a lock. Two of the locks have the same primary
+ * key as transaction 20.
+ */
 const OTHERS: WriteBatch = [
   ...committedPut('a', 'old', 1n, 2n),
   lockedBy('c', 30n, { primary: 'f' }),
@@ -51,7 +54,9 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
   },
 });
 
-/** Resolves the locks of transaction 20, twice. All keys change in one write, and the repeated request writes nothing. */
+/**
+ * Resolves the locks of transaction 20, twice. All keys change in one write, and the repeated request writes nothing.
+ */
 async function expectResolved(
   context: ScenarioContext,
   before: WriteBatch,
@@ -60,7 +65,9 @@ async function expectResolved(
   why: string,
 ): Promise<void> {
   let writes = 0;
-  const region = await CheckedRegion.start(context, before, { begin: () => ({ wrote: () => void writes++, answered: () => {} }) });
+  const region = await CheckedRegion.start(context, before, {
+    begin: () => ({ wrote: () => void writes++, answered: () => {} }),
+  });
   for (const reason of [why, 'The request was repeated: it must succeed and change nothing.'])
     await expectRequest(
       region,
@@ -78,8 +85,10 @@ async function expectResolved(
     writes <= 1,
     'resolving locks',
     () =>
-      `kvResolveLock ${commitVersion === 0n ? 'rolled back' : 'committed'} the keys of transaction 20. Expected one write for all keys, found ${writes}. ` +
-      'Between two writes, a crash or another request finds only some of the keys resolved. Call update once, with all keys.',
+      `kvResolveLock ${commitVersion === 0n ? 'rolled back' : 'committed'} the keys of transaction 20. ` +
+      `Expected one write for all keys, found ${writes}. ` +
+      'Between two writes, a crash or another request finds only some of the keys resolved. ' +
+      'Call update once, with all keys.',
   );
 }
 
@@ -107,7 +116,10 @@ async function manyLocks(context: ScenarioContext): Promise<void> {
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const entries = awkwardEntries();
-  const before = entries.flatMap(({ key, value }) => [lockedBy(key, 20n, { primary: 'a' }), storedValue(key, value, 20n)]);
+  const before = entries.flatMap(({ key, value }) => [
+    lockedBy(key, 20n, { primary: 'a' }),
+    storedValue(key, value, 20n),
+  ]);
   const why = 'The locked keys are similar, but all are different. Each must be resolved, whatever its bytes are.';
   const commits = entries.flatMap(({ key, value }) => committedPut(key, value, 20n, 25n));
   await expectResolved(context, before, 25n, commits, why);

@@ -1,10 +1,18 @@
 /**
- * Goal: a request that resolves locks changes only what is still there when it writes. Method: another request runs after it has read the locks, and before
- * it acquires the latches.
+ * Goal: a request that resolves locks changes only what is still there when it writes. Method: another request runs
+ * after it has read the locks, and before it acquires the latches.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { describeRequest, describeResponse } from '#grader/scenarios/mvcc/transaction-requests';
-import { committed, committedPut, lockedBy, removedValue, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
+import {
+  committed,
+  committedPut,
+  lockedBy,
+  removedValue,
+  rolledBack,
+  storedValue,
+  unlocked,
+} from '#grader/scenarios/mvcc/records';
 import { COMMITTED } from '#grader/scenarios/transactions/describe-responses';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
@@ -18,7 +26,9 @@ import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 import { expectRequest } from './expect-request';
 
 export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
-  title: 'Resolving changes nothing on a key that another request has ended after the locks were read, nor the next lock there',
+  title:
+    'Resolving changes nothing on a key that another request has ended after the locks were read, nor the ' +
+    'next lock there',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -35,36 +45,53 @@ interface Meanwhile {
   readonly why: string;
 }
 
-const LOCKS: WriteBatch = ['a', 'b'].flatMap((key) => [lockedBy(key, 20n, { primary: 'p' }), storedValue(key, `${key}2`, 20n)]);
+const LOCKS: WriteBatch = ['a', 'b'].flatMap((key) => [
+  lockedBy(key, 20n, { primary: 'p' }),
+  storedValue(key, `${key}2`, 20n),
+]);
 const NEXT: WriteBatch = [lockedBy('a', 30n), storedValue('a', 'a3', 30n)];
 const A_COMMITTED: WriteBatch = [committed('a', WriteKind.Put, 20n, 25n)];
 const A_ROLLED_BACK: WriteBatch = [rolledBack('a', 20n), removedValue('a', 20n)];
 
 const MEANWHILE: readonly Meanwhile[] = [
   { commitVersion: 25n, changes: A_COMMITTED, why: 'another request committed "a"' },
-  { commitVersion: 25n, changes: [...A_COMMITTED, ...NEXT], why: 'another request committed "a", and transaction 30 locked it' },
+  {
+    commitVersion: 25n,
+    changes: [...A_COMMITTED, ...NEXT],
+    why: 'another request committed "a", and transaction 30 locked it',
+  },
   {
     commitVersion: 25n,
     changes: [...A_COMMITTED, ...committedPut('a', 'a3', 30n, 35n)],
     why: 'another request committed "a", and transaction 30 wrote it',
   },
   { commitVersion: 0n, changes: A_ROLLED_BACK, why: 'another request rolled back "a"' },
-  { commitVersion: 0n, changes: [...A_ROLLED_BACK, ...NEXT], why: 'another request rolled back "a", and transaction 30 locked it' },
+  {
+    commitVersion: 0n,
+    changes: [...A_ROLLED_BACK, ...NEXT],
+    why: 'another request rolled back "a", and transaction 30 locked it',
+  },
 ];
 
 async function runMeanwhile(context: ScenarioContext, { commitVersion, changes, why }: Meanwhile): Promise<void> {
   const region = await CheckedRegion.start(context, LOCKS);
   const request = { startVersion: 20n, commitVersion };
   const resolvedB =
-    commitVersion === 0n ? [rolledBack('b', 20n), removedValue('b', 20n)] : [committed('b', WriteKind.Put, 20n, commitVersion)];
+    commitVersion === 0n
+      ? [rolledBack('b', 20n), removedValue('b', 20n)]
+      : [committed('b', WriteKind.Put, 20n, commitVersion)];
   const expected = {
     property: 'reading and latching',
     response: COMMITTED,
     after: [...LOCKS, unlocked('a'), ...changes, unlocked('b'), ...resolvedB],
-    why: `After the request had read the locks, and before it got its latches, ${why}. Only "b" must still be resolved.`,
+    why:
+      `After the request had read the locks, and before it got its latches, ${why}. ` +
+      'Only "b" must still be resolved.',
   } as const;
   const meanwhile = (): Promise<void> => region.write([unlocked('a'), ...changes]);
-  await expectRequest(region, 'kvResolveLock', request, expected, () => resolveAfter(context, region, request, meanwhile));
+  await expectRequest(region, 'kvResolveLock', request, expected, () =>
+    resolveAfter(context, region, request, meanwhile),
+  );
 }
 
 /** Resolves locks. `meanwhile` runs before the latches are acquired for the first time. */
@@ -84,9 +111,9 @@ function resolveAfter(
       return data.update(timestamp, keys, run);
     },
   };
-  const { kvResolveLock } = region.load<{ kvResolveLock(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse> }>(
-    '#labs/lab4c/resolve-lock',
-  );
+  const { kvResolveLock } = region.load<{
+    kvResolveLock(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse>;
+  }>('#labs/lab4c/resolve-lock');
   return tracedCall(
     { simulation, actor: region.store.actor },
     {

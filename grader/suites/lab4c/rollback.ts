@@ -12,13 +12,16 @@ import { WriteKind } from '#kit/mvcc/write';
 import { expectRequest } from './expect-request';
 
 export const rollback = gradedTest('lab4c', 'rollback', {
-  title: 'A rollback deletes the lock and the value of its transaction, and leaves a record; locks and values of others stay',
+  title:
+    'A rollback deletes the lock and the value of its transaction, and leaves a record; ' +
+    'locks and values of others stay',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'rollback',
   async run(context) {
-    for (const part of [ownLocks, notLocked, lockOfAnother, severalKeys, manyKeys, anyBytes, repeated]) await context.part(part);
+    for (const part of [ownLocks, notLocked, lockOfAnother, severalKeys, manyKeys, anyBytes, repeated])
+      await context.part(part);
   },
 });
 
@@ -30,7 +33,10 @@ interface Rollback {
 }
 
 /** Rolls back transaction 20. */
-async function expectRollback(context: ScenarioContext, { before, keys, after, why }: Rollback): Promise<CheckedRegion> {
+async function expectRollback(
+  context: ScenarioContext,
+  { before, keys, after, why }: Rollback,
+): Promise<CheckedRegion> {
   const region = await CheckedRegion.start(context, before);
   await repeat(region, { keys, after, why });
   return region;
@@ -44,11 +50,18 @@ function repeat(region: CheckedRegion, { keys, after, why }: Omit<Rollback, 'bef
 const OLD = committedPut('a', 'a1', 1n, 2n);
 
 async function ownLocks(context: ScenarioContext): Promise<void> {
-  const why = 'The lock and the value of the transaction must be gone, and a record of kind Rollback must be at its start timestamp.';
+  const why =
+    'The lock and the value of the transaction must be gone, and a record of kind Rollback must be at its ' +
+    'start timestamp.';
   const before = [...OLD, storedValue('a', 'a2', 20n), lockedBy('a', 20n)];
   await expectRollback(context, { before, keys: ['a'], after: [...OLD, rolledBack('a', 20n)], why });
   for (const kind of [WriteKind.Delete, WriteKind.Lock])
-    await expectRollback(context, { before: [lockedBy('a', 20n, { kind })], keys: ['a'], after: [rolledBack('a', 20n)], why });
+    await expectRollback(context, {
+      before: [lockedBy('a', 20n, { kind })],
+      keys: ['a'],
+      after: [rolledBack('a', 20n)],
+      why,
+    });
 }
 
 async function notLocked(context: ScenarioContext): Promise<void> {
@@ -60,7 +73,8 @@ async function notLocked(context: ScenarioContext): Promise<void> {
 }
 
 async function lockOfAnother(context: ScenarioContext): Promise<void> {
-  const why = 'The lock and the value belong to another transaction. They must stay, and transaction 20 must have a record.';
+  const why =
+    'The lock and the value belong to another transaction. They must stay, and transaction 20 must have a record.';
   for (const other of [10n, 30n]) {
     const before = [lockedBy('a', other), storedValue('a', 'a2', other)];
     await expectRollback(context, { before, keys: ['a'], after: [...before, rolledBack('a', 20n)], why });
@@ -68,10 +82,16 @@ async function lockOfAnother(context: ScenarioContext): Promise<void> {
 }
 
 async function severalKeys(context: ScenarioContext): Promise<void> {
-  const others = [lockedBy('b', 30n), storedValue('b', 'b2', 30n), lockedBy('d', 20n, { primary: 'a' }), storedValue('d', 'd2', 20n)];
+  const others = [
+    lockedBy('b', 30n),
+    storedValue('b', 'b2', 30n),
+    lockedBy('d', 20n, { primary: 'a' }),
+    storedValue('d', 'd2', 20n),
+  ];
   const own = ['a', 'c'].flatMap((key) => [lockedBy(key, 20n, { primary: 'a' }), storedValue(key, `${key}2`, 20n)]);
   const after = [...others, ...['a', 'b', 'c'].map((key) => rolledBack(key, 20n))];
-  const why = 'The request names "a", "b" and "c". "b" is locked by another transaction, and "d" is not in the request.';
+  const why =
+    'The request names "a", "b" and "c". "b" is locked by another transaction, and "d" is not in the request.';
   await expectRollback(context, { before: [...own, ...others], keys: ['a', 'b', 'c'], after, why });
 }
 
@@ -90,17 +110,28 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
   const entries = awkwardEntries();
   const keys = entries.map(({ key }) => key);
   const before = entries.flatMap(({ key, value }) => [lockedBy(key, 20n), storedValue(key, value, 20n)]);
-  const why = 'The keys of the request are similar, but all are different. Each must be rolled back, whatever its value is.';
+  const why =
+    'The keys of the request are similar, but all are different. Each must be rolled back, whatever its value is.';
   await expectRollback(context, { before, keys, after: keys.map((key) => rolledBack(key, 20n)), why });
 }
 
 async function repeated(context: ScenarioContext): Promise<void> {
   const before = [lockedBy('a', 20n), storedValue('a', 'a2', 20n)];
   const after = [rolledBack('a', 20n), rolledBack('b', 20n)];
-  const region = await expectRollback(context, { before, keys: ['a', 'b'], after, why: 'Transaction 20 is rolled back.' });
-  await repeat(region, { keys: ['a', 'b'], after, why: 'The request was repeated: it must succeed again and change nothing.' });
+  const region = await expectRollback(context, {
+    before,
+    keys: ['a', 'b'],
+    after,
+    why: 'Transaction 20 is rolled back.',
+  });
+  await repeat(region, {
+    keys: ['a', 'b'],
+    after,
+    why: 'The request was repeated: it must succeed again and change nothing.',
+  });
   const next = [lockedBy('a', 30n), storedValue('a', 'a3', 30n), committed('b', WriteKind.Delete, 31n, 32n)];
   await region.write(next);
-  const why = 'The request was repeated after other transactions had written the keys: it must succeed and change nothing.';
+  const why =
+    'The request was repeated after other transactions had written the keys: it must succeed and change nothing.';
   await repeat(region, { keys: ['a', 'b'], after: [...after, ...next], why });
 }

@@ -42,7 +42,8 @@ interface Scan {
   readonly why: string;
 }
 
-const EARLIER = 'A lock whose transaction started at 25 or before is an error of its key, and the scan continues after it.';
+const EARLIER =
+  'A lock whose transaction started at 25 or before is an error of its key, and the scan continues after it.';
 const COUNTS = 'A locked key counts for the limit.';
 
 const SCANS: readonly Scan[] = [
@@ -71,7 +72,13 @@ const SCANS: readonly Scan[] = [
     pairs: ['"a"="a1"', B, '"c"="c1"', '"d"="d1"', '"f"="f1"'],
     why: 'A lock whose transaction started after 11 does not matter: it cannot commit before 11.',
   },
-  { version: 30n, limit: 2, start: 'd', pairs: [D, E], why: 'The lock of "d" has the start timestamp 30, which is not later than 30.' },
+  {
+    version: 30n,
+    limit: 2,
+    start: 'd',
+    pairs: [D, E],
+    why: 'The lock of "d" has the start timestamp 30, which is not later than 30.',
+  },
 ];
 
 export const scanLocks = gradedTest('lab4c', 'scan-locks', {
@@ -90,15 +97,22 @@ export const scanLocks = gradedTest('lab4c', 'scan-locks', {
   },
 });
 
-/** Every second key has only a lock, and the others have only a version. So the scan has to compare similar keys of two column families. */
+/**
+ * Every second key has only a lock, and the others have only a version. So the scan has to compare similar keys of two
+ * column families.
+ */
 async function similarKeysInOrder(context: ScenarioContext, parity: number): Promise<void> {
   const keys = awkwardUserKeys();
   const isLocked = (i: number): boolean => i % 2 === parity;
-  const records = keys.flatMap((key, i) => (isLocked(i) ? [lockedBy(key, 10n, { primary: 'p' })] : committedPut(key, 'v', 1n, 2n)));
-  const pairs = keys.map(
-    (key, i) => `${printBytes(key)}${isLocked(i) ? ' is locked by transaction 10, primary key "p", TTL 3000 ms' : '="v"'}`,
+  const records = keys.flatMap((key, i) =>
+    isLocked(i) ? [lockedBy(key, 10n, { primary: 'p' })] : committedPut(key, 'v', 1n, 2n),
   );
-  const why = 'Locked keys and keys with a value alternate. The scan must return all of them, in the order of their bytes.';
+  const pairs = keys.map(
+    (key, i) =>
+      `${printBytes(key)}${isLocked(i) ? ' is locked by transaction 10, primary key "p", TTL 3000 ms' : '="v"'}`,
+  );
+  const why =
+    'Locked keys and keys with a value alternate. The scan must return all of them, in the order of their bytes.';
   const request = { startKey: bytesOf(''), limit: 100, version: 25n };
   const region = await CheckedRegion.start(context, records);
   await expectRequest(region, 'kvScan', request, { property: 'locks in a scan', response: pairs.join('; '), why });

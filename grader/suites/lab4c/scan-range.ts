@@ -40,7 +40,10 @@ async function starts(context: ScenarioContext): Promise<void> {
 /** As many keys that were deleted are before those that exist. */
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const deleted = MANY_KEYS.map((key) => committed(`deleted ${key}`, WriteKind.Delete, 10n, 11n));
-  const region = await CheckedRegion.start(context, [...deleted, ...MANY_KEYS.flatMap((key) => committedPut(key, 'v', 10n, 11n))]);
+  const region = await CheckedRegion.start(context, [
+    ...deleted,
+    ...MANY_KEYS.flatMap((key) => committedPut(key, 'v', 10n, 11n)),
+  ]);
   await expectRequest(
     region,
     'kvScan',
@@ -48,14 +51,19 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
     {
       property: 'keys of a scan',
       response: MANY_KEYS.map((key) => `"${key}"="v"`).join('; '),
-      why: `The region has ${MANY_KEYS.length} deleted keys, and after them ${MANY_KEYS.length} keys that exist. The limit is greater.`,
+      why:
+        `The region has ${MANY_KEYS.length} deleted keys, and after them ${MANY_KEYS.length} keys that exist. ` +
+        'The limit is greater.',
     },
   );
 }
 
 /** Each key was put twice: a scan must not return it twice. */
 function start(context: ScenarioContext): Promise<CheckedRegion> {
-  const records = ENTRIES.flatMap(({ key, value }) => [...committedPut(key, 'old', 10n, 11n), ...committedPut(key, value, 12n, 13n)]);
+  const records = ENTRIES.flatMap(({ key, value }) => [
+    ...committedPut(key, 'old', 10n, 11n),
+    ...committedPut(key, value, 12n, 13n),
+  ]);
   return CheckedRegion.start(context, records);
 }
 

@@ -53,7 +53,12 @@ const SCANS: readonly Scan[] = [
     why: '"c" was committed after 20, and "d" was rolled back: neither of them counts.',
   },
   { version: 20n, limit: 2, start: 'c', pairs: '"e"="e1"; "f"="f2"', why: 'Neither "c" nor "d" exists at 20.' },
-  { version: 12n, limit: 100, pairs: '"a"="a1"; "b"="b1"; "e"="e1"; "f"="f2"; "h"="h1"', why: 'These keys exist at 12.' },
+  {
+    version: 12n,
+    limit: 100,
+    pairs: '"a"="a1"; "b"="b1"; "e"="e1"; "f"="f2"; "h"="h1"',
+    why: 'These keys exist at 12.',
+  },
   { version: 50n, limit: 100, pairs: '"b"="b2"; "c"="c1"; "e"="e1"; "f"="f2"; "g"=""', why: 'These keys exist at 50.' },
   { version: 4n, limit: 100, pairs: 'no pairs', why: 'At 4, "f" was deleted, and no other key was written.' },
   { version: 1n, limit: 100, pairs: 'no pairs', why: 'Nothing was committed up to 1.' },
@@ -69,7 +74,12 @@ export const scanVersions = gradedTest('lab4c', 'scan-versions', {
     const region = await CheckedRegion.start(context, HISTORY);
     for (const { version, limit, start, pairs, why } of SCANS) {
       const startKey = start === undefined ? EMPTY_BYTES : bytesOf(start);
-      await expectRequest(region, 'kvScan', { startKey, limit, version }, { property: 'keys of a scan', response: pairs, why });
+      await expectRequest(
+        region,
+        'kvScan',
+        { startKey, limit, version },
+        { property: 'keys of a scan', response: pairs, why },
+      );
     }
   },
 });

@@ -1,5 +1,10 @@
 import { indented } from '#grader/scenarios/describe';
-import { type ObservedRequest, MvccRegion, type RequestObserver, describeRecords } from '#grader/scenarios/mvcc/mvcc-region';
+import {
+  type ObservedRequest,
+  MvccRegion,
+  type RequestObserver,
+  describeRecords,
+} from '#grader/scenarios/mvcc/mvcc-region';
 import { EMPTY_REGION, type RegionModel, recordsOf } from '#grader/scenarios/mvcc/region-model';
 import { type RequestName, describeRequest } from '#grader/scenarios/mvcc/transaction-requests';
 import { compareRecords, describeNeedless } from '#grader/scenarios/transactions/checked-region';
@@ -29,8 +34,9 @@ interface Running {
 }
 
 /**
- * Checks that each request answers and writes what it would if it ran alone, at one moment between its begin and its answer. So requests that run at
- * the same time have the effects of some order. No search for the order is needed, because the order of the writes on the disk is known.
+ * Checks that each request answers and writes what it would if it ran alone, at one moment between its begin and its
+ * answer. So requests that run at the same time have the effects of some order. No search for the order is needed,
+ * because the order of the writes on the disk is known.
  */
 export class SerialCheck implements RequestObserver {
   private region: MvccRegion | undefined;
@@ -57,7 +63,14 @@ export class SerialCheck implements RequestObserver {
   begin(name: RequestName, request: never): ObservedRequest {
     const what = `${name}: ${describeRequest(name, request)}`;
     const others = new Set([...this.running].map((other) => other.what));
-    const begun: Running = { name, request, what, beganAt: ++this.time, firstVersion: this.versions.length - 1, others };
+    const begun: Running = {
+      name,
+      request,
+      what,
+      beganAt: ++this.time,
+      firstVersion: this.versions.length - 1,
+      others,
+    };
     for (const other of this.running) other.others.add(what);
     if (others.size > 0) this.context.cover('two requests ran at the same time');
     this.running.add(begun);
@@ -68,7 +81,8 @@ export class SerialCheck implements RequestObserver {
     const { name, request, what } = writer;
     const before = this.versions.at(-1)!;
     const { tree } = this.region!.store.disk;
-    const { region, response } = name === 'kvResolveLock' ? resolveWritten(before, tree, request) : execute(before, name, request);
+    const { region, response } =
+      name === 'kvResolveLock' ? resolveWritten(before, tree, request) : execute(before, name, request);
     const differences = (): string => indented(compareRecords(describeModel(region), describeRecords(tree)).join('\n'));
     const isRight = hasRecords(tree, recordsOf(region));
     check(
@@ -77,7 +91,11 @@ export class SerialCheck implements RequestObserver {
       () => `${what}.\nIts changes of the disk are wrong:\n${differences()}\n${circumstances(writer, [before])}`,
     );
     const needless = needlessWrites(this.disk, tree);
-    check(needless.length === 0, 'needless writes', () => `${what}.\n${describeNeedless(needless)}\n${circumstances(writer, [before])}`);
+    check(
+      needless.length === 0,
+      'needless writes',
+      () => `${what}.\n${describeNeedless(needless)}\n${circumstances(writer, [before])}`,
+    );
     this.disk = tree;
     this.versions.push(region);
     writer.response = response;
@@ -90,17 +108,23 @@ export class SerialCheck implements RequestObserver {
     this.log.push(`[${request.beganAt} to ${++this.time}] ${what} → ${found}`);
     const seen = this.versions.slice(request.firstVersion);
     const fail = (problem: string): string => `${what}.\n${problem}\n${circumstances(request, seen)}`;
-    if (name === 'kvResolveLock') return checkResolved({ request: request.request, found, seen, property: this.property, fail });
+    if (name === 'kvResolveLock')
+      return checkResolved({ request: request.request, found, seen, property: this.property, fail });
     const expected = request.response === undefined ? responsesWithoutWrite(seen, request) : [request.response];
     check(expected.length > 0, this.property, () => fail(`${this.missingWrite(request)}\nThe response was ${found}.`));
-    check(expected.includes(found), this.property, () => fail(`Expected ${[...new Set(expected)].join(', or ')}; found ${found}.`));
+    check(expected.includes(found), this.property, () =>
+      fail(`Expected ${[...new Set(expected)].join(', or ')}; found ${found}.`),
+    );
   }
 
   /** Describes the writes that are missing, for a request that has written nothing. */
   private missingWrite({ name, request }: Running): string {
     const newest = this.versions.at(-1)!;
     const { region } = execute(newest, name, request);
-    return `It has written nothing:\n${indented(compareRecords(describeModel(region), describeModel(newest)).join('\n'))}`;
+    return (
+      'It has written nothing:\n' +
+      `${indented(compareRecords(describeModel(region), describeModel(newest)).join('\n'))}`
+    );
   }
 }
 

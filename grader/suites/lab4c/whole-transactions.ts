@@ -11,10 +11,14 @@ import { lockKey } from '#kit/mvcc/keys';
 
 import { startTransactions } from '#grader/scenarios/transactions/transaction-cluster';
 import { ALL_KINDS } from '#grader/scenarios/transactions/transaction-kinds';
-import { TransactionWorkload, type TransactionWorkloadOptions } from '#grader/scenarios/transactions/transaction-workload';
+import {
+  TransactionWorkload,
+  type TransactionWorkloadOptions,
+} from '#grader/scenarios/transactions/transaction-workload';
 
 const REFERENCES =
-  'Peng & Dabek, Large-scale Incremental Processing Using Distributed Transactions and Notifications (2010), section 2.2; Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
+  'Peng & Dabek, Large-scale Incremental Processing Using Distributed Transactions and Notifications (2010), ' +
+  'section 2.2; Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
 
 /** Four regions, each with keys of every sort. */
 const BOUNDS = ['e', 'm', 't'];
@@ -22,7 +26,8 @@ const BOUNDS = ['e', 'm', 't'];
 /** The keys at which regions are split. They are inside of a region, also between two of its keys. */
 const SPLIT_KEYS = ['a/list', 'c', 'e/row 2', 'm/m', 't/row 1', 'z'].map((key) => lockKey(bytesOf(key)));
 
-type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'coveragePoints'> & Partial<Pick<SimulatedTest, 'faults'>>;
+type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'coveragePoints'> &
+  Partial<Pick<SimulatedTest, 'faults'>>;
 
 function transactionsTest(name: string, definition: Definition, run: TransactionsRun): SimulatedTest {
   return gradedTest('lab4c', name, {
@@ -53,7 +58,12 @@ export async function runTransactions(
 ): Promise<TransactionCluster> {
   // Peers can change only if there is another store.
   const stores = changesRegions ? context.storeCount(4, 2) : context.storeCount(3, 1);
-  const cluster = await startTransactions(context, { stores, bounds: BOUNDS, ...(options && { options }), ...(storage && { storage }) });
+  const cluster = await startTransactions(context, {
+    stores,
+    bounds: BOUNDS,
+    ...(options && { options }),
+    ...(storage && { storage }),
+  });
   const workload = new TransactionWorkload(context, cluster, clients);
   await workload.open();
   const { untilMs } = clients;
@@ -83,7 +93,9 @@ export const concurrentTransactions = transactionsTest(
 export const crashedClients = transactionsTest(
   'crashed-clients',
   {
-    title: 'If clients crash between any two steps of a transaction, others finish it or roll it back, and see all of it or nothing',
+    title:
+      'If clients crash between any two steps of a transaction, others finish it or roll it back, and see all of ' +
+      'it or nothing',
     points: 3,
     seeds: 6,
     coveragePoints: ['a client crashed during a transaction', 'a transaction was aborted'],
@@ -95,11 +107,17 @@ export const everything = transactionsTest(
   'everything',
   {
     title:
-      'Transactions have snapshot isolation while clients, stores and the scheduler crash, regions are split and moved, and all faults occur',
+      'Transactions have snapshot isolation while clients, stores and the scheduler crash, regions are split and ' +
+      'moved, and all faults occur',
     points: 6,
     seeds: 16,
     faults: ALL_FAULTS,
-    coveragePoints: ['a client crashed during a transaction', 'a region was split', 'a store crashed', 'the scheduler crashed'],
+    coveragePoints: [
+      'a client crashed during a transaction',
+      'a region was split',
+      'a store crashed',
+      'the scheduler crashed',
+    ],
   },
   { workload: { clients: 4, untilMs: 2_500, kinds: ALL_KINDS, crashOneOf: 6 }, changesRegions: true },
 );

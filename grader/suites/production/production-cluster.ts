@@ -1,4 +1,7 @@
-/** The cluster of `typekv cluster` in the simulation. Only sizes and times are smaller, so that regions split and move within a few seconds. */
+/**
+ * The cluster of `typekv cluster` in the simulation. Only sizes and times are smaller, so that regions split and move
+ * within a few seconds.
+ */
 import { type RaftParts, productionConfig, raftFeatures } from '#cluster/profiles';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
@@ -22,10 +25,14 @@ const LIFETIME_MS = 3_000;
 /** See `StoreConfig`. */
 export const LARGE_COMMAND_BYTES = 1_000;
 
-/** Starts the stores, and waits until the first region has a leader. Each seed draws the settings in which real clusters and clients differ. */
+/**
+ * Starts the stores, and waits until the first region has a leader. Each seed draws the settings in which real clusters
+ * and clients differ.
+ */
 export async function startProduction(context: ScenarioContext, parts: RaftParts): Promise<TransactionCluster> {
   let draws = 0;
-  const oneOf = <Value>(...values: Value[]): Value => values[context.simulation.choices.choose(SETTING, 0, ++draws, values.length)]!;
+  const oneOf = <Value>(...values: Value[]): Value =>
+    values[context.simulation.choices.choose(SETTING, 0, ++draws, values.length)]!;
   const raft = raftFeatures(oneOf('production', 'production', 'production', 'basic'), parts);
   const requests = new RequestLog(context.simulation);
   const group = makeRegions(context, {

@@ -25,17 +25,33 @@ async function everything(context: ScenarioContext): Promise<void> {
   const { group } = cluster;
   const untilMs = Math.ceil(context.simulation.now / MICROSECONDS_PER_MILLISECOND) + BUSY_MS;
   const raw = new ClientWorkload(context, group, { clients: 4, untilMs, everyMs: 150 });
-  const transactions = new TransactionWorkload(context, cluster, { clients: 4, untilMs, everyMs: 100, kinds: ALL_KINDS, crashOneOf: 12 });
+  const transactions = new TransactionWorkload(context, cluster, {
+    clients: 4,
+    untilMs,
+    everyMs: 100,
+    kinds: ALL_KINDS,
+    crashOneOf: 12,
+  });
   await transactions.open();
   context.injectFaults(group.nodes, { untilMs, longestMs: BUSY_MS / 3 });
   await Promise.all([raw.run(), transactions.run()]);
 
   context.heal();
-  await context.within(SETTLED_WITHIN_MS, 'Each client gets an answer after all faults have ended', raw.untilAnswered());
+  await context.within(
+    SETTLED_WITHIN_MS,
+    'Each client gets an answer after all faults have ended',
+    raw.untilAnswered(),
+  );
   raw.checkKeysLinearizable();
   await transactions.finish();
-  const isSettled = (): boolean => group.newestRegions().every(({ peers }) => areVoters(peers) && peers.length === REPLICAS);
-  await waitUntil(context, 'Every region has three voters and no learner', () => isSettled() && group.hasOnlyMembers(), SETTLED_WITHIN_MS);
+  const isSettled = (): boolean =>
+    group.newestRegions().every(({ peers }) => areVoters(peers) && peers.length === REPLICAS);
+  await waitUntil(
+    context,
+    'Every region has three voters and no learner',
+    () => isSettled() && group.hasOnlyMembers(),
+    SETTLED_WITHIN_MS,
+  );
 }
 
 export const tests: readonly GradedTest[] = [

@@ -1,6 +1,7 @@
 /**
- * Goal: the fast checker gives the verdicts of the plain search, and its linearizations and explanations are correct. Method:
- * thousands of small random histories of all models, with much concurrency, unknown outcomes and mistakes, compared with `plainSearch`.
+ * Goal: the fast checker gives the verdicts of the plain search, and its linearizations and explanations are correct.
+ * Method: thousands of small random histories of all models, with much concurrency, unknown outcomes and mistakes,
+ * compared with `plainSearch`.
  */
 import { deadline, type Operation } from './history';
 import { checkLinearizability } from './linearizability';
@@ -36,10 +37,16 @@ function upTo(operations: readonly AnyOperation[], time: number): AnyOperation[]
 }
 
 /** Whether `order` is a linearization of `operations`, by the definition. */
-function isLinearization(model: AnyModel, operations: readonly AnyOperation[], order: readonly AnyOperation[]): boolean {
+function isLinearization(
+  model: AnyModel,
+  operations: readonly AnyOperation[],
+  order: readonly AnyOperation[],
+): boolean {
   let state: unknown = model.initial();
   const isLegal = order.every(({ input, output }) => (state = model.step(state, input, output)) !== ILLEGAL);
-  const keepsRealTime = order.every((later, index) => order.slice(0, index).every((earlier) => deadline(later) > earlier.invokedAt));
+  const keepsRealTime = order.every((later, index) =>
+    order.slice(0, index).every((earlier) => deadline(later) > earlier.invokedAt),
+  );
   const placed = new Set(order.map((operation) => operation.invokedAt));
   const isWhole = operations.every((operation) => operation.output === undefined || placed.has(operation.invokedAt));
   return isLegal && keepsRealTime && isWhole && placed.size === order.length;
@@ -78,11 +85,14 @@ function firstWrong(
 describe.each(RANDOM_CASES)('$name', (randomCase) => {
   const { model } = randomCase;
   const histories = Array.from({ length: HISTORIES }, (_, seed) => drawHistory(randomCase, seed));
-  const isLegal = histories.map((history) => partitionsOf(model, history).every(([, part]) => plainSearch(model, part)));
+  const isLegal = histories.map((history) =>
+    partitionsOf(model, history).every(([, part]) => plainSearch(model, part)),
+  );
 
   test('the fast checker gives the verdict of the plain search', () => {
     const isRight = (history: AnyOperation[], index: number): boolean =>
-      checkLinearizability(model, history, { maxSteps: MAX_STEPS }).verdict === (isLegal[index] ? 'linearizable' : 'illegal');
+      checkLinearizability(model, history, { maxSteps: MAX_STEPS }).verdict ===
+      (isLegal[index] ? 'linearizable' : 'illegal');
     expect(firstWrong(model, histories, isRight)).toEqual([]);
   });
 
@@ -93,7 +103,9 @@ describe.each(RANDOM_CASES)('$name', (randomCase) => {
   });
 
   test('a linearizable history has a correct linearization', () => {
-    expect(firstWrong(model, histories, (history, index) => !isLegal[index] || showsWitness(model, history))).toEqual([]);
+    expect(firstWrong(model, histories, (history, index) => !isLegal[index] || showsWitness(model, history))).toEqual(
+      [],
+    );
   });
 
   test('the explanation of an illegal history is the shortest', () => {

@@ -15,10 +15,10 @@ export interface IllegalExplanation<Input, Output> {
 }
 
 /**
- * Finds the first return that no linearization explains. Every prefix of a linearizable history is linearizable, so there is one return
- * before which the history is linearizable and from which on it is illegal. `check`: the check of the whole partition, with the verdict
- * `illegal`. `maxSteps`: for each prefix that is checked. A prefix that needs more steps counts as linearizable; then the explanation may
- * not be the shortest.
+ * Finds the first return that no linearization explains. Every prefix of a linearizable history is linearizable, so
+ * there is one return before which the history is linearizable and from which on it is illegal. `check`: the check of
+ * the whole partition, with the verdict `illegal`. `maxSteps`: for each prefix that is checked. A prefix that needs
+ * more steps counts as linearizable; then the explanation may not be the shortest.
  */
 export function explainIllegal<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -53,7 +53,9 @@ class FirstIllegalReturn<State, Input, Output> {
     ({ low: this.low, high: this.high } = check.firstIllegalReturn());
   }
 
-  /** The result is usually close to one of the bounds: the search starts there with doubling steps, and then bisects. */
+  /**
+   * The result is usually close to one of the bounds: the search starts there with doubling steps, and then bisects.
+   */
   find(): number {
     const fromBelow = this.low > 0;
     for (let stride = 1; this.low < this.high; stride *= 2) {
@@ -85,7 +87,10 @@ class FirstIllegalReturn<State, Input, Output> {
   }
 }
 
-/** The operation that returned at `time`, then the other open operations that are not placed, in the order of their returns. */
+/**
+ * The operation that returned at `time`, then the other open operations that are not placed, in the order of their
+ * returns.
+ */
 function stuckAt<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   time: number,
@@ -99,8 +104,13 @@ function stuckAt<Input, Output>(
 }
 
 /** The prefix of the history up to the event at `time`: operations that are open at that time are indeterminate. */
-function prefixUpTo<Input, Output>(operations: readonly Operation<Input, Output>[], time: number): Operation<Input, Output>[] {
+function prefixUpTo<Input, Output>(
+  operations: readonly Operation<Input, Output>[],
+  time: number,
+): Operation<Input, Output>[] {
   return operations
     .filter((operation) => operation.invokedAt <= time)
-    .map((operation) => (deadline(operation) <= time ? operation : { ...operation, output: undefined, returnedAt: Infinity }));
+    .map((operation) =>
+      deadline(operation) <= time ? operation : { ...operation, output: undefined, returnedAt: Infinity },
+    );
 }

@@ -4,8 +4,9 @@ import type { CompiledHistory } from './search/compiled-history';
 import { NONE } from './search/facts';
 
 /**
- * Explains in words why no linearization contains the return of `stuck[0]`, with the two or three operations that show it, if so few
- * do. The rest of `stuck`: the operations that were open then. `history`: up to that return. `operations`: with their final outcomes.
+ * Explains in words why no linearization contains the return of `stuck[0]`, with the two or three operations that show
+ * it, if so few do. The rest of `stuck`: the operations that were open then. `history`: up to that return.
+ * `operations`: with their final outcomes.
  */
 export function whyStuck<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -21,11 +22,15 @@ export function whyStuck<State, Input, Output>(
   const name = (rank: number): string => describe(byInvocation.get(history.timeline.invokedAt[rank]!)!);
   const reason =
     whyNotHeld(history, returned, name) ??
-    `no order of the ${returned} operations that returned before it and the ${others.length} operations concurrent with it explains its result`;
+    `no order of the ${returned} operations that returned before it and the ${others.length} operations ` +
+      'concurrent with it explains its result';
   return `${describe(first!)} is illegal: ${reason}.`;
 }
 
-/** The reason why one of the facts that the reader requires cannot have held. Undefined if no two or three operations show it. */
+/**
+ * The reason why one of the facts that the reader requires cannot have held. Undefined if no two or three operations
+ * show it.
+ */
 function whyNotHeld(history: CompiledHistory, reader: number, name: (rank: number) => string): string | undefined {
   const derived = history.facts.derived.get(reader) ?? [];
   for (const fact of history.facts.requires[reader]!) {
@@ -39,16 +44,24 @@ function whyNotHeld(history: CompiledHistory, reader: number, name: (rank: numbe
 
 function describeOverwriter({ write, origin, seenBy }: Overwriter, name: (rank: number) => string): string {
   const since = seenBy === undefined ? 'which returned' : `although ${name(seenBy)} saw it and returned`;
-  const older = origin === undefined ? '' : `. It sees the older ${name(origin)}, which returned before the newer write was invoked`;
+  const older =
+    origin === undefined
+      ? ''
+      : `. It sees the older ${name(origin)}, which returned before the newer write was invoked`;
   return `it does not see ${name(write)}, ${since} before this operation was invoked${older}`;
 }
 
-/** A write after every operation that may have left a value, and before an operation that read this value. All numbers are ranks. */
+/**
+ * A write after every operation that may have left a value, and before an operation that read this value. All numbers
+ * are ranks.
+ */
 interface Overwriter {
   readonly write: number;
   /** The operation that left the value. Undefined if it is the initial value. */
   readonly origin: number | undefined;
-  /** An operation that read the newer value before the reader was invoked, if the write itself had not returned by then. */
+  /**
+   * An operation that read the newer value before the reader was invoked, if the write itself had not returned by then.
+   */
   readonly seenBy: number | undefined;
 }
 

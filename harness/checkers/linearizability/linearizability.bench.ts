@@ -1,6 +1,7 @@
 /**
- * Measures the linearizability checker on published histories (`etcd/` and `kv/` of a folder; skipped without a folder) and on large
- * random histories. To run it separately: `node -r ./tools/typescript/register.js harness/checkers/linearizability/linearizability.bench.ts [FOLDER]`.
+ * Measures the linearizability checker on published histories (`etcd/` and `kv/` of a folder; skipped without a folder)
+ * and on large random histories. To run it separately: `node -r ./tools/typescript/register.js
+ * harness/checkers/linearizability/linearizability.bench.ts [FOLDER]`.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -32,7 +33,10 @@ const ROUNDS = 8;
 const MAX_STEPS = 2_000_000;
 
 /** Prints one line per measurement: the first round (cold code), the best round, steps, verdicts. */
-export async function benchLinearizability({ histories, print = console.log }: LinearizabilityBenchOptions): Promise<void> {
+export async function benchLinearizability({
+  histories,
+  print = console.log,
+}: LinearizabilityBenchOptions): Promise<void> {
   if (histories === undefined) print('Published histories are skipped: no folder was given.');
   const measurements = [...(histories === undefined ? [] : publishedMeasurements(histories)), ...randomMeasurements()];
   for (const measurement of measurements) {
@@ -52,7 +56,9 @@ function measure({ name, check }: Measurement): string {
     processor.push((user + system) / 1e3);
   }
   const steps = results.reduce((sum, result) => sum + result.steps, 0);
-  const verdicts = ['linearizable', 'illegal', 'unknown'].map((verdict) => results.filter((result) => result.verdict === verdict).length);
+  const verdicts = ['linearizable', 'illegal', 'unknown'].map(
+    (verdict) => results.filter((result) => result.verdict === verdict).length,
+  );
   const best = `${Math.min(...wall).toFixed(1)} ms (processor ${Math.min(...processor).toFixed(1)} ms)`;
   const times = `first ${wall[0]!.toFixed(1)} ms, best ${best}`;
   return `${name.padEnd(66)} ${times}, ${steps} steps; ${verdicts.join(' / ')} linearizable / illegal / unknown`;
@@ -71,8 +77,13 @@ function publishedMeasurements(folder: string): Measurement[] {
   ];
 }
 
-/** @throws TypeKVError `InvalidArgument`, with the name of the file, if there is no folder or a history cannot be parsed */
-function readHistories<History>(folder: string, parse: (text: string) => History): { readonly file: string; readonly history: History }[] {
+/**
+ * @throws TypeKVError `InvalidArgument`, with the name of the file, if there is no folder or a history cannot be parsed
+ */
+function readHistories<History>(
+  folder: string,
+  parse: (text: string) => History,
+): { readonly file: string; readonly history: History }[] {
   if (!existsSync(folder)) throw new TypeKVError('InvalidArgument', `there is no folder ${basename(folder)}/`);
   const files = readdirSync(folder).filter((file) => !file.startsWith('.'));
   return files.sort().map((file) => {
@@ -111,7 +122,10 @@ function measurementOf<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   histories: readonly (readonly Operation<Input, Output>[])[],
 ): Measurement {
-  return { name, check: () => histories.map((history) => checkLinearizability(model, history, { maxSteps: MAX_STEPS })) };
+  return {
+    name,
+    check: () => histories.map((history) => checkLinearizability(model, history, { maxSteps: MAX_STEPS })),
+  };
 }
 
 if (require.main === module) void benchLinearizability({ histories: process.argv[2] });

@@ -1,4 +1,7 @@
-/** Goal: the verdicts, budgets and explanations of the linearizability checker are correct. Method: small histories with explicit times. */
+/**
+ * Goal: the verdicts, budgets and explanations of the linearizability checker are correct. Method: small histories with
+ * explicit times.
+ */
 import { bytesOf } from '#kit/bytes';
 import type { Operation } from './history';
 import { type LinearizabilityResult, checkLinearizability } from './linearizability';
@@ -13,7 +16,13 @@ const OPTIONS = { maxSteps: 100_000 };
 type RegisterOperation = Operation<RegisterInput, RegisterOutput>;
 
 function write(client: number, invokedAt: number, returnedAt: number, value: string): RegisterOperation {
-  return { client, input: { kind: 'write', value }, output: returnedAt === Infinity ? undefined : {}, invokedAt, returnedAt };
+  return {
+    client,
+    input: { kind: 'write', value },
+    output: returnedAt === Infinity ? undefined : {},
+    invokedAt,
+    returnedAt,
+  };
 }
 
 function read(client: number, invokedAt: number, returnedAt: number, value: string | null): RegisterOperation {
@@ -50,7 +59,9 @@ describe('verdicts', () => {
     const unknown = write(0, 0, Infinity, 'a');
     expect(checkRegister(unknown, read(1, 1, 2, null)).verdict).toBe('linearizable');
     expect(checkRegister(unknown, read(1, 1, 2, null), read(1, 3, 4, 'a')).verdict).toBe('linearizable');
-    expect(checkRegister(unknown, read(1, 1, 2, 'a'), write(1, 3, 4, 'b'), read(1, 5, 6, 'b'), read(1, 7, 8, 'a')).verdict).toBe('illegal');
+    expect(
+      checkRegister(unknown, read(1, 1, 2, 'a'), write(1, 3, 4, 'b'), read(1, 5, 6, 'b'), read(1, 7, 8, 'a')).verdict,
+    ).toBe('illegal');
   });
 
   test('the return time of an indeterminate operation is ignored', () => {
@@ -60,7 +71,13 @@ describe('verdicts', () => {
 
   test('an indeterminate write that no operation reads may be needed to overwrite a value', () => {
     // write(a), delete → ?, append(b) and a get that sees only b: the delete must have taken effect between them.
-    const at = (client: number, input: KeyValueInput, output: KeyValueOutput | undefined, invokedAt: number, returnedAt: number) => ({
+    const at = (
+      client: number,
+      input: KeyValueInput,
+      output: KeyValueOutput | undefined,
+      invokedAt: number,
+      returnedAt: number,
+    ) => ({
       client,
       input,
       output,
@@ -89,17 +106,29 @@ describe('budgets', () => {
   type CasOperation = Operation<CasRegisterInput, CasRegisterOutput>;
 
   function cas(from: number, to: number, invokedAt: number, returnedAt: number): CasOperation {
-    return { client: invokedAt, input: { kind: 'cas', from: `${from}`, to: `${to}` }, output: { swapped: true }, invokedAt, returnedAt };
+    return {
+      client: invokedAt,
+      input: { kind: 'cas', from: `${from}`, to: `${to}` },
+      output: { swapped: true },
+      invokedAt,
+      returnedAt,
+    };
   }
 
-  /** Concurrent swaps away from the 0 that the last swap needs. Zones cannot decide this, because the last swap also leaves a 0. */
+  /**
+   * Concurrent swaps away from the 0 that the last swap needs. Zones cannot decide this, because the last swap also
+   * leaves a 0.
+   */
   function hardHistory(length: number): CasOperation[] {
     const chain = Array.from({ length }, (_, link) => cas(link, link + 1, link, 1000 + link));
     return [write(0, -1, 2000, '0'), ...chain, cas(0, 0, 3000, 3001)];
   }
 
   test('an exhausted budget gives the verdict unknown, after exactly the given steps', () => {
-    expect(checkLinearizability(casRegisterModel, hardHistory(10), { maxSteps: 3 })).toEqual({ verdict: 'unknown', steps: 3 });
+    expect(checkLinearizability(casRegisterModel, hardHistory(10), { maxSteps: 3 })).toEqual({
+      verdict: 'unknown',
+      steps: 3,
+    });
   });
 
   test('the same history takes the same number of steps', () => {
@@ -149,13 +178,17 @@ describe('explanations', () => {
     return { message, prefix: longestPrefix.map(describe), stuck: stuck.map(describe) };
   }
 
-  test('the prefix ends before the first return without an explanation, and the operations concurrent with it are listed', () => {
-    const later = [write(0, 6, 7, 'c'), read(1, 8, 9, 'c')];
-    expect(explain(write(0, 0, 1, 'a'), write(1, 2, 10, 'b'), read(2, 3, 4, null), ...later)).toMatchObject({
-      prefix: ['write(a) → ok'],
-      stuck: ['read() → null', 'write(b) → ok'],
-    });
-  });
+  test(
+    'the prefix ends before the first return without an explanation, and the operations concurrent with ' +
+      'it are listed',
+    () => {
+      const later = [write(0, 6, 7, 'c'), read(1, 8, 9, 'c')];
+      expect(explain(write(0, 0, 1, 'a'), write(1, 2, 10, 'b'), read(2, 3, 4, null), ...later)).toMatchObject({
+        prefix: ['write(a) → ok'],
+        stuck: ['read() → null', 'write(b) → ok'],
+      });
+    },
+  );
 
   test('a value that no operation wrote', () => {
     expect(explain(write(0, 0, 1, 'a'), read(1, 2, 3, 'b')).message).toBe(
@@ -165,28 +198,33 @@ describe('explanations', () => {
 
   test('an overwritten value', () => {
     expect(explain(write(0, 0, 1, 'a'), write(1, 2, 3, 'b'), read(2, 4, 5, 'a')).message).toBe(
-      'read() → a by client 2 is illegal: it does not see write(b) → ok by client 1, which returned before this operation was ' +
+      'read() → a by client 2 is illegal: it does not see write(b) → ok by client 1, which returned before this ' +
+        'operation was ' +
         'invoked. It sees the older write(a) → ok by client 0, which returned before the newer write was invoked.',
     );
   });
 
   test('an overwritten initial value', () => {
     expect(explain(write(0, 0, 1, 'a'), read(1, 2, 3, null)).message).toBe(
-      'read() → null by client 1 is illegal: it does not see write(a) → ok by client 0, which returned before this operation was invoked.',
+      'read() → null by client 1 is illegal: it does not see write(a) → ok by client 0, which returned before ' +
+        'this operation was invoked.',
     );
   });
 
   test('an old value after a new one was read', () => {
     expect(explain(write(0, 0, 1, 'a'), write(1, 2, 9, 'b'), read(2, 3, 4, 'b'), read(3, 5, 6, 'a')).message).toBe(
-      'read() → a by client 3 is illegal: it does not see write(b) → ok by client 1, although read() → b by client 2 saw it and ' +
-        'returned before this operation was invoked. It sees the older write(a) → ok by client 0, which returned before the newer write was ' +
+      'read() → a by client 3 is illegal: it does not see write(b) → ok by client 1, although read() → b by ' +
+        'client 2 saw it and ' +
+        'returned before this operation was invoked. It sees the older write(a) → ok by client 0, which returned ' +
+        'before the newer write was ' +
         'invoked.',
     );
   });
 
   test('the numbers of operations, if no two or three operations show the violation', () => {
     expect(explain(write(0, 0, 3, 'a'), write(1, 1, 4, 'b'), read(2, 5, 6, 'a'), read(3, 7, 8, 'b')).message).toBe(
-      'read() → b by client 3 is illegal: no order of the 3 operations that returned before it and the 0 operations concurrent with it ' +
+      'read() → b by client 3 is illegal: no order of the 3 operations that returned before it and the 0 ' +
+        'operations concurrent with it ' +
         'explains its result.',
     );
   });

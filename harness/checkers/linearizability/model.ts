@@ -4,8 +4,8 @@ import type { Operation } from './history';
 export const ILLEGAL: unique symbol = Symbol('illegal');
 
 /**
- * The sequential specification of an object: the behavior of its operations if they are executed one after another. A concurrent history
- * is compared with it.
+ * The sequential specification of an object: the behavior of its operations if they are executed one after another. A
+ * concurrent history is compared with it.
  *
  * All methods are pure. States are values: `step` never changes its argument.
  */
@@ -14,24 +14,36 @@ export interface SequentialModel<State, Input, Output> {
 
   initial(): State;
 
-  /** The state after the operation, or `ILLEGAL` if it cannot return `output`. If the output is undefined, every result is legal. */
+  /**
+   * The state after the operation, or `ILLEGAL` if it cannot return `output`. If the output is undefined, every result
+   * is legal.
+   */
   step(state: State, input: Input, output: Output | undefined): State | typeof ILLEGAL;
 
   /** Equal for two states if and only if no operation distinguishes them. */
   fingerprint(state: State): string;
 
-  /** Equal for two operations only if `step` treats them alike in every state. Such operations form one class in the search. */
+  /**
+   * Equal for two operations only if `step` treats them alike in every state. Such operations form one class in the
+   * search.
+   */
   identify(input: Input, output: Output | undefined): string;
 
-  /** Whether the operation changes no state in which it is legal: a read, or a compare-and-set that is known to have failed. */
+  /**
+   * Whether the operation changes no state in which it is legal: a read, or a compare-and-set that is known to have
+   * failed.
+   */
   isReadOnly(input: Input, output: Output | undefined): boolean;
 
-  /** The independent part of the object that the operation uses, such as its key. Partitions are checked separately. Default: one partition. */
+  /**
+   * The independent part of the object that the operation uses, such as its key. Partitions are checked separately.
+   * Default: one partition.
+   */
   partition?(input: Input): string;
 
   /**
-   * For each operation of one partition, everything that it depends on and changes. The search uses this to prune. Without it, the search
-   * visits more configurations.
+   * For each operation of one partition, everything that it depends on and changes. The search uses this to prune.
+   * Without it, the search visits more configurations.
    */
   effects?(operations: readonly Operation<Input, Output>[]): readonly (readonly Effect[])[];
 
@@ -43,8 +55,9 @@ export interface SequentialModel<State, Input, Output> {
 }
 
 /**
- * The dependency of an operation on one location, or its change there. An operation does not depend on or change a location that its effects
- * do not name. If an operation reads and writes, such as a successful compare-and-set, the reads come first.
+ * The dependency of an operation on one location, or its change there. An operation does not depend on or change a
+ * location that its effects do not name. If an operation reads and writes, such as a successful compare-and-set, the
+ * reads come first.
  */
 export type Effect =
   /** Legal only if the location contains this value. */
@@ -52,8 +65,8 @@ export type Effect =
   /** Replaces any value by this one. */
   | { readonly kind: 'write'; readonly location: string; readonly value: string }
   /**
-   * Appends `value` to the current value. In a location with appends, all values have this form: the empty string if absent, else `=` and
-   * the text. Appending `a` to an absent or to an empty value leaves `=a`.
+   * Appends `value` to the current value. In a location with appends, all values have this form: the empty string if
+   * absent, else `=` and the text. Appending `a` to an absent or to an empty value leaves `=a`.
    */
   | { readonly kind: 'append'; readonly location: string; readonly value: string }
   /** Depends on the location in another way. It leaves the current value, or one of `mayLeave`. */

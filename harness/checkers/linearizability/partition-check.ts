@@ -30,8 +30,8 @@ export class PartitionCheck<State, Input, Output> {
   }
 
   /**
-   * After the verdict `illegal`: bounds of the return with which the history becomes illegal, counted from 0. The history is linearizable
-   * before return `low`, and illegal with return `high`.
+   * After the verdict `illegal`: bounds of the return with which the history becomes illegal, counted from 0. The
+   * history is linearizable before return `low`, and illegal with return `high`.
    */
   firstIllegalReturn(): { low: number; high: number } {
     const last = this.history.timeline.determinate - 1;

@@ -4,7 +4,12 @@ import { plainSearch } from './plain-search';
 
 type CasOperation = Operation<CasRegisterInput, CasRegisterOutput>;
 
-function call(input: CasRegisterInput, output: CasRegisterOutput | undefined, invokedAt: number, returnedAt: number): CasOperation {
+function call(
+  input: CasRegisterInput,
+  output: CasRegisterOutput | undefined,
+  invokedAt: number,
+  returnedAt: number,
+): CasOperation {
   return { client: invokedAt, input, output, invokedAt, returnedAt };
 }
 

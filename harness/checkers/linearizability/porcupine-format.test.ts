@@ -65,9 +65,19 @@ test.each([
     'line 2: this is not an event of the format: INFO',
   ],
   ['a line of another format', parseEtcdLog, PUT, 'line 1: this is not an event'],
-  ['a line that is cut off', parseKeyValueLog, `${PUT}\n${PUT.slice(0, -3)}`, 'line 2: this is not an event of the format: {:process 0'],
+  [
+    'a line that is cut off',
+    parseKeyValueLog,
+    `${PUT}\n${PUT.slice(0, -3)}`,
+    'line 2: this is not an event of the format: {:process 0',
+  ],
   ['a put without a value', parseKeyValueLog, PUT.replace('"z"', 'nil'), 'line 1: put without a value'],
-  ['an unknown encoding', parseKeyValueLog, PUT.replace('z', '\ufffd'), 'line 1: unknown encoding, save the file as UTF-8'],
+  [
+    'an unknown encoding',
+    parseKeyValueLog,
+    PUT.replace('z', '\ufffd'),
+    'line 1: unknown encoding, save the file as UTF-8',
+  ],
   ['an empty file', parseKeyValueLog, '\n', 'there are no events'],
   ['a log without events', parseEtcdLog, 'INFO  jepsen.core - Worker 4 starting', 'there are no events'],
 ])('%s is refused', (_, parse: (text: string) => unknown, text, message) => {

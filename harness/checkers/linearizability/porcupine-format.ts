@@ -8,11 +8,13 @@ import type { KeyValueInput, KeyValueOutput } from './models/key-value';
 /** Parsers for the test histories of Porcupine (a linearizability checker in Go). */
 
 /**
- * A log of Jepsen's test of etcd: a compare-and-set register. Lines of other loggers, and what Jepsen's nemesis did, are ignored.
+ * A log of Jepsen's test of etcd: a compare-and-set register. Lines of other loggers, and what Jepsen's nemesis did,
+ * are ignored.
  *
  * `:fail :cas` found another value; `:fail :read` has no information; `:info` may or may not have happened.
  *
- * @throws TypeKVError `InvalidArgument` for a line that is none of these, a return without an invocation, and a log without events
+ * @throws TypeKVError `InvalidArgument` for a line that is none of these, a return without an invocation, and a log
+ *   without events
  */
 export function parseEtcdLog(text: string): Operation<CasRegisterInput, CasRegisterOutput>[] {
   const calls = new OpenCalls<CasRegisterInput, CasRegisterOutput>();
@@ -22,7 +24,11 @@ export function parseEtcdLog(text: string): Operation<CasRegisterInput, CasRegis
     const [, client, event, kind, value] = match as unknown as [string, string, string, string, string];
     if (event === 'invoke') calls.open(client, etcdInput(kind, value));
     else if (event === 'info' || value === ':timed-out') calls.abandon(client);
-    else calls.answer(client, kind === 'cas' ? { swapped: event === 'ok' } : kind === 'read' ? { value: registerRead(value) } : {});
+    else
+      calls.answer(
+        client,
+        kind === 'cas' ? { swapped: event === 'ok' } : kind === 'read' ? { value: registerRead(value) } : {},
+      );
     return true;
   });
   return calls.operations;
@@ -40,15 +46,17 @@ function registerRead(value: string): string | null {
 }
 
 /**
- * A history of a key-value store with get, put and append, one line per event. In this format a get of an absent key returns the empty
- * string. It is parsed as null, because no history of Porcupine puts the empty string.
+ * A history of a key-value store with get, put and append, one line per event. In this format a get of an absent key
+ * returns the empty string. It is parsed as null, because no history of Porcupine puts the empty string.
  *
- * @throws TypeKVError `InvalidArgument` for a line that is no event, a return without an invocation, and a history without events
+ * @throws TypeKVError `InvalidArgument` for a line that is no event, a return without an invocation, and a history
+ *   without events
  */
 export function parseKeyValueLog(text: string): Operation<KeyValueInput, KeyValueOutput>[] {
   const calls = new OpenCalls<KeyValueInput, KeyValueOutput>();
   parseLines(text, calls, (line) => {
-    const match = /^\{:process (\d+), :type :(invoke|ok), :f :(get|put|append), :key "(.*)", :value (nil|"(.*)")\}$/.exec(line);
+    const match =
+      /^\{:process (\d+), :type :(invoke|ok), :f :(get|put|append), :key "(.*)", :value (nil|"(.*)")\}$/.exec(line);
     if (match === null) return false;
     const [, client, event, kind, key, , value] = match as unknown as string[];
     if (event === 'invoke') calls.open(client!, keyValueInput(kind!, bytesOf(key!), value));
@@ -68,11 +76,16 @@ function keyValueInput(kind: string, key: Uint8Array, value: string | undefined)
 const LINE_LENGTH_MAX = 100;
 
 /**
- * Parses a history line by line. A line that was skipped by mistake could make an illegal history legal, so each must be understood.
+ * Parses a history line by line. A line that was skipped by mistake could make an illegal history legal, so each must
+ * be understood.
  *
  * @param parse returns false if it does not understand a line
  */
-function parseLines(text: string, calls: { readonly operations: readonly unknown[] }, parse: (line: string) => boolean): void {
+function parseLines(
+  text: string,
+  calls: { readonly operations: readonly unknown[] },
+  parse: (line: string) => boolean,
+): void {
   for (const [i, line] of text.split('\n').entries()) {
     const refuse = (why: string): never => {
       throw new TypeKVError('InvalidArgument', `line ${i + 1}: ${why}: ${line.trim().slice(0, LINE_LENGTH_MAX)}`);
@@ -101,7 +114,13 @@ class OpenCalls<Input, Output> {
   private events = 0;
 
   open(client: string, input: Input): void {
-    const operation = { client: Number(client), input, output: undefined, invokedAt: this.events++, returnedAt: Infinity };
+    const operation = {
+      client: Number(client),
+      input,
+      output: undefined,
+      invokedAt: this.events++,
+      returnedAt: Infinity,
+    };
     this.operations.push(operation);
     this.openOf.set(client, operation);
   }

@@ -1,6 +1,7 @@
 /**
- * Goal: the checker gives the known verdicts of published histories. Method: the environment variable TYPEKV_HISTORIES names a folder with
- * `verdicts.json` (by the name of the history) and the histories in `etcd/` and `kv/`. They are not part of this repository.
+ * Goal: the checker gives the known verdicts of published histories. Method: the environment variable TYPEKV_HISTORIES
+ * names a folder with `verdicts.json` (by the name of the history) and the histories in `etcd/` and `kv/`. They are not
+ * part of this repository.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
@@ -27,13 +28,17 @@ if (folder === undefined) {
     const operations = parseEtcdLog(readFileSync(join(folder, 'etcd', file), 'utf8'));
     const { ops, linearizable } = verdicts[parse(file).name]!;
     expect(operations).toHaveLength(ops);
-    expect(checkLinearizability(casRegisterModel, operations, OPTIONS).verdict).toBe(linearizable ? 'linearizable' : 'illegal');
+    expect(checkLinearizability(casRegisterModel, operations, OPTIONS).verdict).toBe(
+      linearizable ? 'linearizable' : 'illegal',
+    );
   });
 
   test.each(names('kv'))('%s', (file) => {
     const operations = parseKeyValueLog(readFileSync(join(folder, 'kv', file), 'utf8'));
     const { ops, linearizable } = verdicts[parse(file).name]!;
     expect(operations).toHaveLength(ops);
-    expect(checkLinearizability(keyValueModel, operations, OPTIONS).verdict).toBe(linearizable ? 'linearizable' : 'illegal');
+    expect(checkLinearizability(keyValueModel, operations, OPTIONS).verdict).toBe(
+      linearizable ? 'linearizable' : 'illegal',
+    );
   });
 }

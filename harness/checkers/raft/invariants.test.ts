@@ -45,7 +45,12 @@ function changesOf(views: readonly Partial<NodeView>[]): NodeChange[] {
     const after = { ...NEW, ...some };
     const before = last.get(after.node);
     last.set(after.node, after);
-    return { before, after, firstChanged: firstDifference(before, after), isSameIncarnation: before?.incarnation === after.incarnation };
+    return {
+      before,
+      after,
+      firstChanged: firstDifference(before, after),
+      isSameIncarnation: before?.incarnation === after.incarnation,
+    };
   });
 }
 
@@ -58,7 +63,12 @@ function firstDifference(before: NodeView | undefined, after: NodeView): number 
 
 /** The durable state of a node whose log on disk is empty. */
 function emptyLog(hardState = { term: 0, vote: 0, commit: 0 }): DurableLog {
-  return { hardState: () => hardState, lastIndex: 0, termAt: (index) => (index === 0 ? 0 : undefined), has: () => false };
+  return {
+    hardState: () => hardState,
+    lastIndex: 0,
+    termAt: (index) => (index === 0 ? 0 : undefined),
+    has: () => false,
+  };
 }
 
 /** The properties that the invariants, each on its own, find violated. */
@@ -127,39 +137,52 @@ test('elected by a majority: a voter that lost its vote in a crash can give anot
   expect(violatedBy([lost, entered, { ...entered, vote: 1 }, wins], disk)).toEqual([]);
 });
 
-test('vote for an up-to-date log: the last entry of the voter is of a later term, or of the same term and later', () => {
-  const vote = (candidate: readonly number[], voter: readonly number[]): string[] =>
-    violatedBy([
-      { node: 1, role: 'candidate', term: 5, vote: 1, log: log(candidate) },
-      { node: 2, term: 5, log: log(voter) },
-      { node: 2, term: 5, vote: 1, log: log(voter) },
-    ]);
-  expect(vote([1, 1], [1, 2])).toEqual(['vote for an up-to-date log']);
-  expect(vote([1], [1, 1])).toEqual(['vote for an up-to-date log']);
-  expect(vote([], [1])).toEqual(['vote for an up-to-date log']);
-  expect(vote([1, 1], [1, 1])).toEqual([]);
-  expect(vote([1, 2], [1, 1, 1])).toEqual([]);
-});
+test(
+  'vote for an up-to-date log: the last entry of the voter is of a later term, or of the same ' + 'term and later',
+  () => {
+    const vote = (candidate: readonly number[], voter: readonly number[]): string[] =>
+      violatedBy([
+        { node: 1, role: 'candidate', term: 5, vote: 1, log: log(candidate) },
+        { node: 2, term: 5, log: log(voter) },
+        { node: 2, term: 5, vote: 1, log: log(voter) },
+      ]);
+    expect(vote([1, 1], [1, 2])).toEqual(['vote for an up-to-date log']);
+    expect(vote([1], [1, 1])).toEqual(['vote for an up-to-date log']);
+    expect(vote([], [1])).toEqual(['vote for an up-to-date log']);
+    expect(vote([1, 1], [1, 1])).toEqual([]);
+    expect(vote([1, 2], [1, 1, 1])).toEqual([]);
+  },
+);
 
-test('vote for an up-to-date log: a candidate that lost its term in a crash can get entries, and be a candidate of that term again', () => {
-  const candidate = (terms: readonly number[], incarnation: number): Partial<NodeView> => ({
-    node: 1,
-    role: 'candidate',
-    term: 5,
-    vote: 1,
-    incarnation,
-    log: log(terms),
-  });
-  const restarted = { node: 1, term: 1, incarnation: 2, log: log([1]) };
-  const voter = { node: 2, term: 5, log: log([1, 1]) };
-  const leader1 = leader(3, 1, { log: log([1, 1]) });
-  expect(violatedBy([leader1, candidate([1], 1), restarted, candidate([1, 1], 2), voter, { ...voter, vote: 1 }])).toEqual([]);
-  expect(violatedBy([leader1, candidate([1], 1), voter, { ...voter, vote: 1 }])).toEqual(['vote for an up-to-date log']);
-});
+test(
+  'vote for an up-to-date log: a candidate that lost its term in a crash can get entries, and be a candidate of ' +
+    'that term again',
+  () => {
+    const candidate = (terms: readonly number[], incarnation: number): Partial<NodeView> => ({
+      node: 1,
+      role: 'candidate',
+      term: 5,
+      vote: 1,
+      incarnation,
+      log: log(terms),
+    });
+    const restarted = { node: 1, term: 1, incarnation: 2, log: log([1]) };
+    const voter = { node: 2, term: 5, log: log([1, 1]) };
+    const leader1 = leader(3, 1, { log: log([1, 1]) });
+    expect(
+      violatedBy([leader1, candidate([1], 1), restarted, candidate([1, 1], 2), voter, { ...voter, vote: 1 }]),
+    ).toEqual([]);
+    expect(violatedBy([leader1, candidate([1], 1), voter, { ...voter, vote: 1 }])).toEqual([
+      'vote for an up-to-date log',
+    ]);
+  },
+);
 
 test('entries from the leader: a node that is not the leader of this term has an entry that nobody had', () => {
   expect(violatedBy([{}, { log: log([1]) }])).toEqual(['entries from the leader']);
-  expect(violatedBy([{ role: 'candidate' }, { role: 'candidate', log: log([1]) }])).toEqual(['entries from the leader']);
+  expect(violatedBy([{ role: 'candidate' }, { role: 'candidate', log: log([1]) }])).toEqual([
+    'entries from the leader',
+  ]);
   expect(violatedBy([{ node: 2 }, leader(1, 1, { log: log([1]) }), { node: 2, log: log([1]) }])).toEqual([]);
   // The leader crashed after it had sent the entry.
   expect(violatedBy([{}, { log: log([1]) }], { ...emptyLog(), has: () => true })).toEqual([]);
@@ -176,17 +199,24 @@ test('commit: a leader commits an entry that no majority of the members has, or 
   expect(violatedBy([...elected, { ...stored, node: 4 }, { node: 1, ...entry, commit: 2 }])).toEqual(['commit']);
   expect(violatedBy([...elected, stored, { node: 1, ...entry, commit: 1 }])).toEqual(['commit']);
   expect(violatedBy([...elected, stored, { node: 1, ...entry, commit: 2 }])).toEqual([]);
-  expect(violatedBy([...elected, { ...stored, start: 2, startTerm: 2, log: log([]) }, { node: 1, ...entry, commit: 2 }])).toEqual([]);
+  expect(
+    violatedBy([...elected, { ...stored, start: 2, startTerm: 2, log: log([]) }, { node: 1, ...entry, commit: 2 }]),
+  ).toEqual([]);
 });
 
-test('commit: if a leader commits a change of members and applies it in one event, the members before the change decide', () => {
-  const before = leader(1, 2, { log: log([1, 2]) });
-  const added = { ...before, members: [1, 2], commit: 2 };
-  const commits = (...views: Partial<NodeView>[]): string[] => check(new CommittedByMajority(() => emptyLog()), views);
-  expect(commits(before, added)).toEqual([]);
-  expect(commits({ ...before, members: [1, 3] }, added)).toEqual(['commit']);
-  expect(commits(before, { ...added, commit: 0 }, added)).toEqual(['commit']);
-});
+test(
+  'commit: if a leader commits a change of members and applies it in one event, the members before the ' +
+    'change decide',
+  () => {
+    const before = leader(1, 2, { log: log([1, 2]) });
+    const added = { ...before, members: [1, 2], commit: 2 };
+    const commits = (...views: Partial<NodeView>[]): string[] =>
+      check(new CommittedByMajority(() => emptyLog()), views);
+    expect(commits(before, added)).toEqual([]);
+    expect(commits({ ...before, members: [1, 3] }, added)).toEqual(['commit']);
+    expect(commits(before, { ...added, commit: 0 }, added)).toEqual(['commit']);
+  },
+);
 
 test('election safety: two nodes are leader in one term', () => {
   expect(violatedBy([leader(1, 2), leader(2, 2)])).toEqual(['election safety']);
@@ -201,7 +231,9 @@ test.each([
   ['overwrites an entry', [1, 3]],
   ['appends an entry of another term', [1, 2, 1]],
 ])('leader append-only: a leader %s', (_, terms) => {
-  expect(violatedBy([leader(1, 3, { log: log([1, 2]) }), leader(1, 3, { log: log(terms) })])).toContain('leader append-only');
+  expect(violatedBy([leader(1, 3, { log: log([1, 2]) }), leader(1, 3, { log: log(terms) })])).toContain(
+    'leader append-only',
+  );
 });
 
 test('log matching: entries with equal index and term have different data or different previous terms', () => {
@@ -226,15 +258,23 @@ test('leader completeness: a leader lacks an entry that was committed in an earl
   expect(violatedBy([committed, leader(2, 1)])).toEqual([]);
 });
 
-test('leader completeness: a commit counts only when a majority of the disks has the entry, because a leader can send it before it has written it', () => {
-  const history = [{ node: 1, role: 'leader', log: log([1]), commit: 1 } as const, leader(2, 2)];
-  const onDisks = (nodes: readonly number[]): string[] => {
-    const durable = (node: number): DurableLog => ({ ...emptyLog(), has: () => nodes.includes(node) });
-    const invariant = new LeaderCompleteness(durable);
-    return check(invariant, history);
-  };
-  expect([onDisks([2]), onDisks([1]), onDisks([2, 3])]).toEqual([[], ['leader completeness'], ['leader completeness']]);
-});
+test(
+  'leader completeness: a commit counts only when a majority of the disks has the entry, because a leader can send ' +
+    'it before it has written it',
+  () => {
+    const history = [{ node: 1, role: 'leader', log: log([1]), commit: 1 } as const, leader(2, 2)];
+    const onDisks = (nodes: readonly number[]): string[] => {
+      const durable = (node: number): DurableLog => ({ ...emptyLog(), has: () => nodes.includes(node) });
+      const invariant = new LeaderCompleteness(durable);
+      return check(invariant, history);
+    };
+    expect([onDisks([2]), onDisks([1]), onDisks([2, 3])]).toEqual([
+      [],
+      ['leader completeness'],
+      ['leader completeness'],
+    ]);
+  },
+);
 
 test('leader completeness: such a commit counts as soon as the disks have the entry', () => {
   let isWritten = false;
@@ -264,14 +304,19 @@ test('the term and the commit index never go back', () => {
   expect(violatedBy([{ term: 2 }, { term: 1 }])).toEqual(['monotonic term']);
   expect(violatedBy([{ log: log([1]), commit: 1 }, { log: log([1]) }])).toEqual(['monotonic commit index']);
   expect(violatedBy([{ term: 2 }, { term: 1, incarnation: 2 }])).toEqual([]);
-  expect(violatedBy([{ term: 2 }, { term: 1, incarnation: 2 }], emptyLog({ term: 2, vote: 0, commit: 0 }))).toContain('monotonic term');
+  expect(violatedBy([{ term: 2 }, { term: 1, incarnation: 2 }], emptyLog({ term: 2, vote: 0, commit: 0 }))).toContain(
+    'monotonic term',
+  );
 });
 
 test('a term that goes back because of a split is not called a restart', () => {
   const durable = { hardState: () => ({ term: 6, vote: 0, commit: 0 }), split: 'the split in entry 9 of region 7' };
   const after = { node: 1, term: 5, commit: 5 } as NodeView;
-  const check = (): void => new Monotonic(() => durable).check({ before: undefined, after, firstChanged: 1, isSameIncarnation: false });
-  expect(check).toThrow(/went back from 6 to 5\. It did not restart: the split in entry 9 of region 7 has created it\./);
+  const check = (): void =>
+    new Monotonic(() => durable).check({ before: undefined, after, firstChanged: 1, isSameIncarnation: false });
+  expect(check).toThrow(
+    /went back from 6 to 5\. It did not restart: the split in entry 9 of region 7 has created it\./,
+  );
 });
 
 test.each([
@@ -314,7 +359,9 @@ describe('persisted before sent', () => {
       /vote for node 3 in term 3, but the durable vote is for node 2/,
     );
     expect(check(MessageType.MsgRequestVote, {}, { vote: 1 })).toThrow(/vote for node 1 in term 3/);
-    expect(check(MessageType.MsgAppendResponse, { index: 2 }, { matchTerm: 3 })).toThrow(/up to 2, but its durable log ends at 1/);
+    expect(check(MessageType.MsgAppendResponse, { index: 2 }, { matchTerm: 3 })).toThrow(
+      /up to 2, but its durable log ends at 1/,
+    );
     expect(check(MessageType.MsgAppendResponse, { index: 1 }, { matchTerm: 2 })).toThrow(/has another entry there/);
   });
 

@@ -24,8 +24,9 @@ export interface NodeView {
 }
 
 /**
- * The terms and the data of the entries: two arrays, because each event compares a whole log with the one before. A later view of a log
- * that has only grown appends to the same arrays. So only their first `length` elements belong to this view.
+ * The terms and the data of the entries: two arrays, because each event compares a whole log with the one before. A
+ * later view of a log that has only grown appends to the same arrays. So only their first `length` elements belong to
+ * this view.
  */
 export interface ViewedLog {
   readonly length: number;
@@ -48,7 +49,9 @@ export interface NodeChange {
   /** `undefined` for the first view of a node. */
   readonly before: NodeView | undefined;
   readonly after: NodeView;
-  /** The first index at which the log differs from before, or became longer or shorter; `Infinity`: the log is the same. */
+  /**
+   * The first index at which the log differs from before, or became longer or shorter; `Infinity`: the log is the same.
+   */
   readonly firstChanged: number;
   /** Whether there was no crash since `before`. */
   readonly isSameIncarnation: boolean;
@@ -75,8 +78,9 @@ export function termOf({ start, startTerm, log }: NodeView, index: number): numb
 }
 
 /**
- * Whether the entry at `index` is committed only in the memory of a leader. It counts its own copy before that is durable. If it crashes then, the
- * entry can be lost, and nobody knew of it. This happens to a leader without other members, and to one that sends its entries before it has written them.
+ * Whether the entry at `index` is committed only in the memory of a leader. It counts its own copy before that is
+ * durable. If it crashes then, the entry can be lost, and nobody knew of it. This happens to a leader without other
+ * members, and to one that sends its entries before it has written them.
  */
 export function isCommitVolatile(
   { before, after }: NodeChange,
@@ -119,9 +123,23 @@ export function viewNode(state: Readonly<RaftState>, incarnation: number, before
   checkPlainEntries(log, firstChanged);
   const viewed = viewLog(log, before, firstChanged);
   const members = viewMembers(state.members, before);
-  const after: NodeView = { node: config.id, incarnation, role, members, term, vote, commit, applied, start, startTerm, log: viewed };
+  const after: NodeView = {
+    node: config.id,
+    incarnation,
+    role,
+    members,
+    term,
+    vote,
+    commit,
+    applied,
+    start,
+    startTerm,
+    log: viewed,
+  };
   const change = { before, after, firstChanged, isSameIncarnation: before?.incarnation === incarnation };
-  return config.jointConsensus ? { ...change, after: { ...after, groups: viewGroups(state.confState, before) } } : change;
+  return config.jointConsensus
+    ? { ...change, after: { ...after, groups: viewGroups(state.confState, before) } }
+    : change;
 }
 
 /** The same array as before if the groups are the same. */
@@ -129,13 +147,15 @@ function viewGroups(confState: ConfStateV2, before: NodeView | undefined): reado
   checkPlainConfState(confState);
   const { voters, votersOutgoing } = confState;
   const groups = votersOutgoing.length === 0 ? [[...voters]] : [[...voters], [...votersOutgoing]];
-  const isSame = before?.groups?.length === groups.length && groups.every((group, i) => group.join() === before.groups![i]!.join());
+  const isSame =
+    before?.groups?.length === groups.length && groups.every((group, i) => group.join() === before.groups![i]!.join());
   return isSame ? before.groups! : groups;
 }
 
 /** The node may change its own array. */
 function viewMembers(members: readonly number[], before: NodeView | undefined): readonly number[] {
-  const isSame = before?.members.length === members.length && members.every((member, i) => member === before.members[i]);
+  const isSame =
+    before?.members.length === members.length && members.every((member, i) => member === before.members[i]);
   return isSame ? before.members : [...members];
 }
 
@@ -155,7 +175,11 @@ function firstDifference(log: Readonly<LogState>, before: NodeView | undefined):
   return last === lastIndexOf(before) ? Infinity : Math.max(start, shared) + 1;
 }
 
-function viewLog({ snapshotIndex: start, entries }: Readonly<LogState>, before: NodeView | undefined, firstChanged: number): ViewedLog {
+function viewLog(
+  { snapshotIndex: start, entries }: Readonly<LogState>,
+  before: NodeView | undefined,
+  firstChanged: number,
+): ViewedLog {
   if (before === undefined || start < before.start) return append({ terms: [], data: [] }, entries, 0);
   const { log } = before;
   if (firstChanged === Infinity && start === before.start) return log;

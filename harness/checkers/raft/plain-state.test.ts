@@ -36,7 +36,11 @@ test.each<[string, LogState, RegExp]>([
     /committed of state\.log is an accessor/,
   ],
   ['an inherited field', inherited(), /snapshotIndex of state\.log is not a field of the object itself/],
-  ['entries that are no array', { ...newLog([]), entries: { length: 0 } as never }, /state\.log\.entries is not an array/],
+  [
+    'entries that are no array',
+    { ...newLog([]), entries: { length: 0 } as never },
+    /state\.log\.entries is not an array/,
+  ],
   [
     'an accessor of an entry',
     newLog([

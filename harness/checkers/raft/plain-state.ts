@@ -1,6 +1,6 @@
 /**
- * The invariants read the log and the voters of a solution's node. An accessor could show them something else than the solution reads. So these
- * must have plain fields. Once an object was checked, no accessor can replace its fields.
+ * The invariants read the log and the voters of a solution's node. An accessor could show them something else than the
+ * solution reads. So these must have plain fields. Once an object was checked, no accessor can replace its fields.
  */
 import { type RunFailed, violation } from '#harness/scenario/verdict';
 import type { LogState } from '#kit/raft/state';
@@ -23,7 +23,8 @@ export function checkPlainLog(log: Readonly<LogState>): void {
 export function checkPlainConfState(confState: ConfStateV2): void {
   if (typeof confState !== 'object' || confState === null) throw notPlain('state.confState', 'is not an object');
   checkPlain(confState, VOTER_FIELDS, 'state.confState');
-  for (const field of VOTER_FIELDS) if (!Array.isArray(confState[field])) throw notPlain(`state.confState.${field}`, 'is not an array');
+  for (const field of VOTER_FIELDS)
+    if (!Array.isArray(confState[field])) throw notPlain(`state.confState.${field}`, 'is not an array');
 }
 
 /** @throws RunFailed if an entry from index `from` on is not plain data */
@@ -49,5 +50,8 @@ function checkPlain(object: object, fields: readonly string[], what: string): vo
 }
 
 function notPlain(what: string, found: string): RunFailed {
-  return violation('plain state', `${what} ${found}. Expected plain data, because the invariants read it: assign a value to the field.`);
+  return violation(
+    'plain state',
+    `${what} ${found}. Expected plain data, because the invariants read it: assign a value to the field.`,
+  );
 }

@@ -9,8 +9,8 @@ export interface RaftInvariant {
   /** @throws RunFailed if the change violates the invariant */
   check(change: NodeChange): void;
   /**
-   * A node sends entries that may not be durable on it (Raft thesis, section 10.2.1). If it crashes in this event, no view of it ever has them.
-   * Called only for hosts that are allowed to do this.
+   * A node sends entries that may not be durable on it (Raft thesis, section 10.2.1). If it crashes in this event, no
+   * view of it ever has them. Called only for hosts that are allowed to do this.
    */
   sendsEntries?(state: Readonly<RaftState>, entries: readonly Entry[]): void;
 }

@@ -7,8 +7,9 @@ import { checkTimestamps } from './timestamp-sweep';
 import type { Transaction } from './transaction';
 
 /**
- * Goal: the search never fails a history that has an explanation, and fails every history that has none, except for deletes, which it
- * ignores in part. Method: compare its verdicts with `hasSnapshotIsolation` on small random histories.
+ * Goal: the search never fails a history that has an explanation, and fails every history that has none, except for
+ * deletes, which it ignores in part. Method: compare its verdicts with `hasSnapshotIsolation` on small random
+ * histories.
  */
 
 const SMALL = {
@@ -41,23 +42,29 @@ function isConsistent(transactions: readonly Transaction[], realTime: boolean): 
 }
 
 describe.each([false, true])('the cycle search with realTime: %s', (realTime) => {
-  test.each(EXACT)('agrees with the plain check on random histories %s, many of them legal and many illegal', (_, draw) => {
-    const histories = SEEDS.map(draw);
-    const expected = histories.map((history) => hasSnapshotIsolation(history, { realTime }));
-    expect(histories.map((history) => isConsistent(history, realTime))).toEqual(expected);
-    const legal = expected.filter(Boolean).length;
-    expect(legal).toBeGreaterThan(15);
-    expect(legal).toBeLessThan(135);
-  });
+  test.each(EXACT)(
+    'agrees with the plain check on random histories %s, many of them legal and many illegal',
+    (_, draw) => {
+      const histories = SEEDS.map(draw);
+      const expected = histories.map((history) => hasSnapshotIsolation(history, { realTime }));
+      expect(histories.map((history) => isConsistent(history, realTime))).toEqual(expected);
+      const legal = expected.filter(Boolean).length;
+      expect(legal).toBeGreaterThan(15);
+      expect(legal).toBeLessThan(135);
+    },
+  );
 
-  test.each(WITH_DELETES)('fails no legal history %s and deletes, and at least 80 percent of the illegal ones', (_, draw) => {
-    const histories = SEEDS.map(draw);
-    const failed = histories.filter((history) => !isConsistent(history, realTime));
-    const illegal = histories.filter((history) => !hasSnapshotIsolation(history, { realTime }));
-    expect(illegal).toEqual(expect.arrayContaining(failed));
-    expect(failed.length / illegal.length).toBeGreaterThanOrEqual(0.8);
-    expect(illegal.length).toBeGreaterThan(10);
-  });
+  test.each(WITH_DELETES)(
+    'fails no legal history %s and deletes, and at least 80 percent of the illegal ones',
+    (_, draw) => {
+      const histories = SEEDS.map(draw);
+      const failed = histories.filter((history) => !isConsistent(history, realTime));
+      const illegal = histories.filter((history) => !hasSnapshotIsolation(history, { realTime }));
+      expect(illegal).toEqual(expect.arrayContaining(failed));
+      expect(failed.length / illegal.length).toBeGreaterThanOrEqual(0.8);
+      expect(illegal.length).toBeGreaterThan(10);
+    },
+  );
 
   test('passes histories of a database without mistakes, with all kinds of operations', () => {
     for (const seed of SEEDS.slice(0, 20)) {
@@ -70,14 +77,28 @@ describe.each([false, true])('the cycle search with realTime: %s', (realTime) =>
 /** The history as a client library logs it: session by session, without times and timestamps. */
 function withoutTimes(transactions: readonly Transaction[]): Transaction[] {
   const bySession = transactions.toSorted((left, right) => left.client - right.client || left.beganAt - right.beganAt);
-  return bySession.map((each, index) => ({ ...each, commitTimestamp: undefined, beganAt: 2 * index, endedAt: 2 * index + 1 }));
+  return bySession.map((each, index) => ({
+    ...each,
+    commitTimestamp: undefined,
+    beganAt: 2 * index,
+    endedAt: 2 * index + 1,
+  }));
 }
 
 describe('the cycle search', () => {
   test.each([1, 2, 3])(
     'decides a long history of many blind writes without times, because it finds a likely execution (seed %s)',
     (seed) => {
-      const options = { ...SMALL, seed, clients: 20, transactions: 600, keys: 500, operations: 12, unknownPercent: 0, scanPercent: 0 };
+      const options = {
+        ...SMALL,
+        seed,
+        clients: 20,
+        transactions: 600,
+        keys: 500,
+        operations: 12,
+        unknownPercent: 0,
+        scanPercent: 0,
+      };
       const history = withoutTimes(randomTransactions(options)).filter(({ status }) => status === 'committed');
       expect(searchCycles(history, { realTime: false, maxSteps: 5_000_000 }).verdict).toBe('consistent');
     },
@@ -86,14 +107,18 @@ describe('the cycle search', () => {
   test('passes every history that the timestamps explain', () => {
     const options = { ...SMALL, clients: 5, transactions: 40, keys: 5, mistakePercent: 1 };
     const histories = SEEDS.map((seed) => randomTransactions({ ...options, seed }));
-    const explained = histories.filter((history) => checkTimestamps(history, { maxSteps: 1_000_000 }).verdict === 'consistent');
+    const explained = histories.filter(
+      (history) => checkTimestamps(history, { maxSteps: 1_000_000 }).verdict === 'consistent',
+    );
     expect(explained.filter((history) => !isConsistent(history, true))).toEqual([]);
     expect(explained.length).toBeGreaterThan(50);
     expect(explained.length).toBeLessThan(SEEDS.length);
   });
 
   test('takes the same number of steps each time', () => {
-    const results = [1, 2].map(() => searchCycles(perturbed(3, { transactions: 100 }), { realTime: true, maxSteps: 10_000_000 }));
+    const results = [1, 2].map(() =>
+      searchCycles(perturbed(3, { transactions: 100 }), { realTime: true, maxSteps: 10_000_000 }),
+    );
     expect(results[0]).toEqual(results[1]);
   });
 });

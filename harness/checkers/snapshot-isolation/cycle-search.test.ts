@@ -17,7 +17,10 @@ function atOnce(...operations: Transaction['operations'][]): Transaction[] {
 
 const LEGAL: Record<string, Transaction[]> = {
   'nothing at all': [],
-  'write skew': atOnce([reads('x', null), reads('y', null), writes('x', '1')], [reads('x', null), reads('y', null), writes('y', '2')]),
+  'write skew': atOnce(
+    [reads('x', null), reads('y', null), writes('x', '1')],
+    [reads('x', null), reads('y', null), writes('y', '2')],
+  ),
   'write skew of three': atOnce(
     [reads('x', null), writes('y', '1')],
     [reads('y', null), writes('z', '2')],
@@ -28,7 +31,11 @@ const LEGAL: Record<string, Transaction[]> = {
     transaction(2, [2, 3], [reads('y', null), writes('y', '20')]),
     transaction(3, [4], [reads('x', null), reads('y', '20')]),
   ],
-  'consecutive updates': atOnce([reads('x', null), writes('x', '1')], [reads('x', '1'), writes('x', '2')], [reads('x', '2')]),
+  'consecutive updates': atOnce(
+    [reads('x', null), writes('x', '1')],
+    [reads('x', '1'), writes('x', '2')],
+    [reads('x', '2')],
+  ),
   'two blind writes, and readers that saw them in one order': atOnce(
     [writes('x', '1'), writes('y', '1')],
     [writes('x', '2'), writes('y', '2')],
@@ -48,34 +55,66 @@ const LEGAL: Record<string, Transaction[]> = {
     transaction(1, [1], [reads('x', null), writes('x', '1')], INDETERMINATE),
     transaction(2, [2, 3], [reads('x', null), writes('x', '2')]),
   ],
-  'an absent key that was deleted': atOnce([writes('x', '1')], [reads('x', '1'), writes('x', null)], [reads('x', null)]),
+  'an absent key that was deleted': atOnce(
+    [writes('x', '1')],
+    [reads('x', '1'), writes('x', null)],
+    [reads('x', null)],
+  ),
 };
 
 const ILLEGAL: [AnomalyName, string, Transaction[]][] = [
   ['own write not read', 'by a read', atOnce([writes('x', '1'), reads('x', null)])],
   ['non-repeatable read', 'of one key', atOnce([writes('x', '1')], [reads('x', null), reads('x', '1')])],
-  ['malformed scan', 'out of order', atOnce([writes('a', '1'), writes('b', '1'), scans('a', undefined, { b: '1', a: '1' })])],
+  [
+    'malformed scan',
+    'out of order',
+    atOnce([writes('a', '1'), writes('b', '1'), scans('a', undefined, { b: '1', a: '1' })]),
+  ],
   ['garbage read', 'of a value that nobody wrote', atOnce([reads('x', '1')])],
   ['garbage read', 'of a value that the reader itself wrote only later', atOnce([reads('x', '1'), writes('x', '1')])],
-  ['aborted read', 'of a write', [transaction(1, [1, 2], [writes('x', '1')], ABORTED), transaction(2, [3], [reads('x', '1')])]],
+  [
+    'aborted read',
+    'of a write',
+    [transaction(1, [1, 2], [writes('x', '1')], ABORTED), transaction(2, [3], [reads('x', '1')])],
+  ],
   ['intermediate read', 'of a write', atOnce([writes('x', '1'), writes('x', '2')], [reads('x', '1')])],
   [
     'dirty write',
     'left one key to each of two transactions',
-    atOnce([writes('x', '1'), writes('y', '1')], [writes('x', '2'), writes('y', '2')], [reads('x', '2'), reads('y', '1')]),
+    atOnce(
+      [writes('x', '1'), writes('y', '1')],
+      [writes('x', '2'), writes('y', '2')],
+      [reads('x', '2'), reads('y', '1')],
+    ),
   ],
-  ['circular information flow', 'of two', atOnce([writes('x', '1'), reads('y', '2')], [writes('y', '2'), reads('x', '1')])],
-  ['lost update', 'of the initial state', atOnce([reads('x', null), writes('x', '1')], [reads('x', null), writes('x', '2')])],
+  [
+    'circular information flow',
+    'of two',
+    atOnce([writes('x', '1'), reads('y', '2')], [writes('y', '2'), reads('x', '1')]),
+  ],
+  [
+    'lost update',
+    'of the initial state',
+    atOnce([reads('x', null), writes('x', '1')], [reads('x', null), writes('x', '2')]),
+  ],
   [
     'lost update',
     'of a version',
-    atOnce([writes('x', '0')], [reads('x', '0'), writes('x', '1')], [reads('x', '0'), writes('x', '2')], [reads('x', '2')]),
+    atOnce(
+      [writes('x', '0')],
+      [reads('x', '0'), writes('x', '1')],
+      [reads('x', '0'), writes('x', '2')],
+      [reads('x', '2')],
+    ),
   ],
   ['fractured read', 'of two keys', atOnce([writes('x', '1'), writes('y', '1')], [reads('x', '1'), reads('y', null)])],
   [
     'fractured read',
     'of an indeterminate transaction',
-    [transaction(1, [1], [writes('x', '1'), writes('y', '1')], INDETERMINATE), transaction(2, [3], [reads('x', null), reads('y', '1')])],
+    [
+      transaction(1, [1], [writes('x', '1'), writes('y', '1')], INDETERMINATE),
+      transaction(2, [3], [reads('x', null), reads('y', '1')]),
+    ],
   ],
   ['fractured read', 'by a scan', atOnce([writes('a', '1'), writes('b', '1')], [scans('a', undefined, { b: '1' })])],
   [
@@ -86,7 +125,12 @@ const ILLEGAL: [AnomalyName, string, Transaction[]][] = [
   [
     'long fork',
     'of two writers and two readers',
-    atOnce([writes('x', '1')], [writes('y', '2')], [reads('x', '1'), reads('y', null)], [reads('x', null), reads('y', '2')]),
+    atOnce(
+      [writes('x', '1')],
+      [writes('y', '2')],
+      [reads('x', '1'), reads('y', null)],
+      [reads('x', null), reads('y', '2')],
+    ),
   ],
   [
     'long fork',
@@ -132,7 +176,11 @@ const ILLEGAL_IN_REAL_TIME: [string, Transaction[]][] = [
   ['a commit is not seen', [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3], [reads('x', null)])]],
   [
     'an earlier write replaces a later one',
-    [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3, 4], [writes('x', '2')]), transaction(3, [5], [reads('x', '1')])],
+    [
+      transaction(1, [1, 2], [writes('x', '1')]),
+      transaction(2, [3, 4], [writes('x', '2')]),
+      transaction(3, [5], [reads('x', '1')]),
+    ],
   ],
 ];
 
@@ -149,10 +197,13 @@ describe('the cycle search', () => {
     expect(search(transactions.toReversed(), true)).toMatchObject({ verdict: 'violation', anomaly });
   });
 
-  test.each(ILLEGAL_IN_REAL_TIME)('finds a real-time violation where %s, and passes it without real time', (_, transactions) => {
-    expect(search(transactions, true)).toMatchObject({ verdict: 'violation', anomaly: 'real-time violation' });
-    expect(search(transactions, false).verdict).toBe('consistent');
-  });
+  test.each(ILLEGAL_IN_REAL_TIME)(
+    'finds a real-time violation where %s, and passes it without real time',
+    (_, transactions) => {
+      expect(search(transactions, true)).toMatchObject({ verdict: 'violation', anomaly: 'real-time violation' });
+      expect(search(transactions, false).verdict).toBe('consistent');
+    },
+  );
 
   test('prefers a cycle without anti-dependencies to a shorter one with anti-dependencies', () => {
     const circular = [
@@ -176,7 +227,8 @@ describe('the cycle search', () => {
     const [writer, reader] = atOnce([writes('x', '1'), writes('y', '1')], [reads('x', '1'), reads('y', null)]);
     expect(search([writer!, reader!], false)).toMatchObject({
       message:
-        'No order of snapshots and commits explains these operations: transaction 2 (client 2) read x = "1", written by transaction 1 ' +
+        'No order of snapshots and commits explains these operations: ' +
+        'transaction 2 (client 2) read x = "1", written by transaction 1 ' +
         '(client 1); transaction 2 (client 2) read y = nothing, not y = "1", written by transaction 1 (client 1).',
       transactions: [1, 2],
       cycle: [
@@ -186,16 +238,24 @@ describe('the cycle search', () => {
     });
   });
 
-  test('returns one dependency for a path through many ends in real time, on the transaction at which the path starts', () => {
-    const others = Array.from({ length: 20 }, (_, index) => transaction(index + 10, [index + 10], []));
-    const transactions = [transaction(1, [1, 2], [writes('x', '1')]), ...others, transaction(2, [50], [reads('x', null)])];
-    expect(search(transactions, true)).toMatchObject({
-      cycle: [
-        { kind: 'real-time', from: 1, to: 2 },
-        { kind: 'read-write', from: 2, to: 1, key: 'x' },
-      ],
-    });
-  });
+  test(
+    'returns one dependency for a path through many ends in real time, on the transaction at which ' +
+      'the path starts',
+    () => {
+      const others = Array.from({ length: 20 }, (_, index) => transaction(index + 10, [index + 10], []));
+      const transactions = [
+        transaction(1, [1, 2], [writes('x', '1')]),
+        ...others,
+        transaction(2, [50], [reads('x', null)]),
+      ];
+      expect(search(transactions, true)).toMatchObject({
+        cycle: [
+          { kind: 'real-time', from: 1, to: 2 },
+          { kind: 'read-write', from: 2, to: 1, key: 'x' },
+        ],
+      });
+    },
+  );
 
   test('returns unknown if the budget is too small', () => {
     const transactions = atOnce([writes('x', '1')], [writes('x', '2')]);
@@ -203,7 +263,9 @@ describe('the cycle search', () => {
   });
 
   test('needs no commit timestamps', () => {
-    expect(search([transaction(1, [1], [writes('x', '1')]), transaction(2, [2], [reads('x', '1')])], true).verdict).toBe('consistent');
+    expect(
+      search([transaction(1, [1], [writes('x', '1')]), transaction(2, [2], [reads('x', '1')])], true).verdict,
+    ).toBe('consistent');
   });
 
   test('refuses a history in which two transactions write the same value to a key', () => {

@@ -12,38 +12,41 @@ import { sessions, TransactionHistory } from './transaction-history';
 
 export interface CycleSearchOptions {
   /**
-   * Whether a transaction must see every commit that ended before it began: strong snapshot isolation, in which all clients are one
-   * session.
+   * Whether a transaction must see every commit that ended before it began: strong snapshot isolation, in which all
+   * clients are one session.
    */
   readonly realTime: boolean;
   /**
-   * The maximum number of words of bits, pairs of versions and readers to visit. After that the verdict is `unknown`. A hundred million
-   * take less than a second.
+   * The maximum number of words of bits, pairs of versions and readers to visit. After that the verdict is `unknown`. A
+   * hundred million take less than a second.
    */
   readonly maxSteps: number;
 }
 
 /**
- * Checks snapshot isolation with sessions, without timestamps: whether some choice of snapshots explains all reads. It searches for
- * cycles of dependencies, as Elle does (Kingsbury & Alvaro, VLDB 2020). Write skew passes: a cycle in which two anti-dependencies follow
- * each other is allowed.
+ * Checks snapshot isolation with sessions, without timestamps: whether some choice of snapshots explains all reads. It
+ * searches for cycles of dependencies, as Elle does (Kingsbury & Alvaro, VLDB 2020). Write skew passes: a cycle in
+ * which two anti-dependencies follow each other is allowed.
  *
- * No two transactions may write the same value to the same key, so that a read identifies its writer. The order of versions is inferred:
- * from the initial state, from transactions that read the version that they overwrote, and from orders that would close a cycle. Without
- * deletes the check is exact: a history passes if and only if some order of versions, and some snapshot and commit for each transaction,
- * explain all reads. A history that has an explanation never fails. With deletes, a history without an explanation may pass, because a
- * read that finds nothing in a key that was ever deleted is ignored. Blind writes by two overlapping transactions cannot be observed, and
- * pass.
+ * No two transactions may write the same value to the same key, so that a read identifies its writer. The order of
+ * versions is inferred: from the initial state, from transactions that read the version that they overwrote, and from
+ * orders that would close a cycle. Without deletes the check is exact: a history passes if and only if some order of
+ * versions, and some snapshot and commit for each transaction, explain all reads. A history that has an explanation
+ * never fails. With deletes, a history without an explanation may pass, because a read that finds nothing in a key that
+ * was ever deleted is ignored. Blind writes by two overlapping transactions cannot be observed, and pass.
  *
- * Reads of all transactions count, also of transactions that aborted later. An indeterminate transaction has committed if another
- * transaction read its write.
+ * Reads of all transactions count, also of transactions that aborted later. An indeterminate transaction has committed
+ * if another transaction read its write.
  *
- * Transactions may be given in any order. Deterministic, including its steps. For up to about ten thousand transactions: memory and time
- * grow with the square.
- * @throws TypeKVError `InvalidArgument` for a history that contradicts itself (`refuseImpossible`), or where two transactions wrote the
- *   same value to a key
+ * Transactions may be given in any order. Deterministic, including its steps. For up to about ten thousand
+ * transactions: memory and time grow with the square.
+ * @throws TypeKVError `InvalidArgument` for a history that contradicts itself (`refuseImpossible`), or where two
+ *   transactions wrote the same value to a key
  */
-export function searchCycles(transactions: readonly Transaction[], options: CycleSearchOptions): SnapshotIsolationResult {
+export function searchCycles(
+  transactions: readonly Transaction[],
+  options: CycleSearchOptions,
+): SnapshotIsolationResult {
   const history = new TransactionHistory(transactions);
   refuseRepeatedValues(history);
   const violation = history.contradiction() ?? wrongSource(history);
@@ -51,7 +54,10 @@ export function searchCycles(transactions: readonly Transaction[], options: Cycl
   return new CycleSearch(history, options).run();
 }
 
-/** Searches for cycles of data first, then with sessions, then with real time: the name of a violation is the weakest that applies. */
+/**
+ * Searches for cycles of data first, then with sessions, then with real time: the name of a violation is the weakest
+ * that applies.
+ */
 class CycleSearch {
   private readonly graph: ConstraintGraph;
   private readonly search: VersionSearch;
@@ -86,7 +92,11 @@ class CycleSearch {
   }
 
   private decide(pairs: readonly OpenPair[]): SnapshotIsolationResult {
-    return this.result(this.search.decide(pairs), undefined, 'every order of the versions has a cycle. In one of these orders');
+    return this.result(
+      this.search.decide(pairs),
+      undefined,
+      'every order of the versions has a cycle. In one of these orders',
+    );
   }
 
   private result(
@@ -100,7 +110,14 @@ class CycleSearch {
     const { cycle } = inference;
     const message = sentences(`${opening}: ${describeCycle(cycle, this.history)}`);
     const involved = [...new Set(cycle.map(({ from }) => from))];
-    return { verdict: 'violation', steps, anomaly: anomaly ?? nameCycle(cycle), message, transactions: involved, cycle };
+    return {
+      verdict: 'violation',
+      steps,
+      anomaly: anomaly ?? nameCycle(cycle),
+      message,
+      transactions: involved,
+      cycle,
+    };
   }
 }
 
@@ -118,6 +135,9 @@ function refuseRepeatedValues({ sources }: TransactionHistory): void {
   for (const [key, value, [first, second]] of sources.entries()) {
     if (value === null || second === undefined) continue;
     const writers = `transactions ${first!.transaction.id} and ${second.transaction.id}`;
-    throw new TypeKVError('InvalidArgument', `${writers} both wrote "${value}" to ${key}: expected a distinct value per write of a key`);
+    throw new TypeKVError(
+      'InvalidArgument',
+      `${writers} both wrote "${value}" to ${key}: expected a distinct value per write of a key`,
+    );
   }
 }

@@ -12,7 +12,9 @@ export interface ExternalRead {
 /** `transaction 7 (client 2) read x = "5"`, or `… found x = "5" in a scan` */
 export function describeRead(reader: Transaction, { key, value, fromScan }: ExternalRead): string {
   const what = describeValue(key, value);
-  return fromScan ? `${describeTransaction(reader)} found ${what} in a scan` : `${describeTransaction(reader)} read ${what}`;
+  return fromScan
+    ? `${describeTransaction(reader)} found ${what} in a scan`
+    : `${describeTransaction(reader)} read ${what}`;
 }
 
 /** The part of a transaction that concerns other transactions. */
@@ -26,7 +28,10 @@ export interface Footprint {
   readonly contradiction: Violation | undefined;
 }
 
-/** `keys`: all keys that any transaction writes, ascending. If a scan covers one of these and does not return it, it was absent. */
+/**
+ * `keys`: all keys that any transaction writes, ascending. If a scan covers one of these and does not return it, it was
+ * absent.
+ */
 export function footprintOf(transaction: Transaction, keys: readonly string[]): Footprint {
   const footprint = new OpenFootprint(transaction);
   for (const operation of transaction.operations) {
@@ -47,7 +52,8 @@ class OpenFootprint implements Footprint {
   observe(read: ExternalRead): void {
     const own = this.writes.get(read.key);
     if (own !== undefined) {
-      if (own !== read.value) this.contradict('own write not read', read, `its own write ${describeValue(read.key, own)}`);
+      if (own !== read.value)
+        this.contradict('own write not read', read, `its own write ${describeValue(read.key, own)}`);
       return;
     }
     const earlier = this.reads.get(read.key);
@@ -59,7 +65,8 @@ class OpenFootprint implements Footprint {
 
   observeScan(scan: TransactionScan, keys: readonly string[]): void {
     const wrong = malformation(scan);
-    if (wrong !== undefined) return this.report('malformed scan', sentences(`a scan of ${describeTransaction(this.transaction)} ${wrong}`));
+    if (wrong !== undefined)
+      return this.report('malformed scan', sentences(`a scan of ${describeTransaction(this.transaction)} ${wrong}`));
     for (const [key, value] of readsOfScan(scan, keys)) this.observe({ key, value, fromScan: true });
   }
 

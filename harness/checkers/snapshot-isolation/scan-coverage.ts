@@ -1,20 +1,29 @@
 import { firstWhere } from '../linearizability/search/first-where';
 import type { TransactionScan } from './transaction';
 
-/** The first mistake in a scan's answer that is a mistake for any content of the database. Undefined if there is none. */
+/**
+ * The first mistake in a scan's answer that is a mistake for any content of the database. Undefined if there is none.
+ */
 export function malformation({ start, end, limit, entries }: TransactionScan): string | undefined {
-  if (limit !== undefined && entries.length > limit) return `returned ${entries.length} entries: expected at most ${limit}, its limit`;
+  if (limit !== undefined && entries.length > limit)
+    return `returned ${entries.length} entries: expected at most ${limit}, its limit`;
   const outside = entries.find(({ key }) => key < start || (end !== undefined && key >= end));
   if (outside !== undefined) return `returned ${outside.key}, which is outside its range`;
   const late = entries.findIndex(({ key }, index) => index > 0 && key <= entries[index - 1]!.key);
-  return late < 0 ? undefined : `returned ${entries[late]!.key} after ${entries[late - 1]!.key}: expected ascending keys`;
+  return late < 0
+    ? undefined
+    : `returned ${entries[late]!.key} after ${entries[late - 1]!.key}: expected ascending keys`;
 }
 
 /**
- * The reads to which a well-formed scan is equivalent, one per key: the values of its entries, and an absent value for every other one
- * of `keys` (ascending) in the range. A scan that stopped at its limit has no information about keys after its last entry.
+ * The reads to which a well-formed scan is equivalent, one per key: the values of its entries, and an absent value for
+ * every other one of `keys` (ascending) in the range. A scan that stopped at its limit has no information about keys
+ * after its last entry.
  */
-export function* readsOfScan(scan: TransactionScan, keys: readonly string[]): Generator<[key: string, value: string | null]> {
+export function* readsOfScan(
+  scan: TransactionScan,
+  keys: readonly string[],
+): Generator<[key: string, value: string | null]> {
   const found = new Map(scan.entries.map(({ key, value }) => [key, value]));
   yield* found;
   const last = scan.entries.length === scan.limit ? (scan.entries.at(-1)?.key ?? '') : undefined;

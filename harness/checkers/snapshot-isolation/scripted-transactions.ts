@@ -11,13 +11,19 @@ export function writes(key: string, value: string | null): TransactionWrite {
 }
 
 /** `scans('a', 'd', { a: '1', b: '2' })` */
-export function scans(start: string, end: string | undefined, found: Readonly<Record<string, string>>, limit?: number): TransactionScan {
+export function scans(
+  start: string,
+  end: string | undefined,
+  found: Readonly<Record<string, string>>,
+  limit?: number,
+): TransactionScan {
   return { kind: 'scan', start, end, limit, entries: Object.entries(found).map(([key, value]) => ({ key, value })) };
 }
 
 /**
- * A committed transaction of a client that has no other transaction. Real time agrees with the timestamps: it began just before its start
- * timestamp was allocated, and ended just after its commit timestamp was. `changes` overrides any field.
+ * A committed transaction of a client that has no other transaction. Real time agrees with the timestamps: it began
+ * just before its start timestamp was allocated, and ended just after its commit timestamp was. `changes` overrides any
+ * field.
  */
 export function transaction(
   id: number,

@@ -1,6 +1,6 @@
 /**
- * The violated property, with the names of Adya's thesis (1999), of Elle (Kingsbury & Alvaro, VLDB 2020) and of Cerone & Gotsman (JACM
- * 2018), or a description if these have no name.
+ * The violated property, with the names of Adya's thesis (1999), of Elle (Kingsbury & Alvaro, VLDB 2020) and of Cerone
+ * & Gotsman (JACM 2018), or a description if these have no name.
  */
 export type AnomalyName =
   /** A transaction does not see its own write. Elle's `internal`, Chronos's INT. */
@@ -25,7 +25,10 @@ export type AnomalyName =
   | 'fractured read'
   /** A transaction read an older version and overwrote a newer one that it had not seen. P4. */
   | 'lost update'
-  /** Two concurrent transactions wrote one key without reading it, and both committed. Violates "first committer wins": NOCONFLICT. */
+  /**
+   * Two concurrent transactions wrote one key without reading it, and both committed. Violates "first committer wins":
+   * NOCONFLICT.
+   */
   | 'write conflict'
   /** A committed write disappeared when another transaction was rolled back. */
   | 'dirty rollback'
@@ -43,7 +46,9 @@ export type AnomalyName =
   | 'circular information flow'
   /** A cycle with one anti-dependency: G-single, a state was read that never existed. */
   | 'read skew'
-  /** A cycle with several anti-dependencies, no two of them adjacent: two readers saw two writes in different orders. */
+  /**
+   * A cycle with several anti-dependencies, no two of them adjacent: two readers saw two writes in different orders.
+   */
   | 'long fork';
 
 export interface Violation {
@@ -52,16 +57,22 @@ export interface Violation {
   readonly message: string;
   /** The ids of the transactions in the message, each once. */
   readonly transactions: readonly number[];
-  /** The operation that the timestamps do not explain. Missing if the timestamps are wrong, or if the violation was found without them. */
+  /**
+   * The operation that the timestamps do not explain. Missing if the timestamps are wrong, or if the violation was
+   * found without them.
+   */
   readonly wrong?: WrongOperation;
-  /** If the anomaly is a cycle: its dependencies. Each begins at the transaction at which the previous one ends; the first closes the cycle. */
+  /**
+   * If the anomaly is a cycle: its dependencies. Each begins at the transaction at which the previous one ends; the
+   * first closes the cycle.
+   */
   readonly cycle?: readonly Dependency[];
 }
 
 export type WrongOperation =
   /**
-   * The first of the transactions read the key. `expected`: the id of the transaction whose write is the latest version in its snapshot; undefined: the initial
-   * state.
+   * The first of the transactions read the key. `expected`: the id of the transaction whose write is the latest version
+   * in its snapshot; undefined: the initial state.
    */
   | { readonly kind: 'read'; readonly key: string; readonly expected: number | undefined }
   /** The first two transactions wrote the key at the same time, and both committed. */
@@ -70,15 +81,23 @@ export type WrongOperation =
 export type SnapshotIsolationResult =
   | { readonly verdict: 'consistent'; readonly steps: number }
   | ({ readonly verdict: 'violation'; readonly steps: number } & Violation)
-  /** The step budget was exhausted. Not a pass: the caller retries with a larger budget, or reports that the check was inconclusive. */
+  /**
+   * The step budget was exhausted. Not a pass: the caller retries with a larger budget, or reports that the check was
+   * inconclusive.
+   */
   | { readonly verdict: 'unknown'; readonly steps: number };
 
 /**
  * Why one transaction comes before another: `to` depends on `from` (Adya 1999, section 3).
  *
- * `read-write`, also called an anti-dependency: `to` overwrote a version that `from` had read, so `from` had its snapshot before `to`
- * committed. All other kinds: `from` had committed before `to` had its snapshot.
+ * `read-write`, also called an anti-dependency: `to` overwrote a version that `from` had read, so `from` had its
+ * snapshot before `to` committed. All other kinds: `from` had committed before `to` had its snapshot.
  */
 export type Dependency =
-  | { readonly kind: 'write-read' | 'write-write' | 'read-write'; readonly from: number; readonly to: number; readonly key: string }
+  | {
+      readonly kind: 'write-read' | 'write-write' | 'read-write';
+      readonly from: number;
+      readonly to: number;
+      readonly key: string;
+    }
   | { readonly kind: 'session' | 'real-time'; readonly from: number; readonly to: number };

@@ -11,13 +11,24 @@ export function benchSnapshotIsolation(): void {
 }
 
 function benchTimestampSweep(): void {
-  const options = { clients: 20, keys: 10_000, operations: 8, unknownPercent: 2, mistakePercent: 0, deletePercent: 5, scanPercent: 0 };
+  const options = {
+    clients: 20,
+    keys: 10_000,
+    operations: 8,
+    unknownPercent: 2,
+    mistakePercent: 0,
+    deletePercent: 5,
+    scanPercent: 0,
+  };
   const transactions = randomTransactions({ ...options, seed: 1, transactions: TRANSACTIONS, values: undefined });
   const operations = transactions.reduce((sum, each) => sum + each.operations.length, 0);
   const began = performance.now();
   const { verdict, steps } = checkTimestamps(transactions, { maxSteps: 100_000_000 });
   const milliseconds = Math.round(performance.now() - began);
-  console.log(`timestamp sweep: ${TRANSACTIONS} transactions, ${operations} operations: ${verdict}, ${steps} steps, ${milliseconds} ms`);
+  console.log(
+    `timestamp sweep: ${TRANSACTIONS} transactions, ${operations} operations: ` +
+      `${verdict}, ${steps} steps, ${milliseconds} ms`,
+  );
 }
 
 function benchCycleSearch(): void {
@@ -27,7 +38,15 @@ function benchCycleSearch(): void {
 }
 
 function measure(transactions: number, realTime: boolean): void {
-  const options = { clients: 20, keys: 200, operations: 6, unknownPercent: 2, mistakePercent: 0, deletePercent: 0, scanPercent: 0 };
+  const options = {
+    clients: 20,
+    keys: 200,
+    operations: 6,
+    unknownPercent: 2,
+    mistakePercent: 0,
+    deletePercent: 0,
+    scanPercent: 0,
+  };
   const history = randomTransactions({ ...options, seed: 1, transactions, values: undefined });
   const began = performance.now();
   const { verdict, steps } = searchCycles(history, { realTime, maxSteps: 10_000_000_000 });

@@ -5,8 +5,8 @@ import { checkTimestamps } from './timestamp-sweep';
 import type { Transaction } from './transaction';
 
 /**
- * Goal: the verdicts of the sweep are correct. Method: compare them with `plainTimestampCheck` on small random histories close to the
- * limit of what is legal.
+ * Goal: the verdicts of the sweep are correct. Method: compare them with `plainTimestampCheck` on small random
+ * histories close to the limit of what is legal.
  */
 
 const SMALL = {
@@ -44,18 +44,29 @@ function isConsistent(transactions: readonly Transaction[]): boolean {
 }
 
 describe('the timestamp sweep', () => {
-  test.each(SWEEP_CASES)('agrees with the plain check on random histories %s, many of them legal and many illegal', (_, sweepCase) => {
-    const histories = SEEDS.map((seed) => draw(seed, sweepCase));
-    const expected = histories.map(plainTimestampCheck);
-    expect(histories.map(isConsistent)).toEqual(expected);
-    const legal = expected.filter(Boolean).length;
-    expect(legal).toBeGreaterThan(20);
-    expect(legal).toBeLessThan(180);
-  });
+  test.each(SWEEP_CASES)(
+    'agrees with the plain check on random histories %s, many of them legal and many illegal',
+    (_, sweepCase) => {
+      const histories = SEEDS.map((seed) => draw(seed, sweepCase));
+      const expected = histories.map(plainTimestampCheck);
+      expect(histories.map(isConsistent)).toEqual(expected);
+      const legal = expected.filter(Boolean).length;
+      expect(legal).toBeGreaterThan(20);
+      expect(legal).toBeLessThan(180);
+    },
+  );
 
   test('passes histories of a database without mistakes, with all kinds of operations', () => {
     for (const seed of SEEDS.slice(0, 40)) {
-      const options = { ...SMALL, seed, clients: 6, transactions: 150, keys: 8, deletePercent: 20, values: seed % 2 === 0 ? 5 : undefined };
+      const options = {
+        ...SMALL,
+        seed,
+        clients: 6,
+        transactions: 150,
+        keys: 8,
+        deletePercent: 20,
+        values: seed % 2 === 0 ? 5 : undefined,
+      };
       expect(isConsistent(randomTransactions(options))).toBe(true);
     }
   });

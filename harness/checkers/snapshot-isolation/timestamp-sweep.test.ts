@@ -17,7 +17,10 @@ const LEGAL: Record<string, Transaction[]> = {
     transaction(2, [2, 4], [reads('x', null), reads('y', null), writes('y', '1')]),
   ],
   'a read of an earlier commit': [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3], [reads('x', '1')])],
-  'a read that ignores a commit after its start': [transaction(1, [1, 3], [writes('x', '1')]), transaction(2, [2], [reads('x', null)])],
+  'a read that ignores a commit after its start': [
+    transaction(1, [1, 3], [writes('x', '1')]),
+    transaction(2, [2], [reads('x', null)]),
+  ],
   'a read of an own write, and of an own delete': [
     transaction(1, [1, 2], [writes('x', '1'), reads('x', '1'), writes('x', null), reads('x', null)]),
   ],
@@ -33,7 +36,11 @@ const LEGAL: Record<string, Transaction[]> = {
   'scans that see deletes, own writes and the limit': [
     transaction(1, [1, 2], [writes('a', '1'), writes('b', '1'), writes('c', '1'), writes('d', '1')]),
     transaction(2, [3, 4], [writes('b', null)]),
-    transaction(3, [5], [scans('a', 'd', { a: '1', c: '1' }), scans('a', undefined, { a: '1', c: '1' }, 2), scans('b', undefined, {}, 0)]),
+    transaction(
+      3,
+      [5],
+      [scans('a', 'd', { a: '1', c: '1' }), scans('a', undefined, { a: '1', c: '1' }, 2), scans('b', undefined, {}, 0)],
+    ),
     transaction(4, [6, 7], [writes('b', '2'), scans('b', undefined, { b: '2', c: '1' }, 2)]),
   ],
   'the same value written repeatedly': [
@@ -89,35 +96,73 @@ const ILLEGAL: [AnomalyName, string, Transaction[]][] = [
     'of the latest version instead of the snapshot',
     [transaction(1, [2, 3], [writes('x', '1')]), transaction(2, [1], [reads('x', null), reads('x', '1')])],
   ],
-  ['malformed scan', 'out of order', [transaction(1, [1, 2], [writes('a', '1'), scans('a', undefined, { b: '1', a: '1' })])]],
+  [
+    'malformed scan',
+    'out of order',
+    [transaction(1, [1, 2], [writes('a', '1'), scans('a', undefined, { b: '1', a: '1' })])],
+  ],
   [
     'malformed scan',
     'with a duplicate entry',
-    [transaction(1, [1, 2], [writes('a', '1'), { kind: 'scan', start: 'a', entries: ['1', '1'].map((value) => ({ key: 'a', value })) }])],
+    [
+      transaction(
+        1,
+        [1, 2],
+        [writes('a', '1'), { kind: 'scan', start: 'a', entries: ['1', '1'].map((value) => ({ key: 'a', value })) }],
+      ),
+    ],
   ],
   ['malformed scan', 'out of range', [transaction(1, [1, 2], [writes('a', '1'), scans('b', undefined, { a: '1' })])]],
-  ['malformed scan', 'longer than its limit', [transaction(1, [1, 2], [writes('a', '1'), scans('a', undefined, { a: '1' }, 0)])]],
+  [
+    'malformed scan',
+    'longer than its limit',
+    [transaction(1, [1, 2], [writes('a', '1'), scans('a', undefined, { a: '1' }, 0)])],
+  ],
   ['garbage read', 'of a value that nobody wrote', [transaction(1, [1], [reads('x', '1')])]],
-  ['garbage read', 'of a value that the reader itself wrote only later', [transaction(1, [1, 2], [reads('x', '1'), writes('x', '1')])]],
-  ['aborted read', 'of a write', [transaction(1, [1, 2], [writes('x', '1')], ABORTED), transaction(2, [3], [reads('x', '1')])]],
+  [
+    'garbage read',
+    'of a value that the reader itself wrote only later',
+    [transaction(1, [1, 2], [reads('x', '1'), writes('x', '1')])],
+  ],
+  [
+    'aborted read',
+    'of a write',
+    [transaction(1, [1, 2], [writes('x', '1')], ABORTED), transaction(2, [3], [reads('x', '1')])],
+  ],
   [
     'intermediate read',
     'of a write',
     [transaction(1, [1, 2], [writes('x', '1'), writes('x', '2')]), transaction(2, [3], [reads('x', '1')])],
   ],
-  ['future read', 'of a later commit', [transaction(1, [1, 3], [writes('x', '1')]), transaction(2, [2], [reads('x', '1')])]],
-  ['stale read', 'of the initial state', [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3], [reads('x', null)])]],
+  [
+    'future read',
+    'of a later commit',
+    [transaction(1, [1, 3], [writes('x', '1')]), transaction(2, [2], [reads('x', '1')])],
+  ],
+  [
+    'stale read',
+    'of the initial state',
+    [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3], [reads('x', null)])],
+  ],
   [
     'stale read',
     'of an old version',
-    [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3, 4], [writes('x', '2')]), transaction(3, [5], [reads('x', '1')])],
+    [
+      transaction(1, [1, 2], [writes('x', '1')]),
+      transaction(2, [3, 4], [writes('x', '2')]),
+      transaction(3, [5], [reads('x', '1')]),
+    ],
   ],
   [
     'stale read',
     'by a transaction that aborted',
     [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3, 4], [reads('x', null), writes('y', '1')], ABORTED)],
   ],
-  ['phantom', 'that was missed', [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3], [scans('a', undefined, {})])]],
+  [
+    'phantom',
+    'that was missed',
+    [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3], [scans('a', undefined, {})])],
+  ],
   [
     'phantom',
     'that was seen too early',
@@ -135,24 +180,40 @@ const ILLEGAL: [AnomalyName, string, Transaction[]][] = [
   [
     'fractured read',
     'of a transaction with two writes',
-    [transaction(1, [1, 2], [writes('x', '1'), writes('y', '1')]), transaction(2, [3], [reads('x', null), reads('y', '1')])],
+    [
+      transaction(1, [1, 2], [writes('x', '1'), writes('y', '1')]),
+      transaction(2, [3], [reads('x', null), reads('y', '1')]),
+    ],
   ],
   [
     'fractured read',
     'of an indeterminate transaction',
-    [transaction(1, [1], [writes('x', '1'), writes('y', '1')], INDETERMINATE), transaction(2, [3], [reads('x', null), reads('y', '1')])],
+    [
+      transaction(1, [1], [writes('x', '1'), writes('y', '1')], INDETERMINATE),
+      transaction(2, [3], [reads('x', null), reads('y', '1')]),
+    ],
   ],
   [
     'lost update',
     'between two that overlap',
-    [transaction(1, [1, 3], [reads('x', null), writes('x', '1')]), transaction(2, [2, 4], [reads('x', null), writes('x', '2')])],
+    [
+      transaction(1, [1, 3], [reads('x', null), writes('x', '1')]),
+      transaction(2, [2, 4], [reads('x', null), writes('x', '2')]),
+    ],
   ],
   [
     'lost update',
     'by one that started after the commit, and did not see it',
-    [transaction(1, [1, 2], [reads('x', null), writes('x', '1')]), transaction(2, [3, 4], [reads('x', null), writes('x', '2')])],
+    [
+      transaction(1, [1, 2], [reads('x', null), writes('x', '1')]),
+      transaction(2, [3, 4], [reads('x', null), writes('x', '2')]),
+    ],
   ],
-  ['write conflict', 'without reads', [transaction(1, [1, 3], [writes('x', '1')]), transaction(2, [2, 4], [writes('x', '2')])]],
+  [
+    'write conflict',
+    'without reads',
+    [transaction(1, [1, 3], [writes('x', '1')]), transaction(2, [2, 4], [writes('x', '2')])],
+  ],
   [
     'write conflict',
     'with an indeterminate transaction that must have committed',
@@ -162,8 +223,16 @@ const ILLEGAL: [AnomalyName, string, Transaction[]][] = [
       transaction(3, [5], [reads('y', '2')]),
     ],
   ],
-  ['duplicate timestamp', 'of two starts', [transaction(1, [1], []), transaction(2, [1], [], { beganAt: 4, endedAt: 6 })]],
-  ['duplicate timestamp', 'of a start and a commit', [transaction(1, [1, 2], []), transaction(2, [2], [], { beganAt: 4 })]],
+  [
+    'duplicate timestamp',
+    'of two starts',
+    [transaction(1, [1], []), transaction(2, [1], [], { beganAt: 4, endedAt: 6 })],
+  ],
+  [
+    'duplicate timestamp',
+    'of a start and a commit',
+    [transaction(1, [1, 2], []), transaction(2, [2], [], { beganAt: 4 })],
+  ],
   ['commit before start', 'of a writer', [transaction(1, [2, 1], [writes('x', '1')], { endedAt: 9 })]],
   [
     'session violation',
@@ -223,22 +292,35 @@ describe('the timestamp sweep', () => {
       [transaction(4, [1, 2], [writes('x', '5')], ABORTED), transaction(7, [3], [reads('x', '5')], { client: 2 })],
     ],
     [
-      'Transaction 2 (client 2) read x at start timestamp 3. Expected x = "1", committed by transaction 1 (client 1) at 2; found x = nothing.',
+      'Transaction 2 (client 2) read x at start timestamp 3. ' +
+        'Expected x = "1", committed by transaction 1 (client 1) at 2; found x = nothing.',
       [transaction(1, [1, 2], [writes('x', '1')]), transaction(2, [3], [reads('x', null)])],
     ],
     [
-      'Transaction 2 (client 2) read y = "1", written by transaction 1 (client 1). Expected x = "1" of the same transaction; found x = nothing.',
-      [transaction(1, [1, 2], [writes('x', '1'), writes('y', '1')]), transaction(2, [3], [reads('x', null), reads('y', '1')])],
+      'Transaction 2 (client 2) read y = "1", written by transaction 1 (client 1). ' +
+        'Expected x = "1" of the same transaction; found x = nothing.',
+      [
+        transaction(1, [1, 2], [writes('x', '1'), writes('y', '1')]),
+        transaction(2, [3], [reads('x', null), reads('y', '1')]),
+      ],
     ],
     [
-      'Transaction 2 (client 2) started at 2, between start 1 and commit 3 of transaction 1 (client 1). Both wrote x. Expected that at most ' +
+      'Transaction 2 (client 2) started at 2, between start 1 and commit 3 of transaction 1 (client 1). ' +
+        'Both wrote x. Expected that at most ' +
         'one of them commits; found that both committed. Transaction 2 (client 2) had read x = nothing.',
-      [transaction(1, [1, 3], [reads('x', null), writes('x', '1')]), transaction(2, [2, 4], [reads('x', null), writes('x', '2')])],
+      [
+        transaction(1, [1, 3], [reads('x', null), writes('x', '1')]),
+        transaction(2, [2, 4], [reads('x', null), writes('x', '2')]),
+      ],
     ],
     [
-      'Transaction 2 (client 2) began after transaction 1 (client 1) had ended. Expected a start timestamp after 3, the commit timestamp of ' +
+      'Transaction 2 (client 2) began after transaction 1 (client 1) had ended. ' +
+        'Expected a start timestamp after 3, the commit timestamp of ' +
         'transaction 1 (client 1); found 1.',
-      [transaction(1, [2, 3], [writes('x', '1')]), transaction(2, [1], [reads('x', null)], { beganAt: 20, endedAt: 21 })],
+      [
+        transaction(1, [2, 3], [writes('x', '1')]),
+        transaction(2, [1], [reads('x', null)], { beganAt: 20, endedAt: 21 }),
+      ],
     ],
   ])('explains a violation: %s', (message, transactions) => {
     expect(check(...transactions)).toMatchObject({ message });
@@ -252,7 +334,10 @@ describe('the timestamp sweep', () => {
   });
 
   test('returns unknown if the budget is too small', () => {
-    const transactions = [transaction(1, [1], [writes('x', null)], INDETERMINATE), transaction(2, [2], [reads('x', null)])];
+    const transactions = [
+      transaction(1, [1], [writes('x', null)], INDETERMINATE),
+      transaction(2, [2], [reads('x', null)]),
+    ];
     expect(checkTimestamps(transactions, { maxSteps: 0 })).toEqual({ verdict: 'unknown', steps: 0 });
   });
 

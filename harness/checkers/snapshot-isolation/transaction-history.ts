@@ -39,16 +39,18 @@ export function sessions(transactions: readonly Transaction[]): Transaction[][] 
 /**
  * Refuses an impossible history: a mistake of the code that recorded it, not of the database.
  *
- * @throws TypeKVError `InvalidArgument` if two transactions have the same id, one ends before it begins, or one has an outcome but no
- *   end
+ * @throws TypeKVError `InvalidArgument` if two transactions have the same id, one ends before it begins, or one has an
+ *   outcome but no end
  */
 function refuseImpossible(transactions: readonly Transaction[]): void {
   const ids = new Set<number>();
   for (const { id, status, beganAt, endedAt } of transactions) {
     if (ids.has(id)) refuse(`two transactions have the id ${id}`);
     ids.add(id);
-    if (endedAt <= beganAt) refuse(`transaction ${id}: ended at ${endedAt}; expected an end after its beginning at ${beganAt}`);
-    if (status !== 'indeterminate' && endedAt === Infinity) refuse(`transaction ${id}: has the status ${status}, but never ended`);
+    if (endedAt <= beganAt)
+      refuse(`transaction ${id}: ended at ${endedAt}; expected an end after its beginning at ${beganAt}`);
+    if (status !== 'indeterminate' && endedAt === Infinity)
+      refuse(`transaction ${id}: has the status ${status}, but never ended`);
   }
 }
 

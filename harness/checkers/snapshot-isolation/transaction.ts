@@ -26,8 +26,8 @@ export interface TransactionScan {
 /**
  * One transaction, as its client saw it. Initially every key is absent.
  *
- * Keys are compared by their code units: a caller whose keys are bytes passes one code unit per byte. A read or scan sees earlier writes
- * of the same transaction. Only operations that returned are listed.
+ * Keys are compared by their code units: a caller whose keys are bytes passes one code unit per byte. A read or scan
+ * sees earlier writes of the same transaction. Only operations that returned are listed.
  */
 export interface Transaction {
   /** Distinct within a history. */
@@ -40,15 +40,23 @@ export interface Transaction {
   readonly commitTimestamp: bigint | undefined;
   /** Indeterminate: it may have committed, may still commit after `endedAt`, or may never commit. */
   readonly status: 'committed' | 'aborted' | 'indeterminate';
-  /** Position in one total order of events in real time, before the start timestamp was requested. Distinct from all other positions. */
+  /**
+   * Position in one total order of events in real time, before the start timestamp was requested. Distinct from all
+   * other positions.
+   */
   readonly beganAt: number;
-  /** Position at which the client knew the outcome, or gave up. `Infinity` if never; then the transaction is indeterminate. */
+  /**
+   * Position at which the client knew the outcome, or gave up. `Infinity` if never; then the transaction is
+   * indeterminate.
+   */
   readonly endedAt: number;
   /** In the order in which the client executed them. */
   readonly operations: readonly (TransactionRead | TransactionWrite | TransactionScan)[];
 }
 
-/** The position by which all effects of the transaction have happened: its end, or `Infinity` if the outcome is unknown. */
+/**
+ * The position by which all effects of the transaction have happened: its end, or `Infinity` if the outcome is unknown.
+ */
 export function settledAt(transaction: Transaction): number {
   return transaction.status === 'indeterminate' ? Infinity : transaction.endedAt;
 }

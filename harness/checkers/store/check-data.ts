@@ -17,7 +17,10 @@ export class DataCheck {
     private readonly records: StoreRecords,
   ) {}
 
-  /** Checks what a batch wrote. Usually it wrote what its entries say, and then no key is looked up. @throws RunFailed */
+  /**
+   * Checks what a batch wrote. Usually it wrote what its entries say, and then no key is looked up.
+   * @throws RunFailed
+   */
   checkBatch(steps: readonly RegionStep[], data: readonly WriteOperation[], tree: MemTree, who: string): void {
     if (!steps.every(isUsual) || !this.isExpected(steps, data, who)) this.checkKeys(steps, data, tree, who);
   }
@@ -36,7 +39,9 @@ export class DataCheck {
   /** The writes of the entries between the two applied indexes. */
   private writesOf({ regionId, before, after }: RegionStep, who: string): readonly WriteOperation[] {
     this.expected.at(regionId, after, who);
-    return this.expected.map.history(regionId)!.writesBetween(before.applyState.appliedIndex, after.applyState.appliedIndex);
+    return this.expected.map
+      .history(regionId)!
+      .writesBetween(before.applyState.appliedIndex, after.applyState.appliedIndex);
   }
 
   /** Checks each key that the batch or one of its entries wrote. */
@@ -62,7 +67,8 @@ export class DataCheck {
   /** A key that no region of the store has. */
   private checkOther(cf: string, key: Uint8Array, found: Uint8Array | undefined, who: string): void {
     const message = (): string =>
-      `${who}: ${cf}/${printBytes(key)} is in no region of the store. Expected that it is not on the disk, found ${printValue(found)}. The data of a removed peer must be deleted.`;
+      `${who}: ${cf}/${printBytes(key)} is in no region of the store. Expected that it is not on the disk, found ` +
+      `${printValue(found)}. The data of a removed peer must be deleted.`;
     check(found === undefined || this.records.isLeftover(key), 'data of removed peers', message);
   }
 
@@ -83,11 +89,25 @@ export class DataCheck {
     for (const cf of DATA_COLUMN_FAMILIES) {
       const key = firstDifference(tree.cursor(cf, range), data.cursor(cf));
       if (key !== undefined)
-        throw this.wrongValue(tree, cf, key, regionId, appliedIndex, `${who}: ${this.expected.indexName(regionId)} is ${appliedIndex}`);
+        throw this.wrongValue(
+          tree,
+          cf,
+          key,
+          regionId,
+          appliedIndex,
+          `${who}: ${this.expected.indexName(regionId)} is ${appliedIndex}`,
+        );
     }
   }
 
-  private wrongValue(tree: MemTree, cf: string, key: Uint8Array, regionId: number, applied: number, what: string): RunFailed {
+  private wrongValue(
+    tree: MemTree,
+    cf: string,
+    key: Uint8Array,
+    regionId: number,
+    applied: number,
+    what: string,
+  ): RunFailed {
     const expected = this.expected.map.history(regionId)!.explain(cf, key, applied);
     return violation('applied state', `${what}. Expected ${expected}; found ${printValue(tree.get(cf, key))}.`);
   }
@@ -96,6 +116,9 @@ export class DataCheck {
 /** The batch only applied entries, or changed the log. */
 function isUsual({ record, recordBefore, before, after }: RegionStep): boolean {
   return (
-    isHosted(record) && isHosted(recordBefore) && record === recordBefore && before.applyState.appliedIndex <= after.applyState.appliedIndex
+    isHosted(record) &&
+    isHosted(recordBefore) &&
+    record === recordBefore &&
+    before.applyState.appliedIndex <= after.applyState.appliedIndex
   );
 }

@@ -42,7 +42,8 @@ export class RecordCheck {
       isMember,
       'removed peer',
       () =>
-        `${who}: ${this.expected.indexName(regionId)} is ${index}. Expected a tombstone in place of region ${regionId}, because its peer on this store is removed by then; found the region ${printRegion(found)}.`,
+        `${who}: ${this.expected.indexName(regionId)} is ${index}. Expected a tombstone in place of region ` +
+        `${regionId}, because its peer on this store is removed by then; found the region ${printRegion(found)}.`,
     );
     this.checkSame(found, region, index, who);
     const first = before.applyState.appliedIndex;
@@ -53,14 +54,19 @@ export class RecordCheck {
   }
 
   /** After a split, the store has the right half too. */
-  private checkCreated(created: Region | undefined, { regionId, index }: { regionId: number; index: number }, who: string): void {
+  private checkCreated(
+    created: Region | undefined,
+    { regionId, index }: { regionId: number; index: number },
+    who: string,
+  ): void {
     if (created === undefined) return;
     this.splits.set(created.id, `the split in entry ${index} of region ${regionId}`);
     check(
       this.records.get(created.id) !== undefined,
       'splitting',
       () =>
-        `${who}: it applies entry ${index}, a split that creates region ${created.id}. Expected a record of region ${created.id} in the same batch, found none.`,
+        `${who}: it applies entry ${index}, a split that creates region ${created.id}. ` +
+        `Expected a record of region ${created.id} in the same batch, found none.`,
     );
   }
 
@@ -72,7 +78,8 @@ export class RecordCheck {
       !peers.some(({ id }) => id === own.id),
       'removed peer',
       () =>
-        `${who}: it removes its peer ${own.id} of region ${region.id}. Expected a peer that a committed command has removed, found that the region still has it.`,
+        `${who}: it removes its peer ${own.id} of region ${region.id}. ` +
+        'Expected a peer that a committed command has removed, found that the region still has it.',
     );
   }
 
@@ -82,7 +89,8 @@ export class RecordCheck {
       printRegion(found) === printRegion(expected),
       'regions on disk',
       () =>
-        `${who}: ${this.expected.indexName(found.id)} is ${appliedIndex}. Expected region ${found.id} with ${printRegion(expected)}; found ${printRegion(found)}.`,
+        `${who}: ${this.expected.indexName(found.id)} is ${appliedIndex}. ` +
+        `Expected region ${found.id} with ${printRegion(expected)}; found ${printRegion(found)}.`,
     );
   }
 }

@@ -7,7 +7,10 @@ import {
   decodeRegionState,
 } from '#kit/store/records';
 
-/** The records of a disk, decoded. Bytes on a disk do not change, so each record is decoded once, and is always the same object. */
+/**
+ * The records of a disk, decoded. Bytes on a disk do not change, so each record is decoded once, and is always the same
+ * object.
+ */
 export const raftStateOf = once<DurableRaftState>(decodeRaftState);
 export const applyStateOf = once<DurableApplyState>(decodeApplyState);
 

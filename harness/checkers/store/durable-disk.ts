@@ -41,8 +41,8 @@ export class DurableDisk implements DurableLog {
   }
 
   /**
-   * The states in a tree of this disk. Most are asked for several times: when a batch has made the tree, and when it has become durable. A
-   * state that two trees share is the same object.
+   * The states in a tree of this disk. Most are asked for several times: when a batch has made the tree, and when it
+   * has become durable. A state that two trees share is the same object.
    */
   statesOf(tree: MemTree): RegionStates {
     let states = this.known.get(tree);

@@ -34,7 +34,8 @@ export class ExpectedStates {
       state !== undefined,
       'applied state',
       () =>
-        `${who}: ${this.indexName(regionId)} is ${appliedIndex}. Expected an index that is committed, found that entry ${appliedIndex} is not.`,
+        `${who}: ${this.indexName(regionId)} is ${appliedIndex}. ` +
+        `Expected an index that is committed, found that entry ${appliedIndex} is not.`,
     );
     return state;
   }

@@ -5,8 +5,9 @@ import type { DurableLog } from '#harness/checkers/raft/durable-log';
 const { raftState: FIRST } = initialLog();
 
 /**
- * The durable log of a peer of a region that a split creates. The entries with which its log starts count as durable at once. If a crash loses
- * the records of the new region, the store splits the old one again: the entry of the split is durable.
+ * The durable log of a peer of a region that a split creates. The entries with which its log starts count as durable at
+ * once. If a crash loses the records of the new region, the store splits the old one again: the entry of the split is
+ * durable.
  */
 export class LogAfterStart implements DurableLog {
   constructor(private readonly log: DurableLog) {}

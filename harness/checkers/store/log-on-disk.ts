@@ -6,8 +6,8 @@ import { termOfEntry } from '#harness/checkers/store/decoded';
 import { check } from '#harness/scenario/check';
 
 /**
- * The log of a region on a disk must have no gap, and must begin and end where the states of the region say. Its end must contain
- * the applied index and the commit index.
+ * The log of a region on a disk must have no gap, and must begin and end where the states of the region say. Its end
+ * must contain the applied index and the commit index.
  *
  * @throws RunFailed @param who names the disk: `store 1 after a crash`
  */
@@ -29,8 +29,8 @@ export function checkLogOnDisk(tree: MemTree, regionId: number, states: RegionSt
 }
 
 /**
- * The same after a batch, if it held before: checks only the entries that the batch wrote, and those for which the states of the
- * region changed.
+ * The same after a batch, if it held before: checks only the entries that the batch wrote, and those for which the
+ * states of the region changed.
  */
 export function checkLogAfterBatch({ entries, before, after, tree, who }: DiskChange, regionId: number): void {
   const { truncatedIndex, truncatedTerm } = after.applyState;
@@ -59,21 +59,29 @@ function checkEntry(index: number, isThere: boolean, { applyState, raftState }: 
   checkLog(
     isThere === isExpected,
     () =>
-      `${who}: with the truncated index ${truncatedIndex} and the last index ${lastIndex} of the RaftLocalState, the log has ${entries}. Expected the same on disk, found ${isThere ? `entry ${index} too` : `no entry ${index}`}.`,
+      `${who}: with the truncated index ${truncatedIndex} and the last index ${lastIndex} of the RaftLocalState, ` +
+      `the log has ${entries}. Expected the same on disk, found ` +
+      `${isThere ? `entry ${index} too` : `no entry ${index}`}.`,
   );
 }
 
-function checkEnd(last: { readonly index: number; readonly term: number }, { raftState }: RegionStates, who: string): void {
+function checkEnd(
+  last: { readonly index: number; readonly term: number },
+  { raftState }: RegionStates,
+  who: string,
+): void {
   const { lastIndex, lastTerm } = raftState;
   checkLog(
     last.index === lastIndex,
     () =>
-      `${who}: the last index in the RaftLocalState on disk is ${lastIndex}. Expected a log on disk that ends there, found one that ends at entry ${last.index}.`,
+      `${who}: the last index in the RaftLocalState on disk is ${lastIndex}. ` +
+      `Expected a log on disk that ends there, found one that ends at entry ${last.index}.`,
   );
   checkLog(
     last.term === lastTerm,
     () =>
-      `${who}: the last term in the RaftLocalState on disk is ${lastTerm}. Expected the term of the last entry on disk, entry ${last.index}, found that this entry has term ${last.term}.`,
+      `${who}: the last term in the RaftLocalState on disk is ${lastTerm}. Expected the term of the last entry ` +
+      `on disk, entry ${last.index}, found that this entry has term ${last.term}.`,
   );
 }
 
@@ -85,12 +93,14 @@ function checkIndexes({ raftState, applyState }: RegionStates, who: string): voi
     appliedIndex <= lastIndex,
     'applied state',
     () =>
-      `${who}: the applied index on disk is ${appliedIndex}. Expected a log on disk that contains it, found one that ends at ${lastIndex}.`,
+      `${who}: the applied index on disk is ${appliedIndex}. ` +
+      `Expected a log on disk that contains it, found one that ends at ${lastIndex}.`,
   );
   checkLog(
     hardState.commit <= lastIndex,
     () =>
-      `${who}: the commit index on disk is ${hardState.commit}. Expected a log on disk that contains it, found one that ends at ${lastIndex}.`,
+      `${who}: the commit index on disk is ${hardState.commit}. ` +
+      `Expected a log on disk that contains it, found one that ends at ${lastIndex}.`,
   );
 }
 

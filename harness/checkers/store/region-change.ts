@@ -18,19 +18,27 @@ export interface RegionChange {
   readonly data: MemTree;
 }
 
-/** Why a command takes no effect: it is for another epoch of the region, or for other keys. `undefined` if it takes effect. */
+/**
+ * Why a command takes no effect: it is for another epoch of the region, or for other keys. `undefined` if it takes
+ * effect.
+ */
 export function whyNotCurrent(region: Region, { header, requests, adminRequest }: RaftCmdRequest): string | undefined {
   const sent = header?.regionEpoch ?? { version: 0, confVer: 0 };
   const { version, confVer } = region.regionEpoch!;
-  const otherVersion = sent.version === version ? undefined : `its command has version ${sent.version}, and the region version ${version}`;
-  const otherConfVer = sent.confVer === confVer ? undefined : `its command has confVer ${sent.confVer}, and the region confVer ${confVer}`;
+  const otherVersion =
+    sent.version === version ? undefined : `its command has version ${sent.version}, and the region version ${version}`;
+  const otherConfVer =
+    sent.confVer === confVer ? undefined : `its command has confVer ${sent.confVer}, and the region confVer ${confVer}`;
   const outside = (key: Uint8Array | undefined): string | undefined =>
     key === undefined || contains(rangeOf(region), key)
       ? undefined
       : `the key ${printBytes(key)} is not in the region, which has ${printRange(region)}`;
   switch (adminRequest?.cmdType) {
     case undefined:
-      return otherVersion ?? requests.map(({ put, delete: remove }) => outside((put ?? remove)?.key)).find((why) => why !== undefined);
+      return (
+        otherVersion ??
+        requests.map(({ put, delete: remove }) => outside((put ?? remove)?.key)).find((why) => why !== undefined)
+      );
     case AdminCmdType.ChangePeer:
       return otherVersion ?? otherConfVer;
     case AdminCmdType.ChangePeerV2:

@@ -12,7 +12,9 @@ const header = { regionId: 7, regionEpoch: { confVer: 1, version: 1 }, peer: und
 /** A log whose entries from index 1 on have these terms. Each puts its term. */
 function logOf(terms: readonly number[], committed = terms.length): LogState {
   const entries = terms.map((term, i) => {
-    const data = encodeCommand(writeCommand(header, [{ type: 'put', cf: 'default', key: bytesOf('k'), value: bytesOf(String(term)) }]));
+    const data = encodeCommand(
+      writeCommand(header, [{ type: 'put', cf: 'default', key: bytesOf('k'), value: bytesOf(String(term)) }]),
+    );
     return { entryType: EntryType.EntryNormal, term, index: i + 1, data };
   });
   return { entries, committed, applied: 0, stable: 0, snapshotIndex: 0, snapshotTerm: 0 };
@@ -28,14 +30,18 @@ function historyWith(peers: number): RegionHistory {
   return new RegionHistory(0, { region, data: MemTree.empty() });
 }
 
-test('entries that the only member of a region has committed, and lost in a crash before they were on its disk, are replaced', () => {
-  const history = historyWith(1);
-  history.committed(logOf([1, 2, 2, 2]));
-  history.committed(logOf([1, 2], 2));
-  expect(valuesOf(history)).toEqual(['1', '2', '2', '2']);
-  history.committed(logOf([1, 2, 3]));
-  expect(valuesOf(history)).toEqual(['1', '2', '3']);
-});
+test(
+  'entries that the only member of a region has committed, and lost in a crash before they were on its disk, ' +
+    'are replaced',
+  () => {
+    const history = historyWith(1);
+    history.committed(logOf([1, 2, 2, 2]));
+    history.committed(logOf([1, 2], 2));
+    expect(valuesOf(history)).toEqual(['1', '2', '2', '2']);
+    history.committed(logOf([1, 2, 3]));
+    expect(valuesOf(history)).toEqual(['1', '2', '3']);
+  },
+);
 
 test('a region with several members never loses a committed entry', () => {
   const history = historyWith(3);

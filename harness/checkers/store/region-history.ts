@@ -36,7 +36,8 @@ export class RegionHistory {
   /**
    * @param first the index of the entry after which the region begins
    * @param start the region then
-   * @param changes called with a change of the region, when its entry is committed. Missing: the entries change only data
+   * @param changes called with a change of the region, when its entry is committed. Missing: the entries change only
+   *   data
    */
   constructor(
     private readonly first: number,
@@ -68,13 +69,15 @@ export class RegionHistory {
   }
 
   /**
-   * Adds the entries that a node has committed. A node that commits through a snapshot does not have them, but another node
-   * committed them before. This is called during an event and not only after it: a store that crashes in that event may have
-   * started to write the effect of an entry that it has just committed, and a batch in flight may survive.
+   * Adds the entries that a node has committed. A node that commits through a snapshot does not have them, but another
+   * node committed them before. This is called during an event and not only after it: a store that crashes in that
+   * event may have started to write the effect of an entry that it has just committed, and a batch in flight may
+   * survive.
    */
   committed({ committed, entries, snapshotIndex }: LogState): void {
     const entryAt = (index: number): Entry | undefined => entries[index - snapshotIndex - 1];
-    const isOther = (index: number): boolean => (entryAt(index)?.term ?? this.terms[index - this.first]) !== this.terms[index - this.first];
+    const isOther = (index: number): boolean =>
+      (entryAt(index)?.term ?? this.terms[index - this.first]) !== this.terms[index - this.first];
     if (isOther(Math.min(this.last, committed))) this.forgetLost(isOther);
     for (let index = this.last + 1; index <= committed; index++) {
       const entry = entryAt(index);
@@ -85,8 +88,8 @@ export class RegionHistory {
   }
 
   /**
-   * The only member of a region commits an entry as soon as it is in its log. A crash can lose the entry before it is on the disk. Nobody has seen
-   * its effect, so another entry can take its index.
+   * The only member of a region commits an entry as soon as it is in its log. A crash can lose the entry before it is
+   * on the disk. Nobody has seen its effect, so another entry can take its index.
    * @param isOther whether there is now another entry at an index
    */
   private forgetLost(isOther: (index: number) => boolean): void {
@@ -102,7 +105,8 @@ export class RegionHistory {
     const { region } = before;
     if (command === undefined) return { region, data: before.data, writes: [] };
     const why = this.changes === undefined ? undefined : whyNotCurrent(region, command);
-    if (why !== undefined) return { region, data: before.data, writes: [], ignored: { writes: writesOf(command), why } };
+    if (why !== undefined)
+      return { region, data: before.data, writes: [], ignored: { writes: writesOf(command), why } };
     const writes = writesOf(command);
     for (const write of writes) checkFamily(write, index);
     const change = changeOf(region, command);
@@ -119,18 +123,29 @@ export class RegionHistory {
     const write = this.states[position]?.writes.findLast(isToKey);
     const where = `${cf}/${printBytes(key)}`;
     const entry = this.first + position;
-    const ignored = this.states.slice(0, index - this.first + 1).findLastIndex((state) => state.ignored?.writes.some(isToKey));
+    const ignored = this.states
+      .slice(0, index - this.first + 1)
+      .findLastIndex((state) => state.ignored?.writes.some(isToKey));
     return (
       this.expected(where, key, cf, entry, write) +
-      (ignored > position ? `. Entry ${this.first + ignored} writes it, but takes no effect: ${this.states[ignored]!.ignored!.why}` : '')
+      (ignored > position
+        ? `. Entry ${this.first + ignored} writes it, but takes no effect: ${this.states[ignored]!.ignored!.why}`
+        : '')
     );
   }
 
-  private expected(where: string, key: Uint8Array, cf: string, entry: number, write: WriteOperation | undefined): string {
+  private expected(
+    where: string,
+    key: Uint8Array,
+    cf: string,
+    entry: number,
+    write: WriteOperation | undefined,
+  ): string {
     if (write?.type === 'delete') return `nothing for ${where}, because entry ${entry} deleted it`;
     if (write !== undefined) return `${printBytes(write.value)} for ${where}, because entry ${entry} put it`;
     const initial = this.states[0]!.data.get(cf, key);
-    if (initial !== undefined) return `${printBytes(initial)} for ${where}, because the region had it when a split created it`;
+    if (initial !== undefined)
+      return `${printBytes(initial)} for ${where}, because the region had it when a split created it`;
     return `nothing for ${where}, because no entry up to this index wrote it`;
   }
 }
@@ -153,7 +168,9 @@ function changeOf(region: Region, { adminRequest }: RaftCmdRequest): Omit<Region
 /** No store could apply another one. */
 function checkFamily({ type, cf, key }: WriteOperation, index: number): void {
   const message = (): string =>
-    `Entry ${index} is committed, with the command ${type} ${cf}/${printBytes(key)}. Expected only commands whose column families are ${DATA_COLUMN_FAMILIES.join(', ')}: all others must be refused before they are proposed.`;
+    `Entry ${index} is committed, with the command ${type} ${cf}/${printBytes(key)}. Expected only commands ` +
+    `whose column families are ${DATA_COLUMN_FAMILIES.join(', ')}: ` +
+    'all others must be refused before they are proposed.';
   check(
     DATA_COLUMN_FAMILIES.some((family) => family === cf),
     'impossible commands',

@@ -14,8 +14,8 @@ import { RegionHistory, only } from './region-history';
 const FIRST_INDEX = initialLog().applyState.appliedIndex;
 
 /**
- * All regions of a cluster, as their committed entries say. The newest states of the regions always cover all keys, and no key is in two
- * of them: only splits change ranges.
+ * All regions of a cluster, as their committed entries say. The newest states of the regions always cover all keys, and
+ * no key is in two of them: only splits change ranges.
  */
 export class RegionMap {
   private readonly histories = new Map<number, RegionHistory>();
@@ -34,7 +34,10 @@ export class RegionMap {
 
   private add(region: Region, first: number, data: MemTree): void {
     const changes = (change: RegionChange, index: number): void => this.change(region.id, change, index);
-    this.histories.set(region.id, new RegionHistory(first, { region, data }, this.changesRegions ? changes : undefined));
+    this.histories.set(
+      region.id,
+      new RegionHistory(first, { region, data }, this.changesRegions ? changes : undefined),
+    );
     this.newest.set(region);
     this.know(region.peers);
   }
@@ -85,13 +88,15 @@ export class RegionMap {
       !equalBytes(left.startKey, left.endKey),
       'splitting',
       () =>
-        `${what} that splits it at its start key, ${printBytes(left.startKey)}. Expected this split to be refused before it is proposed: the left half has no keys.`,
+        `${what} that splits it at its start key, ${printBytes(left.startKey)}. ` +
+        'Expected this split to be refused before it is proposed: the left half has no keys.',
     );
     check(
       right.peers.every(({ id }) => id !== 0),
       'splitting',
       () =>
-        `${what} that splits it. Expected an id for each of the ${right.peers.length} new peers, found ${right.peers.filter(({ id }) => id !== 0).length}: this split must be refused before it is proposed.`,
+        `${what} that splits it. Expected an id for each of the ${right.peers.length} new peers, found ` +
+        `${right.peers.filter(({ id }) => id !== 0).length}: this split must be refused before it is proposed.`,
     );
     check(
       !this.histories.has(right.id),
@@ -108,7 +113,13 @@ function checkPeers({ peers }: Region, what: string): void {
   check(
     double === undefined,
     'one peer per store',
-    () => `${what} that adds a peer. Expected at most one peer of a region on each store, found ${double?.[1]} on store ${double?.[0]}.`,
+    () =>
+      `${what} that adds a peer. Expected at most one peer of a region on each store, found ${double?.[1]} on ` +
+      `store ${double?.[0]}.`,
   );
-  check(peers.length > 0, 'one peer per store', () => `${what} that removes its last peer. Expected this change to be refused.`);
+  check(
+    peers.length > 0,
+    'one peer per store',
+    () => `${what} that removes its last peer. Expected this change to be refused.`,
+  );
 }

@@ -2,7 +2,14 @@ import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { makeEntry } from '#kit/raft/message';
 import { encodeCommand, readCommand, writeCommand } from '#kit/store/command';
-import { type DurableApplyState, type DurableRaftState, deleteEntry, putApplyState, putEntry, putRaftState } from '#kit/store/records';
+import {
+  type DurableApplyState,
+  type DurableRaftState,
+  deleteEntry,
+  putApplyState,
+  putEntry,
+  putRaftState,
+} from '#kit/store/records';
 import type { RunFailed } from '#harness/scenario/verdict';
 
 import { SeededChoices } from '#harness/simulation/choices/seeded';
@@ -33,7 +40,14 @@ const REGION = sampleRegion();
 /** Adds entries 1 to `commit`, as a node has them that has discarded the entries up to `start`. */
 function committed(commit: number, start = 0, map = new RegionMap([REGION], false)): RegionMap {
   const entries = LOG.map(({ term, data: command }, i) => makeEntry(term, i + 1, command)).slice(start);
-  map.committed(7, { snapshotIndex: start, snapshotTerm: 2, entries, committed: commit, applied: commit, stable: LOG.length });
+  map.committed(7, {
+    snapshotIndex: start,
+    snapshotTerm: 2,
+    entries,
+    committed: commit,
+    applied: commit,
+    stable: LOG.length,
+  });
   return map;
 }
 
@@ -55,7 +69,12 @@ interface Disk {
 }
 
 /** A disk with entries 1 to 5 in its log. The first three are applied. */
-function disk({ raft, apply, data = [put('a', '3'), put('b', '2', 'lock')], entries = [1, 2, 3, 4, 5] }: Disk = {}): WriteBatch {
+function disk({
+  raft,
+  apply,
+  data = [put('a', '3'), put('b', '2', 'lock')],
+  entries = [1, 2, 3, 4, 5],
+}: Disk = {}): WriteBatch {
   const raftState = putRaftState(7, { hardState: { term: 2, vote: 1, commit: 4 }, lastIndex: 5, lastTerm: 2, ...raft });
   const applyState = putApplyState(7, { appliedIndex: 3, truncatedIndex: 0, truncatedTerm: 0, ...apply });
   return [raftState, applyState, ...data, ...entries.map((index) => putEntry(7, makeEntry(2, index)))];
@@ -81,7 +100,8 @@ test('a disk with the data after any committed entry is accepted', () => {
     [put('a', '3'), put('b', '2', 'lock')],
     [put('a', '3')],
   ];
-  for (const [appliedIndex, data] of states.entries()) expect(violationOf(disk({ apply: { appliedIndex }, data }))).toBeUndefined();
+  for (const [appliedIndex, data] of states.entries())
+    expect(violationOf(disk({ apply: { appliedIndex }, data }))).toBeUndefined();
   expect(violationOf(disk({ apply: { truncatedIndex: 3, truncatedTerm: 2 }, entries: [4, 5] }))).toBeUndefined();
   expect(
     violationOf(
@@ -117,10 +137,17 @@ test.each<[string, Disk, string]>([
     { apply: { appliedIndex: 2 } },
     `"1" for default/"a", because entry 2 put it; found "3".`,
   ],
-  ['still has a deleted key', { apply: { appliedIndex: 5 } }, `nothing for lock/"b", because entry 5 deleted it; found "2".`],
+  [
+    'still has a deleted key',
+    { apply: { appliedIndex: 5 } },
+    `nothing for lock/"b", because entry 5 deleted it; found "2".`,
+  ],
 ])('applied state: a disk that %s', (_, some, message) => {
   const { appliedIndex = 3 } = some.apply ?? {};
-  expect(violationOf(disk(some))).toEqual(['applied state', `${WHO}: the applied index on disk is ${appliedIndex}. Expected ${message}`]);
+  expect(violationOf(disk(some))).toEqual([
+    'applied state',
+    `${WHO}: the applied index on disk is ${appliedIndex}. Expected ${message}`,
+  ]);
 });
 
 test('a committed entry counts at once, because its effect may survive a crash in the same event', () => {
@@ -145,7 +172,11 @@ test('applied state: a disk that has applied an entry that is not committed', ()
 
 test.each<[string, Disk, string]>([
   ['has a gap', { entries: [1, 2, 4, 5] }, 'expected entry 3 as the next entry of the log on disk, found entry 4'],
-  ['starts too late', { entries: [2, 3, 4, 5] }, 'expected entry 1 as the next entry of the log on disk, found entry 2'],
+  [
+    'starts too late',
+    { entries: [2, 3, 4, 5] },
+    'expected entry 1 as the next entry of the log on disk, found entry 2',
+  ],
   [
     'still has discarded entries',
     { apply: { truncatedIndex: 2, truncatedTerm: 2 } },
@@ -156,7 +187,8 @@ test.each<[string, Disk, string]>([
   [
     'ends in another term',
     { raft: { lastTerm: 1 } },
-    'RaftLocalState on disk is 1. Expected the term of the last entry on disk, entry 5, found that this entry has term 2',
+    'RaftLocalState on disk is 1. Expected the term of the last entry on disk, entry 5, found that this ' +
+      'entry has term 2',
   ],
   [
     'ends before its commit index',
@@ -175,7 +207,9 @@ test('applied state: a log on disk that ends before its applied index', () => {
 
 test('entries that one node has discarded are known from another node', () => {
   const map = committed(3);
-  expect(violationOf(disk({ apply: { appliedIndex: 5 }, data: [put('a', '3')] }), committed(5, 3, map))).toBeUndefined();
+  expect(
+    violationOf(disk({ apply: { appliedIndex: 5 }, data: [put('a', '3')] }), committed(5, 3, map)),
+  ).toBeUndefined();
 });
 
 describe('after a batch', () => {
@@ -196,16 +230,31 @@ describe('after a batch', () => {
     }
   }
 
-  test('a batch that moves data and applied index together, and a batch that moves the log and its states together, are right', () => {
-    expect(violationAfter([putApplyState(7, { ...states, appliedIndex: 4 })])).toEqual([]);
-    expect(violationAfter([{ type: 'delete', cf: 'lock', key: bytesOf('b') }, putApplyState(7, { ...states, appliedIndex: 5 })])).toEqual(
-      [],
-    );
-    expect(violationAfter([putEntry(7, makeEntry(3, 6)), putRaftState(7, { hardState, lastIndex: 6, lastTerm: 3 })])).toEqual([]);
-    const replaced = [putEntry(7, makeEntry(3, 4)), deleteEntry(7, 5), putRaftState(7, { hardState, lastIndex: 4, lastTerm: 3 })];
-    expect(violationAfter(replaced)).toEqual([]);
-    expect(violationAfter([deleteEntry(7, 1), putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })])).toEqual([]);
-  });
+  test(
+    'a batch that moves data and applied index together, and a batch that moves the log and its states ' +
+      'together, are right',
+    () => {
+      expect(violationAfter([putApplyState(7, { ...states, appliedIndex: 4 })])).toEqual([]);
+      expect(
+        violationAfter([
+          { type: 'delete', cf: 'lock', key: bytesOf('b') },
+          putApplyState(7, { ...states, appliedIndex: 5 }),
+        ]),
+      ).toEqual([]);
+      expect(
+        violationAfter([putEntry(7, makeEntry(3, 6)), putRaftState(7, { hardState, lastIndex: 6, lastTerm: 3 })]),
+      ).toEqual([]);
+      const replaced = [
+        putEntry(7, makeEntry(3, 4)),
+        deleteEntry(7, 5),
+        putRaftState(7, { hardState, lastIndex: 4, lastTerm: 3 }),
+      ];
+      expect(violationAfter(replaced)).toEqual([]);
+      expect(
+        violationAfter([deleteEntry(7, 1), putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })]),
+      ).toEqual([]);
+    },
+  );
 
   test.each<[string, WriteBatch, string]>([
     [
@@ -216,12 +265,14 @@ describe('after a batch', () => {
     [
       'moves the index only',
       [putApplyState(7, { ...states, appliedIndex: 5 })],
-      'moved the applied index on disk from 3 to 5. Expected nothing for lock/"b", because entry 5 deleted it; found "2"',
+      'moved the applied index on disk from 3 to 5. Expected nothing for lock/"b", because entry 5 deleted ' +
+        'it; found "2"',
     ],
     [
       'moves the index back',
       [putApplyState(7, { ...states, appliedIndex: 1 })],
-      'moved the applied index on disk from 3 to 1. Expected nothing for default/"a", because no entry up to this index wrote it; found "3"',
+      'moved the applied index on disk from 3 to 1. Expected nothing for default/"a", because no entry up to ' +
+        'this index wrote it; found "3"',
     ],
   ])('applied state: a batch that %s', (_, batch, message) => {
     expect(violationAfter(batch)).toEqual(['applied state', expect.stringContaining(message)]);
@@ -229,15 +280,26 @@ describe('after a batch', () => {
 
   test('applied state: a batch that moves the index to an entry that is not committed', () => {
     const index = putApplyState(7, { ...states, appliedIndex: 5 });
-    expect(violationAfter([index], committed(4))).toEqual(['applied state', expect.stringContaining('found that entry 5 is not')]);
+    expect(violationAfter([index], committed(4))).toEqual([
+      'applied state',
+      expect.stringContaining('found that entry 5 is not'),
+    ]);
   });
 
   test.each<[string, WriteBatch, string]>([
-    ['leaves an entry after the last one', [putRaftState(7, { hardState, lastIndex: 4, lastTerm: 2 })], 'found entry 5 too'],
+    [
+      'leaves an entry after the last one',
+      [putRaftState(7, { hardState, lastIndex: 4, lastTerm: 2 })],
+      'found entry 5 too',
+    ],
     ['adds an entry only', [putEntry(7, makeEntry(2, 6))], 'found entry 6 too'],
     ['adds no entry', [putRaftState(7, { hardState, lastIndex: 6, lastTerm: 2 })], 'found no entry 6'],
     ['leaves a gap', [deleteEntry(7, 2)], 'found no entry 2'],
-    ['leaves a discarded entry', [putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })], 'found entry 1 too'],
+    [
+      'leaves a discarded entry',
+      [putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })],
+      'found entry 1 too',
+    ],
     [
       'has another last term',
       [putRaftState(7, { hardState, lastIndex: 5, lastTerm: 3 })],

@@ -21,8 +21,9 @@ import { type RegionRecord, StoreRecords } from './store-records';
 const NONE: ReadonlySet<number> = new Set();
 
 /**
- * Checks that the disk of a store agrees with the committed entries: for each region it has exactly the data and the region after the applied
- * index, and a log that matches its states. It has no other data. The cost of a batch depends on what it wrote, not on the number of regions.
+ * Checks that the disk of a store agrees with the committed entries: for each region it has exactly the data and the
+ * region after the applied index, and a log that matches its states. It has no other data. The cost of a batch depends
+ * on what it wrote, not on the number of regions.
  */
 export class StoreDisk {
   private readonly expected: ExpectedStates;
@@ -62,7 +63,10 @@ export class StoreDisk {
       : log;
   }
 
-  /** Whether what is durable of a log was written by this peer. If no region is durable, only a peer without log entries can have written it. */
+  /**
+   * Whether what is durable of a log was written by this peer. If no region is durable, only a peer without log entries
+   * can have written it.
+   */
   private isDurable(regionId: number, peerId: number): boolean {
     const record = regionRecordOf(this.disk.durableTree.shared(RAFT_COLUMN_FAMILY, regionStateKey(regionId)));
     if (record !== undefined && !record.isTombstone) return record.region.peers.some(({ id }) => id === peerId);
@@ -81,7 +85,8 @@ export class StoreDisk {
 
   /** Checks what was written since the last check. @throws RunFailed */
   check(): void {
-    for (const { batch, tree } of this.unchecked.splice(0)) this.checkBatch(batch, tree, `store ${this.storeId} wrote a batch`);
+    for (const { batch, tree } of this.unchecked.splice(0))
+      this.checkBatch(batch, tree, `store ${this.storeId} wrote a batch`);
   }
 
   /** Checks the whole disk, which a crash may have changed. @param who names it in messages. @throws RunFailed */
@@ -102,7 +107,14 @@ export class StoreDisk {
       const log = this.expected.log(regionId);
       const record = this.records.get(regionId);
       const recordBefore = recordsBefore.has(regionId) ? recordsBefore.get(regionId) : record;
-      steps.push({ regionId, entries, before: log.statesOf(this.tree), after: log.statesOf(tree), recordBefore, record });
+      steps.push({
+        regionId,
+        entries,
+        before: log.statesOf(this.tree),
+        after: log.statesOf(tree),
+        recordBefore,
+        record,
+      });
     }
     this.tree = tree;
     for (const { regionId } of steps) this.recordCheck.written(regionId);
@@ -116,7 +128,9 @@ export class StoreDisk {
     check(
       isKnown || this.map.changesRegions,
       'log on disk',
-      () => `${who} with a record of region ${regionId}. Expected only records of regions that exist. The keys have the id of the region.`,
+      () =>
+        `${who} with a record of region ${regionId}. Expected only records of regions that exist. ` +
+        'The keys have the id of the region.',
     );
     if (isKnown) checkLogAfterBatch({ entries, before, after, tree, who: this.name(who, regionId) }, regionId);
   }
@@ -127,9 +141,11 @@ export class StoreDisk {
     if (this.map.history(regionId) === undefined) return;
     if (record !== recordBefore && record !== undefined) this.changed(record, recordBefore);
     if (isHosted(record)) this.recordCheck.checkHosted(step, who);
-    else if (record !== recordBefore && isHosted(recordBefore)) this.recordCheck.checkRemoved(recordBefore!.region, who);
+    else if (record !== recordBefore && isHosted(recordBefore))
+      this.recordCheck.checkRemoved(recordBefore!.region, who);
     if (isSameRange(record, recordBefore)) return;
-    for (const changed of [record, recordBefore]) if (changed !== undefined) this.dataCheck.checkOthers(rangeOf(changed.region), tree, who);
+    for (const changed of [record, recordBefore])
+      if (changed !== undefined) this.dataCheck.checkOthers(rangeOf(changed.region), tree, who);
     if (isHosted(record)) this.checkRegion(regionId, tree, who);
   }
 
@@ -140,7 +156,12 @@ export class StoreDisk {
     const { region: found } = this.records.get(regionId)!;
     this.dataCheck.checkRegion(regionId, rangeOf(found), tree, who);
     if (!this.map.changesRegions) return;
-    this.recordCheck.checkSame(found, this.expected.at(regionId, states, who).region, states.applyState.appliedIndex, who);
+    this.recordCheck.checkSame(
+      found,
+      this.expected.at(regionId, states, who).region,
+      states.applyState.appliedIndex,
+      who,
+    );
   }
 
   private name(who: string, regionId: number): string {

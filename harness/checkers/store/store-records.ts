@@ -57,7 +57,8 @@ export class StoreRecords {
       other === undefined,
       'regions of a store',
       () =>
-        `A store has regions ${other?.id} and ${id} on its disk. Expected regions without common keys, found ${printRange(other!)} and ${printRange(record.region)}.`,
+        `A store has regions ${other?.id} and ${id} on its disk. ` +
+        `Expected regions without common keys, found ${printRange(other!)} and ${printRange(record.region)}.`,
     );
     this.index.set(record.region);
   }
@@ -78,7 +79,8 @@ export class StoreRecords {
 
   /** Whether the key was of a removed peer, and may be on the disk until the store has deleted the peer's data. */
   isLeftover(key: Uint8Array): boolean {
-    for (const { region, isTombstone } of this.records.values()) if (isTombstone && contains(rangeOf(region), key)) return true;
+    for (const { region, isTombstone } of this.records.values())
+      if (isTombstone && contains(rangeOf(region), key)) return true;
     return false;
   }
 }

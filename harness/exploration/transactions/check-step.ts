@@ -17,13 +17,17 @@ export function checkStep(step: Step, hasExpired: boolean): Problem | undefined 
   const { actor, call, response, data, copy } = step;
   const hasError = (response as { error?: unknown }).error !== undefined;
   if (call.method === 'kvCommit' && hasError && !hasExpired && copy !== 'second') {
-    const message = `The commit of ${actor} was refused before its locks have expired. Until then nobody may roll back its transaction, and a key that is committed already can be committed again.`;
+    const message =
+      `The commit of ${actor} was refused before its locks have expired. Until then nobody may roll back its ` +
+      'transaction, and a key that is committed already can be committed again.';
     return { property: 'commit of a transaction', message };
   }
   if (call.method !== 'kvResolveLock' || hasError) return undefined;
   const left = lockedKeys(data, call.request.startVersion);
   if (left.length === 0) return undefined;
-  const message = `The locks of a transaction in region ${call.region} were resolved, but its lock of ${left.join(', ')} is still there.`;
+  const message =
+    `The locks of a transaction in region ${call.region} were resolved, but its lock of ${left.join(', ')} is ` +
+    'still there.';
   return { property: 'resolving locks', message };
 }
 

@@ -29,7 +29,10 @@ export type Call = { readonly method: 'timestamp'; readonly digest: '' } | Store
 /** Until the locks of a transaction expire, in milliseconds. */
 export const LOCK_TTL_MS = 3_000;
 
-/** The clock of a client does not advance, so it never gives up. Its pauses take no time: the exploration decides when it continues. */
+/**
+ * The clock of a client does not advance, so it never gives up. Its pauses take no time: the exploration decides when
+ * it continues.
+ */
 const RUNTIME: TransactionOptions['runtime'] = {
   now: () => 0,
   random: () => 0,
@@ -69,11 +72,24 @@ export class ClientRun {
 
   private begin(keys: KeysByRegion, startTimestamp: bigint): ClientTransaction {
     const connection: StoreConnection = {
-      call: async (region, method, request) => ({ kind: 'answered', response: (await this.call(region, method, request)) as never }),
+      call: async (region, method, request) => ({
+        kind: 'answered',
+        response: (await this.call(region, method, request)) as never,
+      }),
     };
-    const requests = new RegionRequests({ connection, regions: (key) => Promise.resolve(keys.regionOf(key)), runtime: RUNTIME });
-    const options = transactionOptions({ requests, runtime: RUNTIME, lockTtlMs: LOCK_TTL_MS, timestamp: () => this.timestamp() });
-    // To see whether a lock has expired, a client needs the time. That is no step of its own: the exploration sets it in the request.
+    const requests = new RegionRequests({
+      connection,
+      regions: (key) => Promise.resolve(keys.regionOf(key)),
+      runtime: RUNTIME,
+    });
+    const options = transactionOptions({
+      requests,
+      runtime: RUNTIME,
+      lockTtlMs: LOCK_TTL_MS,
+      timestamp: () => this.timestamp(),
+    });
+    // To see whether a lock has expired, a client needs the time. That is no step of its own: the exploration sets it
+    // in the request.
     const resolver = new LockResolver({ ...options, timestamp: () => Promise.resolve(0n) });
     return new ClientTransaction(options, resolver, startTimestamp, RUNTIME.now());
   }

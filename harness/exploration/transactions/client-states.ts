@@ -26,8 +26,8 @@ interface Answer {
 }
 
 /**
- * The states that one client can be in. A client is a function of the answers that it got, so each history of answers is run once, in however many
- * states of the group it occurs.
+ * The states that one client can be in. A client is a function of the answers that it got, so each history of answers
+ * is run once, in however many states of the group it occurs.
  */
 export class ClientStates {
   private count = 0;
@@ -61,7 +61,9 @@ export class ClientStates {
     if (run.error !== undefined) throw run.error;
     const { startTimestamp, read, outcome, calls } = run;
     const children = new Map(calls.map((call) => [call, new Map<unknown, ClientState>()]));
-    return repeated(last, calls) ?? { id: ++this.count, startTimestamp, read, outcome, calls: [...calls], last, children };
+    return (
+      repeated(last, calls) ?? { id: ++this.count, startTimestamp, read, outcome, calls: [...calls], last, children }
+    );
   }
 }
 
@@ -72,13 +74,15 @@ function historyOf(last: Answer | undefined): Answer[] {
 }
 
 /**
- * A client that meets a lock repeats its request later. Then it is in the state in which it sent the request for the first time: it knows no more than
- * before. Without this, a client that waits would have new states without end.
+ * A client that meets a lock repeats its request later. Then it is in the state in which it sent the request for the
+ * first time: it knows no more than before. Without this, a client that waits would have new states without end.
  */
 function repeated(last: Answer | undefined, calls: readonly Call[]): ClientState | undefined {
   const requests = digestOf(calls);
   // Two calls for a timestamp are two different steps of a transaction.
-  return requests === '' ? undefined : historyOf(last).find(({ before }) => digestOf(before.calls) === requests)?.before;
+  return requests === ''
+    ? undefined
+    : historyOf(last).find(({ before }) => digestOf(before.calls) === requests)?.before;
 }
 
 function digestOf(calls: readonly Call[]): string {

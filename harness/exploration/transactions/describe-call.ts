@@ -1,4 +1,7 @@
-/** The requests of an exploration and their responses in words, with the names of the clients instead of their start timestamps. */
+/**
+ * The requests of an exploration and their responses in words, with the names of the clients instead of their start
+ * timestamps.
+ */
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { printAnswer } from '#harness/trace/print-answer';
 import { equalBytes, printBytes } from '#kit/bytes';
@@ -23,7 +26,10 @@ export function describeRequest({ method, request, region }: StoreCall, ownerOf:
     case 'kvScan':
       return `scan region ${region}`;
     case 'kvPrewrite':
-      return `prewrite ${request.mutations.map((mutation) => describeMutation(mutation, request.primaryLock)).join(', ')}`;
+      return (
+        'prewrite ' +
+        `${request.mutations.map((mutation) => describeMutation(mutation, request.primaryLock)).join(', ')}`
+      );
     case 'kvCommit':
       return `commit ${printKeys(request.keys)} at ${printTimestamp(request.commitVersion)}`;
     case 'kvBatchRollback':
@@ -56,10 +62,15 @@ export function describeResponse({ method }: StoreCall, response: unknown, owner
   }
 }
 
-const RESPONSES: { readonly [Method in keyof StoreMethods]?: (response: StoreMethods[Method]['response'], ownerOf: OwnerOf) => string } = {
-  kvGet: ({ error, notFound, value }, ownerOf) => describeRead(error, notFound ? 'nothing' : printBytes(value), ownerOf),
+const RESPONSES: {
+  readonly [Method in keyof StoreMethods]?: (response: StoreMethods[Method]['response'], ownerOf: OwnerOf) => string;
+} = {
+  kvGet: ({ error, notFound, value }, ownerOf) =>
+    describeRead(error, notFound ? 'nothing' : printBytes(value), ownerOf),
   kvScan: ({ pairs }, ownerOf) =>
-    pairs.map(({ key, value, error }) => `${printBytes(key)}: ${describeRead(error, printBytes(value), ownerOf)}`).join(', ') || 'nothing',
+    pairs
+      .map(({ key, value, error }) => `${printBytes(key)}: ${describeRead(error, printBytes(value), ownerOf)}`)
+      .join(', ') || 'nothing',
   kvPrewrite: ({ errors }, ownerOf) => errors.map((error) => describeError(error, ownerOf)).join(', ') || 'locked',
   kvCommit: ({ error }, ownerOf) => (error === undefined ? 'committed' : describeError(error, ownerOf)),
   kvBatchRollback: ({ error }, ownerOf) => (error === undefined ? 'rolled back' : describeError(error, ownerOf)),
@@ -76,6 +87,7 @@ function describeRead(error: KeyError | undefined, value: string, ownerOf: Owner
 
 function describeError({ locked, conflict, abort }: KeyError, ownerOf: OwnerOf): string {
   if (locked !== undefined) return `refused, ${printBytes(locked.key)} has a lock of ${ownerOf(locked.lockVersion)}`;
-  if (conflict !== undefined) return `refused, ${printBytes(conflict.key)} was written at ${printTimestamp(conflict.conflictTs)}`;
+  if (conflict !== undefined)
+    return `refused, ${printBytes(conflict.key)} was written at ${printTimestamp(conflict.conflictTs)}`;
   return `refused: ${abort}`;
 }

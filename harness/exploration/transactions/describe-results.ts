@@ -15,7 +15,10 @@ export function describeResults(before: Values, transactions: readonly Transacti
 function describeTransaction(transaction: TransactionView): string {
   const { program, startTimestamp, read } = transaction;
   if (startTimestamp === undefined) return 'did not start';
-  return `${program.name}. It started at ${printTimestamp(startTimestamp)}, read ${printValues(read)}, and ${describeEnd(transaction)}`;
+  return (
+    `${program.name}. It started at ${printTimestamp(startTimestamp)}, read ${printValues(read)}, and ` +
+    `${describeEnd(transaction)}`
+  );
 }
 
 function describeEnd({ program, read, outcome }: TransactionView): string {

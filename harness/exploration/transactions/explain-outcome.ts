@@ -20,8 +20,8 @@ interface Ended extends TransactionView {
 }
 
 /**
- * Explains what two transactions have read and the values after them, by trying everything: each order of the two, and for a transaction whose client has
- * crashed, both ends.
+ * Explains what two transactions have read and the values after them, by trying everything: each order of the two, and
+ * for a transaction whose client has crashed, both ends.
  *
  * @returns `undefined` if there is no explanation: the transactions did not have snapshot isolation
  */
@@ -31,7 +31,9 @@ export function explain(
   after: Values,
 ): Explanation | undefined {
   const ends = endsOf(before, left).flatMap((first) => endsOf(before, right).map((second) => [first, second] as const));
-  if (ends.some(([first, second]) => isSerial(before, [first, second], after) || isSerial(before, [second, first], after)))
+  if (
+    ends.some(([first, second]) => isSerial(before, [first, second], after) || isSerial(before, [second, first], after))
+  )
     return 'serial order';
   return ends.some((both) => isWriteSkew(before, both, after)) ? 'write skew' : undefined;
 }
@@ -56,13 +58,20 @@ function hasEndedBefore({ outcome }: Ended, { startTimestamp }: Ended): boolean 
   return committedAt !== undefined && startTimestamp !== undefined && committedAt < startTimestamp;
 }
 
-/** Both have read the first values, and each has written other keys. Snapshot isolation allows it (Berenson et al., 1995, section 4.2). */
+/**
+ * Both have read the first values, and each has written other keys. Snapshot isolation allows it (Berenson et al.,
+ * 1995, section 4.2).
+ */
 function isWriteSkew(before: Values, [left, right]: readonly [Ended, Ended], after: Values): boolean {
-  if (!left.hasCommitted || !right.hasCommitted || hasEndedBefore(left, right) || hasEndedBefore(right, left)) return false;
+  if (!left.hasCommitted || !right.hasCommitted || hasEndedBefore(left, right) || hasEndedBefore(right, left))
+    return false;
   const written = Object.keys(right.program.writes(right.read));
   const areDisjoint = Object.keys(left.program.writes(left.read)).every((key) => !written.includes(key));
   return (
-    areDisjoint && isPartOf(left.read, before) && isPartOf(right.read, before) && isPartOf(after, applied(applied(before, left), right))
+    areDisjoint &&
+    isPartOf(left.read, before) &&
+    isPartOf(right.read, before) &&
+    isPartOf(after, applied(applied(before, left), right))
   );
 }
 

@@ -47,13 +47,14 @@ interface Found {
 }
 
 /**
- * Explores two transactions: every order in which the steps of their clients can happen. A step is one request to a region, or to the scheduler for a
- * timestamp.
+ * Explores two transactions: every order in which the steps of their clients can happen. A step is one request to a
+ * region, or to the scheduler for a timestamp.
  *
- * A client that has crashed takes no more steps. Others cannot distinguish it from a slow one, so a crash is no step of its own. In every state, a reader
- * looks at what is left if both clients crash there.
+ * A client that has crashed takes no more steps. Others cannot distinguish it from a slow one, so a crash is no step of
+ * its own. In every state, a reader looks at what is left if both clients crash there.
  *
- * A state consists of the answers that the clients got, and of the data on the disks. The search is breadth-first, so a failure has a shortest path.
+ * A state consists of the answers that the clients got, and of the data on the disks. The search is breadth-first, so a
+ * failure has a shortest path.
  */
 export async function exploreTransactions(options: ExploreTransactionsOptions): Promise<TransactionExploration> {
   const search = new TransactionSearch(options);
@@ -78,7 +79,10 @@ class TransactionSearch {
     const keys = new KeysByRegion(options.keys);
     this.clients = programs.map((program) => new ClientStates(program, keys, settled));
     this.regions = new RegionStates(run);
-    this.reader = new FinalReader(new ClientStates({ name: 'reads all keys', writes: () => ({}) }, keys, settled), this.regions);
+    this.reader = new FinalReader(
+      new ClientStates({ name: 'reads all keys', writes: () => ({}) }, keys, settled),
+      this.regions,
+    );
   }
 
   async run(): Promise<void> {
@@ -121,7 +125,8 @@ class TransactionSearch {
   private async checkEnd(found: Found): Promise<void> {
     const reading = await this.reader.read(found.state.regions);
     const results = 'problem' in reading ? reading.problem : this.explain(found.state, reading.values);
-    if (typeof results === 'object') this.failure = { ...results, path: [...pathTo(found), ...crashesIn(found.state), ...reading.steps] };
+    if (typeof results === 'object')
+      this.failure = { ...results, path: [...pathTo(found), ...crashesIn(found.state), ...reading.steps] };
     else if (found.state.clients.every(({ outcome }) => outcome !== undefined)) this.ends[results]++;
   }
 
@@ -136,7 +141,12 @@ class TransactionSearch {
     const { programs, before } = this.options;
     const viewOf = (i: 0 | 1): TransactionView => ({ ...clients[i]!, program: programs[i] });
     const views = [viewOf(0), viewOf(1)] as const;
-    return explain(before, views, after) ?? { property: 'snapshot isolation', message: describeResults(before, views, after) };
+    return (
+      explain(before, views, after) ?? {
+        property: 'snapshot isolation',
+        message: describeResults(before, views, after),
+      }
+    );
   }
 
   result(): TransactionExploration {

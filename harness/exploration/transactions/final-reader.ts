@@ -11,9 +11,14 @@ import type { Step } from './step';
 const MUCH_LATER = composeTimestamp({ physicalMs: 3_600_000, logical: 0 });
 
 /** Its steps, and the values of all keys. */
-export type FinalReading = { readonly steps: readonly Step[] } & ({ readonly values: Values } | { readonly problem: Problem });
+export type FinalReading = { readonly steps: readonly Step[] } & (
+  | { readonly values: Values }
+  | { readonly problem: Problem }
+);
 
-/** A third client, which comes much later and reads all keys. So it has to end the transactions whose locks it meets. */
+/**
+ * A third client, which comes much later and reads all keys. So it has to end the transactions whose locks it meets.
+ */
 export class FinalReader {
   private readonly readings = new Map<string, Promise<FinalReading>>();
 
@@ -57,7 +62,10 @@ export class FinalReader {
 /** A reader that is in the same state again makes no progress. */
 function waitsForever(seen: Set<string>, state: string): Problem | undefined {
   if (!seen.has(state)) return void seen.add(state);
-  return { property: 'remaining locks', message: 'All locks have expired, but client 3 meets the same lock again and again.' };
+  return {
+    property: 'remaining locks',
+    message: 'All locks have expired, but client 3 meets the same lock again and again.',
+  };
 }
 
 /** Names a combination of states. */

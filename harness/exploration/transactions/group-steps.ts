@@ -65,7 +65,10 @@ export class GroupSteps {
   private async *giveTimestamp(state: GroupState, i: number, call: Call): AsyncGenerator<Move> {
     const response = timestampIn(state, state.next);
     const clients = await this.clientsAfter(state, i, call, response);
-    yield { step: { kind: 'call', actor: actorOf(i), call, response }, after: { ...state, next: state.next + 1, clients } };
+    yield {
+      step: { kind: 'call', actor: actorOf(i), call, response },
+      after: { ...state, next: state.next + 1, clients },
+    };
   }
 
   /** A request of the `i`-th client takes effect, and the client gets the response. */
@@ -84,12 +87,28 @@ export class GroupSteps {
     return { step: { ...step, copy: 'second' }, after: { ...state, regions, copy: null } };
   }
 
-  private async request(state: GroupState, actor: string, call: StoreCall): Promise<{ step: CallStep; regions: readonly RegionState[] }> {
-    const { response, after } = await this.regions.answer(state.regions[call.region - 1]!, call, timestampIn(state, COUNTER_MAX));
-    return { step: { kind: 'call', actor, call, response, data: after.data }, regions: state.regions.with(call.region - 1, after) };
+  private async request(
+    state: GroupState,
+    actor: string,
+    call: StoreCall,
+  ): Promise<{ step: CallStep; regions: readonly RegionState[] }> {
+    const { response, after } = await this.regions.answer(
+      state.regions[call.region - 1]!,
+      call,
+      timestampIn(state, COUNTER_MAX),
+    );
+    return {
+      step: { kind: 'call', actor, call, response, data: after.data },
+      regions: state.regions.with(call.region - 1, after),
+    };
   }
 
-  private async clientsAfter({ clients }: GroupState, i: number, call: Call, response: unknown): Promise<readonly ClientState[]> {
+  private async clientsAfter(
+    { clients }: GroupState,
+    i: number,
+    call: Call,
+    response: unknown,
+  ): Promise<readonly ClientState[]> {
     return clients.with(i, await this.clients[i]!.after(clients[i]!, call, response));
   }
 }

@@ -23,7 +23,9 @@ export function recordPath(path: readonly Step[], simulation: Simulation): void 
 
 function actorsOf(step: Step): string[] {
   if (step.kind === 'expire') return [];
-  return step.kind === 'crash' || step.call.method === 'timestamp' ? [step.actor] : [step.actor, `region ${step.call.region}`];
+  return step.kind === 'crash' || step.call.method === 'timestamp'
+    ? [step.actor]
+    : [step.actor, `region ${step.call.region}`];
 }
 
 function recordCall(lane: SubjectNotes, { what, result = '' }: StepText): void {
@@ -43,7 +45,9 @@ interface SentRequest {
 function recordRequest({ client, region, text, step: { call, copy, data }, number: message }: SentRequest): void {
   const { simulation } = client;
   if (copy !== 'second')
-    simulation.record(client.actor, 'send', { message, to: region.actor, type: call.method }, () => ({ summary: text.what }));
+    simulation.record(client.actor, 'send', { message, to: region.actor, type: call.method }, () => ({
+      summary: text.what,
+    }));
   simulation.record(region.actor, 'receive', { message, from: client.actor });
   region.result(() => `→ ${text.result}`);
   region.show(() => recordsOf(data!));
@@ -54,7 +58,8 @@ function recordsOf(data: MemTree): Record<string, string> {
   const texts = DATA_COLUMN_FAMILIES.map((cf) => {
     const entries = data.cursor(cf);
     const records: string[] = [];
-    for (let entry = entries.next(); entry !== undefined; entry = entries.next()) records.push(describeRecord(cf, entry.key, entry.value));
+    for (let entry = entries.next(); entry !== undefined; entry = entries.next())
+      records.push(describeRecord(cf, entry.key, entry.value));
     return [cf, records.join('; ')];
   });
   return Object.fromEntries(texts) as Record<string, string>;

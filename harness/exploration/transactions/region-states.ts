@@ -28,7 +28,10 @@ export interface RegionAnswer {
   readonly after: RegionState;
 }
 
-/** The states that regions can be in. Each request is run once per state, in however many states of the group that occurs. */
+/**
+ * The states that regions can be in. Each request is run once per state, in however many states of the group that
+ * occurs.
+ */
 export class RegionStates {
   private readonly states = new Map<string, RegionState>();
   private readonly responses = new Map<string, unknown>();
@@ -48,7 +51,10 @@ export class RegionStates {
     const key = isStatus ? `${call.digest} ${now}` : call.digest;
     let answer = region.answers.get(key);
     if (answer === undefined) {
-      const { response, data } = await this.run(region.data, isStatus ? { ...call, request: { ...call.request, currentTs: now } } : call);
+      const { response, data } = await this.run(
+        region.data,
+        isStatus ? { ...call, request: { ...call.request, currentTs: now } } : call,
+      );
       region.answers.set(key, (answer = { response: this.shared(response), after: this.of(data) }));
     }
     return answer;
@@ -67,7 +73,8 @@ function contentOf(data: MemTree): string {
   return COLUMN_FAMILIES.map((cf) => {
     const cursor = data.cursor(cf);
     const entries: string[] = [];
-    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) entries.push(`${toHex(entry.key)}=${toHex(entry.value)}`);
+    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next())
+      entries.push(`${toHex(entry.key)}=${toHex(entry.value)}`);
     return entries.join();
   }).join(';');
 }

@@ -19,7 +19,10 @@ export interface CallStep {
   readonly response: unknown;
   /** The region after a request. */
   readonly data?: MemTree;
-  /** `first`: the request was sent twice, and the second copy is in flight. `second`: that copy arrives, and nobody gets the response. */
+  /**
+   * `first`: the request was sent twice, and the second copy is in flight. `second`: that copy arrives, and nobody gets
+   * the response.
+   */
   readonly copy?: 'first' | 'second';
 }
 
@@ -38,7 +41,10 @@ export function textsOf(path: readonly Step[]): StepText[] {
     if (step.kind === 'crash') return { what: 'crashes' };
     const { call, response, copy } = step;
     if (call.method === 'timestamp') return { what: 'get a timestamp', result: printTimestamp(response as bigint) };
-    return { what: `${describeRequest(call, ownerOf)}${copy ? COPIES[copy] : ''}`, result: describeResponse(call, response, ownerOf) };
+    return {
+      what: `${describeRequest(call, ownerOf)}${copy ? COPIES[copy] : ''}`,
+      result: describeResponse(call, response, ownerOf),
+    };
   });
 }
 

@@ -1,11 +1,18 @@
-/** Goal: the picture of an anomaly fits on a wide and on a narrow screen, and its lanes are in the order of the timestamps. */
+/**
+ * Goal: the picture of an anomaly fits on a wide and on a narrow screen, and its lanes are in the order of the
+ * timestamps.
+ */
 import { sampleAnomaly } from '#harness/report/sample/sample-anomaly';
 
 import { type AnomalyLayout, type PlacedText, layOutAnomaly } from './anomaly-layout';
 
 function textsOf({ keys, lanes, arrows }: AnomalyLayout): PlacedText[] {
   const ofKeys = keys.flatMap(({ title, versions }) => [title, ...versions.flatMap(({ value }) => value ?? [])]);
-  return [...ofKeys, ...lanes.flatMap(({ title, operations }) => [title, ...operations]), ...arrows.map(({ label }) => label)];
+  return [
+    ...ofKeys,
+    ...lanes.flatMap(({ title, operations }) => [title, ...operations]),
+    ...arrows.map(({ label }) => label),
+  ];
 }
 
 describe.each([372, 1080])('with %s pixels', (width) => {
@@ -38,6 +45,7 @@ describe.each([372, 1080])('with %s pixels', (width) => {
 });
 
 test('a value is left out only if there is no space', () => {
-  const firstValue = (width: number) => layOutAnomaly(sampleAnomaly('a key with a long name'), width).keys[0]!.versions[0]!.value?.text;
+  const firstValue = (width: number) =>
+    layOutAnomaly(sampleAnomaly('a key with a long name'), width).keys[0]!.versions[0]!.value?.text;
   expect([firstValue(1080), firstValue(372)]).toEqual(['"old a key with a long name"', undefined]);
 });

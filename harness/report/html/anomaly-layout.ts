@@ -60,7 +60,10 @@ const TITLE = 14;
 /** How far an arrow bends, so that two arrows between the same points are apart. */
 const BEND = 44;
 
-/** Lanes for the transactions and keys of an anomaly. All timestamps have the same distance, because only their order matters. */
+/**
+ * Lanes for the transactions and keys of an anomaly. All timestamps have the same distance, because only their order
+ * matters.
+ */
 export function layOutAnomaly(anomaly: Anomaly, width: number): AnomalyLayout {
   return new Layout(anomaly, width).result();
 }
@@ -144,8 +147,16 @@ class Layout {
     return { x: Math.round(Math.max(MARGIN, Math.min(x, last))), y: Math.round(y), text, isWrong: false };
   }
 
-  /** From the point that must be first to the one that must be later. So an arrow to the left contradicts the timestamps. */
-  private arrow(dependency: AnomalyDependency, index: number, lanes: readonly TransactionLane[], gaps: readonly number[]): Arrow {
+  /**
+   * From the point that must be first to the one that must be later. So an arrow to the left contradicts the
+   * timestamps.
+   */
+  private arrow(
+    dependency: AnomalyDependency,
+    index: number,
+    lanes: readonly TransactionLane[],
+    gaps: readonly number[],
+  ): Arrow {
     const { from, to, kind, key, label, closes } = dependency;
     const isAnti = kind === 'read-write';
     const [first, second] = [lanes[from]!, lanes[to]!];
@@ -168,7 +179,8 @@ function gapOf({ from, to }: AnomalyDependency): number {
 
 /** `reads "a" = "1" (version 1177.0)`, without the value if that is too long. */
 function describeOperation({ kind, key, value, version }: AnomalyOperation, withValue: boolean): string {
-  if (kind === 'write') return value === 'nothing' ? `deletes ${key}` : `writes ${key}${withValue ? ` = ${value}` : ''}`;
+  if (kind === 'write')
+    return value === 'nothing' ? `deletes ${key}` : `writes ${key}${withValue ? ` = ${value}` : ''}`;
   if (version === undefined) return `reads ${key} = ${value}`;
   return withValue ? `reads ${key} = ${value} (version ${version})` : `reads ${key}, version ${version}`;
 }

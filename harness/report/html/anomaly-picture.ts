@@ -2,14 +2,23 @@ import type { Anomaly } from '#harness/checkers/snapshot-isolation/explain/anoma
 import { escapeMarkup as text } from '#harness/report/html/escape';
 import { TIMESTAMPS } from '#harness/report/timestamps';
 
-import { type AnomalyLayout, type Arrow, type KeyLane, type PlacedText, type TransactionLane, layOutAnomaly } from './anomaly-layout';
+import {
+  type AnomalyLayout,
+  type Arrow,
+  type KeyLane,
+  type PlacedText,
+  type TransactionLane,
+  layOutAnomaly,
+} from './anomaly-layout';
 
 /** In pixels: for a laptop, and for a phone. The style sheet shows one of them. */
 const WIDTHS = { wide: 1080, narrow: 372 } as const;
 
 /** The transactions of an anomaly as a picture, for wide and for narrow screens. */
 export function renderAnomaly(anomaly: Anomaly): string {
-  const pictures = Object.entries(WIDTHS).map(([name, width]) => picture(layOutAnomaly(anomaly, width), name, anomaly.name));
+  const pictures = Object.entries(WIDTHS).map(([name, width]) =>
+    picture(layOutAnomaly(anomaly, width), name, anomaly.name),
+  );
   return `<section id="anomaly" aria-label="Transactions">
   <h2>${text(anomaly.name)}</h2>
   ${pictures.join('\n  ')}
@@ -18,15 +27,23 @@ export function renderAnomaly(anomaly: Anomaly): string {
 }
 
 const LEGEND =
-  'A bar is a transaction, from its start to its commit. It reads at its start, and its writes appear at its commit. An arrow leads to the transaction that must come later. The red arrow contradicts the timestamps.';
+  'A bar is a transaction, from its start to its commit. It reads at its start, and its writes appear at its ' +
+  'commit. An arrow leads to the transaction that must come later. The red arrow contradicts the timestamps.';
 
-function picture({ width, height, moments, keys, lanes, arrows, snapshot }: AnomalyLayout, name: string, title: string): string {
+function picture(
+  { width, height, moments, keys, lanes, arrows, snapshot }: AnomalyLayout,
+  name: string,
+  title: string,
+): string {
   const grid = moments.map(
     ({ x, label }) =>
-      `<line class="moment" x1="${x}" y1="20" x2="${x}" y2="${height}"/><text class="moment" x="${x}" y="14">${text(label)}</text>`,
+      `<line class="moment" x1="${x}" y1="20" x2="${x}" y2="${height}"/><text class="moment" x="${x}" ` +
+      `y="14">${text(label)}</text>`,
   );
   const seen =
-    snapshot === undefined ? '' : `<line class="snapshot" x1="${snapshot.x}" y1="20" x2="${snapshot.x}" y2="${snapshot.bottom}"/>`;
+    snapshot === undefined
+      ? ''
+      : `<line class="snapshot" x1="${snapshot.x}" y1="20" x2="${snapshot.x}" y2="${snapshot.bottom}"/>`;
   return `<svg class="${name}" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${text(title)}">
 <defs>${marker(name, 'normal')}${marker(name, 'closes')}</defs>
 ${[...grid, seen, ...keys.map(keyLane), ...lanes.map(bar), ...arrows.map((arrow) => line(arrow, name)), ...lanes.map(texts), ...arrows.map(({ label }) => placed(label, 'label'))].join('\n')}
@@ -34,12 +51,16 @@ ${[...grid, seen, ...keys.map(keyLane), ...lanes.map(bar), ...arrows.map((arrow)
 }
 
 function marker(picture: string, kind: string): string {
-  return `<marker id="${picture}-${kind}" class="${kind}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z"/></marker>`;
+  return (
+    `<marker id="${picture}-${kind}" class="${kind}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" ` +
+    'markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z"/></marker>'
+  );
 }
 
 function keyLane({ title, y, versions }: KeyLane): string {
   const dots = versions.map(
-    ({ x, value }) => `<circle class="version" cx="${x}" cy="${y}" r="5"/>${value === undefined ? '' : placed(value, 'value')}`,
+    ({ x, value }) =>
+      `<circle class="version" cx="${x}" cy="${y}" r="5"/>${value === undefined ? '' : placed(value, 'value')}`,
   );
   return placed(title, 'key') + dots.join('');
 }
@@ -47,7 +68,10 @@ function keyLane({ title, y, versions }: KeyLane): string {
 function bar({ from, to, y, status, hasCommit }: TransactionLane): string {
   const [left, right] = [Math.min(from, to), Math.max(from, to)];
   const commit = hasCommit ? `<circle class="version" cx="${to}" cy="${y}" r="5"/>` : '';
-  return `<rect class="bar ${status}" x="${left}" y="${y - 4}" width="${Math.max(4, right - left)}" height="8" rx="4"/><circle class="start" cx="${from}" cy="${y}" r="4.5"/>${commit}`;
+  return (
+    `<rect class="bar ${status}" x="${left}" y="${y - 4}" width="${Math.max(4, right - left)}" height="8" ` +
+    `rx="4"/><circle class="start" cx="${from}" cy="${y}" r="4.5"/>${commit}`
+  );
 }
 
 function texts({ title, operations }: TransactionLane): string {

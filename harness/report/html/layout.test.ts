@@ -18,16 +18,25 @@ test('lanes are stacked, with their bands inside', () => {
   expect(height).toBeGreaterThanOrEqual(top);
 });
 
-test('stores use additional space up to a limit, and with too little space the picture is higher than the space', () => {
-  const heightIn = (available: number): number => layOut(run, run.report.actors, available).height;
-  expect(heightIn(700)).toBeLessThanOrEqual(700);
-  expect(heightIn(700)).toBeGreaterThan(heightIn(100));
-  expect(heightIn(100)).toBeGreaterThan(100);
-  expect(heightIn(5000)).toBe(heightIn(4000));
-});
+test(
+  'stores use additional space up to a limit, and with too little space the picture is higher ' + 'than the space',
+  () => {
+    const heightIn = (available: number): number => layOut(run, run.report.actors, available).height;
+    expect(heightIn(700)).toBeLessThanOrEqual(700);
+    expect(heightIn(700)).toBeGreaterThan(heightIn(100));
+    expect(heightIn(100)).toBeGreaterThan(100);
+    expect(heightIn(5000)).toBe(heightIn(4000));
+  },
+);
 
 test('overlapping faults have different rows', () => {
-  const fault = (fromMicros: number, toMicros: number | null) => ({ label: '', kind: 'crash', actors: [], fromMicros, toMicros });
+  const fault = (fromMicros: number, toMicros: number | null) => ({
+    label: '',
+    kind: 'crash',
+    actors: [],
+    fromMicros,
+    toMicros,
+  });
   const faults = [fault(10, null), fault(0, 5), fault(5, 8), fault(6, 9)];
   expect(layOut(runModelOf(tinyReport([], { faults })), [], 700).faultRows).toEqual([0, 0, 0, 1]);
 });
@@ -39,7 +48,12 @@ test('a partition has a wall between any two adjacent lanes on different sides',
 });
 
 test('concurrent operations of one client have different rows', () => {
-  const call = (actor: string, invokedAt: number, returnedAt: number) => ({ ...run.operations[0]!, actor, invokedAt, returnedAt });
+  const call = (actor: string, invokedAt: number, returnedAt: number) => ({
+    ...run.operations[0]!,
+    actor,
+    invokedAt,
+    returnedAt,
+  });
   const operations = [call('client 1', 0, 5), call('client 1', 1, 9), call('client 2', 2, 3), call('client 1', 5, 6)];
   expect(operationRowsOf(operations)).toEqual([0, 1, 0, 0]);
 });

@@ -51,7 +51,9 @@ const BOTTOM_MARGIN = 6;
 
 /** Lanes for `actors` that fill `available` pixels. They are higher if they would otherwise be too low to read. */
 export function layOut(run: RunModel, actors: readonly string[], available: number): Layout {
-  const faultRows = rowsFor(run.report.faults.map((fault) => ({ from: fault.fromMicros, to: fault.toMicros ?? Infinity })));
+  const faultRows = rowsFor(
+    run.report.faults.map((fault) => ({ from: fault.fromMicros, to: fault.toMicros ?? Infinity })),
+  );
   const lanesTop = AXIS_HEIGHT + (1 + Math.max(-1, ...faultRows)) * FAULT_ROW_HEIGHT + 4;
   const bands = actors.map((actor) => bandOf(run, actor));
   const heights = laneHeights(bands, available - lanesTop - BOTTOM_MARGIN);
@@ -81,14 +83,19 @@ interface Band {
 }
 
 function bandOf(run: RunModel, actor: string): Band {
-  if (isClientActor(actor)) return { kind: 'client', rows: operationRows(run.operations, actor), rowHeight: OPERATION_BAND };
+  if (isClientActor(actor))
+    return { kind: 'client', rows: operationRows(run.operations, actor), rowHeight: OPERATION_BAND };
   const rows = run.timelines.get(actor)!.length;
   return { kind: 'store', rows, rowHeight: rows === 1 ? STORE_BAND : PEER_BAND };
 }
 
-/** The minimum heights; the rest of `available` is divided among the stores, because most messages are between stores. */
+/**
+ * The minimum heights; the rest of `available` is divided among the stores, because most messages are between stores.
+ */
 function laneHeights(bands: readonly Band[], available: number): number[] {
-  const minHeights = bands.map(({ kind, rows, rowHeight }) => rows * rowHeight + (kind === 'client' ? CLIENT_MARGIN : STORE_MARGIN));
+  const minHeights = bands.map(
+    ({ kind, rows, rowHeight }) => rows * rowHeight + (kind === 'client' ? CLIENT_MARGIN : STORE_MARGIN),
+  );
   const stores = bands.filter(({ kind }) => kind === 'store').length;
   const left = available - minHeights.reduce((sum, height) => sum + height, 0);
   const more = Math.min(EXTRA_MAX, Math.max(0, Math.floor(left / Math.max(1, stores))));
@@ -135,7 +142,9 @@ function wallsOf(faults: readonly ReportFault[], lanes: readonly Lane[]): Wall[]
   return faults
     .filter(({ kind }) => kind === 'partition')
     .flatMap(({ actors, fromMicros, toMicros }) => {
-      const below = lanes.slice(1).filter((lane, i) => actors.includes(lanes[i]!.actor) !== actors.includes(lane.actor));
+      const below = lanes
+        .slice(1)
+        .filter((lane, i) => actors.includes(lanes[i]!.actor) !== actors.includes(lane.actor));
       return below.map((lane) => ({ y: lane.top, from: fromMicros, to: toMicros ?? Infinity }));
     });
 }

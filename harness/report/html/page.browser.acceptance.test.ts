@@ -1,6 +1,7 @@
 /**
- * Goal: the page works in a browser, from disk, without any request. Method: a headless Chromium. The contents of the canvas are checked with the tooltip and
- * the panel, which describe the object under the pointer and the selected event.
+ * Goal: the page works in a browser, from disk, without any request. Method: a headless Chromium. The contents of the
+ * canvas are checked with the tooltip and the panel, which describe the object under the pointer and the selected
+ * event.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -198,13 +199,17 @@ describeInBrowser('the report page', () => {
     const page = await open(sampleReport());
     for (const control of await page.locator('button, [tabindex="0"], canvas[role]').all()) {
       const name =
-        (await control.getAttribute('aria-label')) ?? (await control.getAttribute('aria-labelledby')) ?? (await control.textContent());
+        (await control.getAttribute('aria-label')) ??
+        (await control.getAttribute('aria-labelledby')) ??
+        (await control.textContent());
       expect(name?.trim() ?? '').not.toBe('');
     }
     await page.locator('#history-tab').focus();
     await page.keyboard.press('ArrowRight');
     expect(await page.locator('#faults-panel').isVisible()).toBe(true);
-    expect(await page.locator('#faults-panel').textContent()).toContain('client 1 and store 1 are partitioned from the others');
+    expect(await page.locator('#faults-panel').textContent()).toContain(
+      'client 1 and store 1 are partitioned from the others',
+    );
     await close(page);
   });
 

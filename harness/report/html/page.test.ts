@@ -1,13 +1,14 @@
 /**
- * Goal: text of a solution is always text on the page, and the page sends no requests. Method: put markup into every field of a report and
- * search for it in the page. `page.browser.acceptance.test.ts` opens the same page in a browser.
+ * Goal: text of a solution is always text on the page, and the page sends no requests. Method: put markup into every
+ * field of a report and search for it in the page. `page.browser.acceptance.test.ts` opens the same page in a browser.
  */
 import { hostileReport } from '#harness/report/sample/hostile-report';
 import { sampleReport } from '#harness/report/sample/sample-report';
 import { codeForScript, escapeMarkup, jsonForScript } from './escape';
 import { renderReport } from './page';
 
-const dataOf = (page: string): string => /<script type="application\/json" id="report-data">(.*?)<\/script>/s.exec(page)![1]!;
+const dataOf = (page: string): string =>
+  /<script type="application\/json" id="report-data">(.*?)<\/script>/s.exec(page)![1]!;
 
 test('markup in any field of a report is escaped', () => {
   const page = renderReport(hostileReport(), '');
@@ -18,7 +19,8 @@ test('markup in any field of a report is escaped', () => {
 });
 
 test('the data of the page is the report', () => {
-  for (const report of [hostileReport(), sampleReport()]) expect(JSON.parse(dataOf(renderReport(report, '')))).toEqual(report);
+  for (const report of [hostileReport(), sampleReport()])
+    expect(JSON.parse(dataOf(renderReport(report, '')))).toEqual(report);
 });
 
 test('a shrunk run of another seed is announced; the heading has the failing seed', () => {

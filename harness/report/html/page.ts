@@ -50,7 +50,7 @@ function header(report: FailureReport, site: string | undefined): string {
       <button type="button" id="copy" aria-label="Copy the command">Copy</button><span id="copied" role="status"></span>
       <code id="replay">${text(replay)}</code></p>
     <p class="references"><span class="caption">Read</span> ${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</p>
-    ${debug === undefined ? '' : `<p class="references"><span class="caption">Debug</span> <code>${text(debug)}</code></p>`}
+    ${debug === undefined ? '' : '<p class="references"><span ' + 'class="caption">Debug</span> ' + `<code>${text(debug)}</code></p>`}
     <p class="references"><span class="caption">Hints</span> <code>${text(hintCommand(testId, replay))}</code></p>
     <button type="button" id="theme" aria-label="Switch between light and dark"></button>
   </div>
@@ -60,7 +60,10 @@ function header(report: FailureReport, site: string | undefined): string {
 /** @param docs `docs/lab1.md#requests` */
 function docsLink(docs: string, site: string | undefined): string {
   if (site === undefined) return text(docs);
-  return `<a href="${text(site + docs.replace(/^docs\//, '').replace('.md', '.html'))}" target="_blank">${text(docs)}</a>`;
+  return (
+    `<a href="${text(site + docs.replace(/^docs\//, '').replace('.md', '.html'))}" ` +
+    `target="_blank">${text(docs)}</a>`
+  );
 }
 
 function main(report: FailureReport): string {
@@ -92,7 +95,10 @@ function main(report: FailureReport): string {
 }
 
 function tab(id: string, label: string, selected = false): string {
-  return `<button type="button" role="tab" id="${id}-tab" aria-controls="${id}-panel" aria-selected="${selected}">${label}</button>`;
+  return (
+    `<button type="button" role="tab" id="${id}-tab" aria-controls="${id}-panel" ` +
+    `aria-selected="${selected}">${label}</button>`
+  );
 }
 
 function regionsTab({ events }: FailureReport): string {
@@ -102,13 +108,18 @@ function regionsTab({ events }: FailureReport): string {
 function regionsPanel({ events }: FailureReport): string {
   const moments = regionTimeline(events);
   if (moments.length === 0) return '';
-  const items = moments.map((moment) => `<li>${text(describeMoment(moment))}<br><span class="time">${moment.at / 1000} ms</span></li>`);
-  return `<div id="regions-panel" role="tabpanel" aria-labelledby="regions-tab" tabindex="0"><ol class="faults">${items.join('')}</ol></div>`;
+  const items = moments.map(
+    (moment) => `<li>${text(describeMoment(moment))}<br><span class="time">${moment.at / 1000} ms</span></li>`,
+  );
+  return (
+    '<div id="regions-panel" role="tabpanel" aria-labelledby="regions-tab" tabindex="0"><ol ' +
+    `class="faults">${items.join('')}</ol></div>`
+  );
 }
 
 function faultList(faults: readonly ReportFault[]): string {
   if (faults.length === 0) return '<p>This run had no faults.</p>';
-  return `<ol class="faults">${faults.map((fault) => `<li>${text(fault.label)}<br><span class="time">${text(stretch(fault))}</span></li>`).join('')}</ol>`;
+  return `<ol class="faults">${faults.map((fault) => `<li>${text(fault.label)}<br><span ` + `class="time">${text(stretch(fault))}</span></li>`).join('')}</ol>`;
 }
 
 function stretch({ fromMicros, toMicros }: ReportFault): string {

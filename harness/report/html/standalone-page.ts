@@ -10,7 +10,10 @@ export interface StandalonePage {
   readonly foreign: string;
   /** The bundled script of the page. */
   readonly script?: string | undefined;
-  /** Whether the page starts workers that compile code. They have its policy, so that this code cannot open a connection either. Default: false. */
+  /**
+   * Whether the page starts workers that compile code. They have its policy, so that this code cannot open a connection
+   * either. Default: false.
+   */
   readonly compilesCode?: boolean;
 }
 

@@ -16,7 +16,10 @@ export interface ActorTimeline {
 /** A part of a timeline in which neither the condition nor the status changed. */
 export interface TimelineSpan {
   readonly condition: Condition;
-  /** The last value of each field of the actor's status and internal state; for a store that is down, before that. Empty: none yet. */
+  /**
+   * The last value of each field of the actor's status and internal state; for a store that is down, before that.
+   * Empty: none yet.
+   */
   readonly status: StoreStatus;
   /** The index of the event at which it begins; -1 for the first span of the run. */
   readonly fromIndex: number;
@@ -29,7 +32,11 @@ export function timelinesOf(actor: string, events: readonly ReportEvent[]): Acto
   const own = events.flatMap((event, index) => (event.actor === actor ? [{ event, index }] : []));
   const regions = new Set(own.map(({ event }) => regionOf(event)).filter((region) => region !== undefined));
   const endOfRun = events.at(-1)?.at ?? 0;
-  const timeline = (region: number | undefined): ActorTimeline => ({ actor, region, spans: spansOf(own, region, endOfRun) });
+  const timeline = (region: number | undefined): ActorTimeline => ({
+    actor,
+    region,
+    spans: spansOf(own, region, endOfRun),
+  });
   return regions.size === 0 ? [timeline(undefined)] : [...regions].sort((left, right) => left - right).map(timeline);
 }
 
@@ -38,7 +45,11 @@ function regionOf(event: ReportEvent): number | undefined {
   return statusOf(event)?.region;
 }
 
-function spansOf(own: readonly { event: ReportEvent; index: number }[], region: number | undefined, endOfRun: number): TimelineSpan[] {
+function spansOf(
+  own: readonly { event: ReportEvent; index: number }[],
+  region: number | undefined,
+  endOfRun: number,
+): TimelineSpan[] {
   const spans: TimelineSpan[] = [];
   // An actor without a `start` event, such as the scheduler, is up from the beginning.
   const condition = own.some(({ event }) => event.kind === 'start') ? 'not started' : 'up';
@@ -83,7 +94,9 @@ function statusOf(event: ReportEvent): StoreStatus | undefined {
 function readerOf(event: ReportEvent): StoreStatus | undefined {
   const data = dataOf(event, 'reader');
   if (data?.reader === undefined) return undefined;
-  return { [`open reader ${data.reader}`]: data.opened === true ? `by ${data.by === '' ? 'unknown code' : data.by}` : '' };
+  return {
+    [`open reader ${data.reader}`]: data.opened === true ? `by ${data.by === '' ? 'unknown code' : data.by}` : '',
+  };
 }
 
 /** Whether the peer exists: after its first status, and before it is removed. */
@@ -91,8 +104,14 @@ export function peerExists({ region }: Pick<ActorTimeline, 'region'>, { status }
   return region === undefined || (status.role !== undefined && status.role !== 'removed');
 }
 
-/** The fields that each `status` or `state` event changes, keyed by its index, with its region if it has one. A changed role or term includes both. */
-export function statusChanges(events: readonly ReportEvent[], timelines: readonly ActorTimeline[]): Map<number, StoreStatus> {
+/**
+ * The fields that each `status` or `state` event changes, keyed by its index, with its region if it has one. A changed
+ * role or term includes both.
+ */
+export function statusChanges(
+  events: readonly ReportEvent[],
+  timelines: readonly ActorTimeline[],
+): Map<number, StoreStatus> {
   const changes = new Map<number, StoreStatus>();
   for (const { spans } of timelines) {
     spans.forEach((span, i) => {

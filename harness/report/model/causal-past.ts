@@ -2,9 +2,9 @@ import { dataOf } from '#harness/report/model/event-data';
 import type { RunModel } from '#harness/report/model/run-model';
 
 /**
- * The events that happened before the event with this index, in Lamport's sense (Time, Clocks, and the Ordering of Events, 1978):
- * earlier events of the same actor, the sending of messages that it received, and all events that happened before those. By index; 1
- * means yes.
+ * The events that happened before the event with this index, in Lamport's sense (Time, Clocks, and the Ordering of
+ * Events, 1978): earlier events of the same actor, the sending of messages that it received, and all events that
+ * happened before those. By index; 1 means yes.
  */
 export function causalPast({ report, messages }: RunModel, index: number): Uint8Array {
   const { events } = report;

@@ -7,8 +7,8 @@ import type { ReportEvent } from '#harness/report/report-data';
 import type { EventData, NoteData, StoreStatus, TraceValue } from '#harness/trace/vocabulary';
 
 /**
- * The event with this index in one line, without its time and actor: `→ store 2: append #17, entries 4..6`. The number identifies
- * the message at its other end. For a status, only the changed fields.
+ * The event with this index in one line, without its time and actor: `→ store 2: append #17, entries 4..6`. The number
+ * identifies the message at its other end. For a status, only the changed fields.
  */
 export function describeEvent(run: RunModel, index: number): string {
   const event = run.report.events[index]!;
@@ -61,7 +61,9 @@ function describeOther(event: ReportEvent): string {
       return `console: ${data['line']}`;
     case 'write':
       // Not "synced": it is not on the disk yet.
-      return `write ${data['number']} begins, ${data['sync'] === true ? 'with' : 'without'} sync: ${data['operations']}`;
+      return (
+        `write ${data['number']} begins, ${data['sync'] === true ? 'with' : 'without'} sync: ` + `${data['operations']}`
+      );
     case 'written':
       return `write ${data['number']} is complete`;
     case 'get':
@@ -126,11 +128,17 @@ export function describeField(name: string, value: TraceValue): string {
   return text.includes(' ') ? `${name}: ${text}` : `${name} ${text === '' ? 'none' : text}`;
 }
 
-/** `leader, term 3, commit 7, applied 6`, then any other fields. Begins with `region 2: ` if the status names a region. */
+/**
+ * `leader, term 3, commit 7, applied 6`, then any other fields. Begins with `region 2: ` if the status names a region.
+ */
 export function describeStoreStatus(status: StoreStatus): string {
   const { region, role, term, ...rest } = status;
-  const standing = [role, ...(term === undefined ? [] : [`term ${term}`])].filter((part) => part !== undefined).join(', ');
+  const standing = [role, ...(term === undefined ? [] : [`term ${term}`])]
+    .filter((part) => part !== undefined)
+    .join(', ');
   const others = Object.entries(rest).filter(([name, value]) => !(name === 'leader' && value === 0));
-  const text = [standing, ...others.map(([name, value]) => `${name} ${value}`)].filter((part) => part !== '').join(', ');
+  const text = [standing, ...others.map(([name, value]) => `${name} ${value}`)]
+    .filter((part) => part !== '')
+    .join(', ');
   return region === undefined ? text : `region ${region}: ${text}`;
 }

@@ -1,9 +1,15 @@
 import type { ReportEvent } from '#harness/report/report-data';
-import { type EventData, type EventKind, type NoteData, type NoteKind, SIMULATION_ACTOR } from '#harness/trace/vocabulary';
+import {
+  type EventData,
+  type EventKind,
+  type NoteData,
+  type NoteKind,
+  SIMULATION_ACTOR,
+} from '#harness/trace/vocabulary';
 
 /**
- * The data of `event` if it is of this kind; undefined otherwise. The events come from a trace of the simulation, so the data has the
- * type `EventData`. Fields may be missing, as in a trace of an older version.
+ * The data of `event` if it is of this kind; undefined otherwise. The events come from a trace of the simulation, so
+ * the data has the type `EventData`. Fields may be missing, as in a trace of an older version.
  */
 export function dataOf<Kind extends EventKind | NoteKind>(
   event: ReportEvent,

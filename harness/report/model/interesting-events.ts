@@ -3,16 +3,19 @@ import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
 
-/** In a run of at most this many events, disk events and internal state are shown from the beginning: they are often the whole diagnosis. */
+/**
+ * In a run of at most this many events, disk events and internal state are shown from the beginning: they are often the
+ * whole diagnosis.
+ */
 export const FEW_EVENTS = 250;
 
 /** The kind of a routine event, which the report folds or hides. */
 export type Routine = 'disk' | 'timer' | 'heartbeat' | 'state' | 'refused';
 
 /**
- * For each event of a run, its routine kind, or undefined: disk work, timers, changes of internal state, and heartbeats after which the receiver's public status did
- * not change. A lost heartbeat is routine too, because the report already shows the fault that caused the loss. So are the events of a
- * request that was refused because the store was down.
+ * For each event of a run, its routine kind, or undefined: disk work, timers, changes of internal state, and heartbeats
+ * after which the receiver's public status did not change. A lost heartbeat is routine too, because the report already
+ * shows the fault that caused the loss. So are the events of a request that was refused because the store was down.
  */
 export function routineEvents(run: RunModel): (Routine | undefined)[] {
   const { events } = run.report;
@@ -38,7 +41,10 @@ function eventsOfRefused({ operations, report: { events } }: RunModel): Readonly
     if (outcome !== 'refused' || result !== '' || illegal || returnedIndex === undefined) continue;
     indexes.add(invokedIndex).add(returnedIndex);
     // The request leaves directly after the invocation, and the response arrives directly before the return.
-    for (const neighbour of [dataOf(events[invokedIndex + 1]!, 'send'), dataOf(events[returnedIndex - 1]!, 'receive')]) {
+    for (const neighbour of [
+      dataOf(events[invokedIndex + 1]!, 'send'),
+      dataOf(events[returnedIndex - 1]!, 'receive'),
+    ]) {
       if (neighbour?.message !== undefined) messages.add(neighbour.message);
     }
   }
@@ -66,14 +72,19 @@ function statusChangingEvents(events: readonly ReportEvent[]): ReadonlySet<numbe
   return found;
 }
 
-/** The number of events, without routine ones, in the first view: about as many as are readable on a laptop's screen. */
+/**
+ * The number of events, without routine ones, in the first view: about as many as are readable on a laptop's screen.
+ */
 const EVENTS_IN_VIEW = 90;
 
 /** The first view includes the illegal operations, unless it would then contain this many times as many events. */
 const STRETCH_MAX = 4;
 
 /** The last part of a run, which shows the failure, in virtual microseconds. */
-export function interestingWindow(run: RunModel, routine: readonly (Routine | undefined)[]): { from: number; to: number } {
+export function interestingWindow(
+  run: RunModel,
+  routine: readonly (Routine | undefined)[],
+): { from: number; to: number } {
   const { report, endOfRun } = run;
   const notable = report.events.filter((_, index) => routine[index] === undefined);
   const usual = notable.at(-EVENTS_IN_VIEW)?.at ?? 0;

@@ -1,6 +1,6 @@
 /**
- * Finds the intervals that overlap a given one, among many that are sorted by their start. A binary search over the maximum end so
- * far finds the first candidate: every interval before it has already ended.
+ * Finds the intervals that overlap a given one, among many that are sorted by their start. A binary search over the
+ * maximum end so far finds the first candidate: every interval before it has already ended.
  */
 export class IntervalIndex<Item> {
   private readonly maxEnd: number[];
@@ -27,7 +27,10 @@ export class IntervalIndex<Item> {
   }
 }
 
-/** The index of the first element of an ascending list that is at least `value`; the length of the list if there is none. */
+/**
+ * The index of the first element of an ascending list that is at least `value`; the length of the list if there is
+ * none.
+ */
 export function lowerBound(ascending: readonly number[], value: number): number {
   let [low, high] = [0, ascending.length];
   while (low < high) {

@@ -34,8 +34,14 @@ export interface Transmission {
   readonly why: string;
 }
 
-/** The messages of a run, and the transmissions of all copies, both in the order of sending. The run ends at its last event. */
-export function transmissionsOf(events: readonly ReportEvent[]): { messages: SentMessage[]; transmissions: Transmission[] } {
+/**
+ * The messages of a run, and the transmissions of all copies, both in the order of sending. The run ends at its last
+ * event.
+ */
+export function transmissionsOf(events: readonly ReportEvent[]): {
+  messages: SentMessage[];
+  transmissions: Transmission[];
+} {
   const sent = new Map<number, SentMessage>();
   const transmissions: Transmission[] = [];
   const ended = new Set<number>();
@@ -61,11 +67,25 @@ function sentBy(event: ReportEvent, sentIndex: number): SentMessage | undefined 
   const { message: number, to = '', type = 'message', with: batch = number } = data;
   const summary = withoutType(type, data.summary ?? '');
   const family = messageFamily(type);
-  return { number, from: event.actor, to, type, family, answer: isAnswer(type), summary, batch, sentIndex, sentAt: event.at };
+  return {
+    number,
+    from: event.actor,
+    to,
+    type,
+    family,
+    answer: isAnswer(type),
+    summary,
+    batch,
+    sentIndex,
+    sentAt: event.at,
+  };
 }
 
 /** The other messages in the network message of this one. */
-export function sentTogether(messages: ReadonlyMap<number, SentMessage>, { number, batch }: SentMessage): SentMessage[] {
+export function sentTogether(
+  messages: ReadonlyMap<number, SentMessage>,
+  { number, batch }: SentMessage,
+): SentMessage[] {
   return [...messages.values()].filter((other) => other.batch === batch && other.number !== number);
 }
 
@@ -74,7 +94,11 @@ export function withoutType(type: string, summary: string): string {
   return summary.startsWith(`${type} `) ? summary.slice(type.length + 1).replace(/^\d+→\d+ /, '') : summary;
 }
 
-function endedBy(event: ReportEvent, endIndex: number, sent: ReadonlyMap<number, SentMessage>): Transmission | undefined {
+function endedBy(
+  event: ReportEvent,
+  endIndex: number,
+  sent: ReadonlyMap<number, SentMessage>,
+): Transmission | undefined {
   const received = dataOf(event, 'receive');
   const dropped = dataOf(event, 'drop');
   const message = sent.get((received ?? dropped)?.message ?? NaN);

@@ -19,7 +19,10 @@ export interface ObservedOperation {
 }
 
 /** The client operations of a run, in the order of their invocations. */
-export function operationsOf({ events, illegalOperations }: Pick<FailureReport, 'events' | 'illegalOperations'>): ObservedOperation[] {
+export function operationsOf({
+  events,
+  illegalOperations,
+}: Pick<FailureReport, 'events' | 'illegalOperations'>): ObservedOperation[] {
   const operations = new Map<string, ObservedOperation>();
   const illegal = new Set(illegalOperations.map(({ actor, operation }) => operationKey(actor, operation)));
   const endOfRun = events.at(-1)?.at ?? 0;
@@ -57,7 +60,11 @@ export function operationKey(actor: string, operation: number): string {
 }
 
 /** `get x → 1`, `put x=2 → ok`, or `put x=2 …` while it is in flight. */
-export function describeOperation({ what, outcome, result }: Pick<ObservedOperation, 'what' | 'outcome' | 'result'>): string {
+export function describeOperation({
+  what,
+  outcome,
+  result,
+}: Pick<ObservedOperation, 'what' | 'outcome' | 'result'>): string {
   switch (outcome) {
     case 'answered':
       return `${what} → ${result === '' ? 'ok' : result}`;

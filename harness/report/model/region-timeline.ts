@@ -12,8 +12,8 @@ export interface RegionMoment {
 }
 
 /**
- * How the regions of a run changed, in the order in which it happened: which keys each has, its epoch, its peers and its leaders. Empty for a run
- * whose regions cannot change.
+ * How the regions of a run changed, in the order in which it happened: which keys each has, its epoch, its peers and
+ * its leaders. Empty for a run whose regions cannot change.
  */
 export function regionTimeline(events: readonly ReportEvent[]): RegionMoment[] {
   const moments: (RegionMoment & { stores: string[] })[] = [];
@@ -29,9 +29,11 @@ export function regionTimeline(events: readonly ReportEvent[]): RegionMoment[] {
   for (const event of events) {
     const { at, actor } = event;
     const changed = dataOf(event, 'region');
-    if (changed?.region !== undefined) add(at, changed.region, changed.state ?? `its peer on ${actor} is removed`, actor);
+    if (changed?.region !== undefined)
+      add(at, changed.region, changed.state ?? `its peer on ${actor} is removed`, actor);
     const status = dataOf(event, 'status');
-    if (status?.region !== undefined && status.role === 'leader') add(at, status.region, `${actor} leads in term ${status.term}`, actor);
+    if (status?.region !== undefined && status.role === 'leader')
+      add(at, status.region, `${actor} leads in term ${status.term}`, actor);
   }
   return moments.some(({ what }) => !/^store \d+ leads/.test(what)) ? moments : [];
 }

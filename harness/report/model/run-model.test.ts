@@ -10,7 +10,12 @@ import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
 import { largeSampleReport, sampleReport } from '#harness/report/sample/sample-report';
 import { tinyReport } from '#harness/report/sample/tiny-report';
 
-const event = (at: number, actor: string, kind: string, data: ReportEventData = {}): ReportEvent => ({ at, actor, kind, data });
+const event = (at: number, actor: string, kind: string, data: ReportEventData = {}): ReportEvent => ({
+  at,
+  actor,
+  kind,
+  data,
+});
 const send = (at: number, message: number, from: string, to: string): ReportEvent =>
   event(at, from, 'send', { message, to, type: 'append', summary: '' });
 
@@ -26,7 +31,9 @@ describe('messages', () => {
         event(7, 'store 1', 'drop', { message: 3, why: 'loss' }),
       ]),
     );
-    expect(transmissions.map(({ message, end, endAt, endActor, why }) => [message.number, end, endAt, endActor, why])).toEqual([
+    expect(
+      transmissions.map(({ message, end, endAt, endActor, why }) => [message.number, end, endAt, endActor, why]),
+    ).toEqual([
       [1, 'received', 5, 'store 2', ''],
       [1, 'received', 6, 'store 2', ''],
       [2, 'in flight', 7, 'store 2', ''],
@@ -40,11 +47,16 @@ describe('messages', () => {
     const run = runModelOf(tinyReport(sent.map((more) => event(1, 'store 1', 'send', { ...data, ...more }))));
     expect(sentTogether(run.messages, run.messages.get(2)!).map(({ number }) => number)).toEqual([1, 3]);
     expect(sentTogether(run.messages, run.messages.get(4)!)).toEqual([]);
-    expect([0, 1].map((index) => describeEvent(run, index))).toEqual(['→ store 2: append #1', '→ store 2: append #2 with #1']);
+    expect([0, 1].map((index) => describeEvent(run, index))).toEqual([
+      '→ store 2: append #1',
+      '→ store 2: append #2 with #1',
+    ]);
   });
 
   it('without their sending in the trace are ignored', () => {
-    expect(runModelOf(tinyReport([event(5, 'store 2', 'receive', { message: 9, from: 'store 1' })])).transmissions).toEqual([]);
+    expect(
+      runModelOf(tinyReport([event(5, 'store 2', 'receive', { message: 9, from: 'store 1' })])).transmissions,
+    ).toEqual([]);
   });
 });
 
@@ -62,7 +74,10 @@ describe('the axis of steps', () => {
 
   it('puts a fault between the events before and after its start and end', () => {
     const fault = { label: 'slow', kind: 'slow disk', actors: ['store 1'], fromMicros: 10, toMicros: 100_000 };
-    expect(onStepAxis(tinyReport(EVENTS, { faults: [fault] })).faults[0]).toMatchObject({ fromMicros: 2500, toMicros: 3500 });
+    expect(onStepAxis(tinyReport(EVENTS, { faults: [fault] })).faults[0]).toMatchObject({
+      fromMicros: 2500,
+      toMicros: 3500,
+    });
   });
 });
 
@@ -112,7 +127,9 @@ describe('timelines', () => {
 
   it('of an actor that never starts, such as the scheduler, cover the whole run', () => {
     const run = runModelOf(tinyReport([event(5, 'scheduler', 'log', { message: '' })], { actors: ['scheduler'] }));
-    expect(run.timelines.get('scheduler')![0]!.spans).toEqual([{ condition: 'up', status: {}, fromIndex: -1, from: 0, to: 5 }]);
+    expect(run.timelines.get('scheduler')![0]!.spans).toEqual([
+      { condition: 'up', status: {}, fromIndex: -1, from: 0, to: 5 },
+    ]);
   });
 
   it('of the peers of several regions are separate', () => {
@@ -138,7 +155,9 @@ describe('timelines', () => {
 });
 
 test('a state is the one directly after the event, although others happened at the same time', () => {
-  const run = runModelOf(tinyReport([event(5, 'store 1', 'status', { term: 1 }), event(5, 'store 1', 'status', { term: 2 })]));
+  const run = runModelOf(
+    tinyReport([event(5, 'store 1', 'status', { term: 1 }), event(5, 'store 1', 'status', { term: 2 })]),
+  );
   const term = (index: number): unknown =>
     statesAt(run, index).map((state) => (state.kind === 'store' ? state.peers[0]!.span.status.term : ''));
   expect(term(0)).toEqual(['', 1, undefined]);

@@ -35,7 +35,9 @@ export function runModelOf(report: FailureReport): RunModel {
     transmissions,
     messages: new Map(messages.map((message) => [message.number, message])),
     operations,
-    operationsByKey: new Map(operations.map((operation) => [operationKey(operation.actor, operation.number), operation])),
+    operationsByKey: new Map(
+      operations.map((operation) => [operationKey(operation.actor, operation.number), operation]),
+    ),
     timelines,
     steps: stepsOf(report.events),
     statusChanges: statusChanges(report.events, [...timelines.values()].flat()),

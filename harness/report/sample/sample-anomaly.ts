@@ -23,7 +23,14 @@ export function sampleAnomaly(text = 'a/list'): Anomaly {
     ],
     dependencies: [
       { ...dependency, kind: 'write-write', label: 'overwritten without being seen', closes: true },
-      { ...dependency, from: 1, to: 0, kind: 'read-write', label: 'the version that it read was replaced later', closes: false },
+      {
+        ...dependency,
+        from: 1,
+        to: 0,
+        kind: 'read-write',
+        label: 'the version that it read was replaced later',
+        closes: false,
+      },
     ],
     moments: ['480.0', '482.0', '482.1', '493.0', '506.0'],
     explanation: ['Expected only one of them to commit.'],

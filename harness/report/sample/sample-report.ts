@@ -17,8 +17,8 @@ const SMALL: SampleOptions = { stores: 5, clients: 3, calmMs: 600, callEveryMs: 
 const LOSS_PERCENT = 2;
 
 /**
- * An artificial run for tests and for a look at the page: elections, a crash, a partition, and finally a partitioned leader that answers
- * a read from its local state. It does not come from a solution, and is always the same.
+ * An artificial run for tests and for a look at the page: elections, a crash, a partition, and finally a partitioned
+ * leader that answers a read from its local state. It does not come from a solution, and is always the same.
  */
 export function sampleReport(options: SampleOptions = SMALL): FailureReport {
   const simulation = new SampleSimulation(7, LOSS_PERCENT);
@@ -120,7 +120,9 @@ function workload({ simulation, stores, clients, options }: SampleRun): void {
   for (let at = 80_000, turn = 0; at < (options.calmMs - 60) * 1000; at += every, turn++) {
     const client = clients[turn % clients.length]!;
     const key = ['x', 'y', 'z'][turn % 2]!;
-    simulation.at(at, () => (turn % 3 === 2 ? client.get(stores[0]!, key) : client.put(stores[turn % 11 === 5 ? 1 : 0]!, key, `v${turn}`)));
+    simulation.at(at, () =>
+      turn % 3 === 2 ? client.get(stores[0]!, key) : client.put(stores[turn % 11 === 5 ? 1 : 0]!, key, `v${turn}`),
+    );
   }
 }
 
@@ -135,7 +137,10 @@ function historyOf(simulation: SampleSimulation): string {
     );
     const returned = simulation.events[end];
     const result = returned === undefined ? '?' : String(returned.data['result']);
-    lines.push(`[${String(index).padStart(5)} to ${(end === -1 ? '?' : String(end)).padStart(5)}] ${event.actor}: ${what} → ${result}`);
+    lines.push(
+      `[${String(index).padStart(5)} to ${(end === -1 ? '?' : String(end)).padStart(5)}] ${event.actor}: ` +
+        `${what} → ${result}`,
+    );
   });
   return lines.join('\n');
 }

@@ -2,7 +2,10 @@ import type { SampleSimulation } from '#harness/report/sample/sample-simulation'
 
 const HEARTBEAT_EVERY = 50_000;
 
-/** Simulates a store of a Raft group, in enough detail for a picture. It has one bug: a leader answers reads from its local state. */
+/**
+ * Simulates a store of a Raft group, in enough detail for a picture. It has one bug: a leader answers reads from its
+ * local state.
+ */
 export class SampleStore {
   readonly actor: string;
   readonly values = new Map<string, string>();
@@ -62,7 +65,8 @@ export class SampleStore {
   private beat(term: number): void {
     if (this.simulation.down.has(this.actor) || this.role !== 'leader' || this.term !== term) return;
     this.toOthers('heartbeat', `term ${term}, commit ${this.commit}`, (other) => {
-      if (other.term > term) return other.to(this, 'heartbeat response', `term ${other.term}`, () => this.stepDown(other.term));
+      if (other.term > term)
+        return other.to(this, 'heartbeat response', `term ${other.term}`, () => this.stepDown(other.term));
       other.follow(this.id, term, Math.min(this.commit, other.last));
       other.to(this, 'heartbeat response', `term ${term}`, () => undefined);
     });

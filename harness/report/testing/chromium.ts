@@ -17,9 +17,14 @@ export const CHROMIUM = {
   ],
 };
 
-/** Like `describe`. Without Chromium, the tests are skipped with a message. Its path is the environment variable CHROMIUM, or Debian's. */
+/**
+ * Like `describe`. Without Chromium, the tests are skipped with a message. Its path is the environment variable
+ * CHROMIUM, or Debian's.
+ */
 export function describeInBrowser(subject: string, tests: () => void): void {
   if (existsSync(executablePath)) return describe(subject, tests);
-  process.stdout.write(`The browser tests of ${subject} are skipped: ${executablePath} does not exist. Set CHROMIUM to another path.\n`);
+  process.stdout.write(
+    `The browser tests of ${subject} are skipped: ${executablePath} does not exist. Set CHROMIUM to another path.\n`,
+  );
   describe.skip(subject, tests);
 }

@@ -12,10 +12,16 @@ const TIME_WIDTH = 12;
 const COLUMN_WIDTH_MIN = 24;
 const MAX_LINES = 8;
 
-/** The transactions of an anomaly: one column per transaction, one row per timestamp. Below it the dependencies; `✗` marks the one that closes the cycle. */
+/**
+ * The transactions of an anomaly: one column per transaction, one row per timestamp. Below it the dependencies; `✗`
+ * marks the one that closes the cycle.
+ */
 export function printAnomaly(anomaly: Anomaly, width: number): string {
   const { name, transactions, moments, dependencies } = anomaly;
-  const column = Math.max(COLUMN_WIDTH_MIN, Math.min(48, Math.floor((width - TIME_WIDTH) / (transactions.length + 1)) - 2));
+  const column = Math.max(
+    COLUMN_WIDTH_MIN,
+    Math.min(48, Math.floor((width - TIME_WIDTH) / (transactions.length + 1)) - 2),
+  );
   const row = (time: string, cells: readonly string[]): string[] => {
     const lines = cells.map((cell) => cell.split('\n').flatMap((text) => wrapCell(text, column, MAX_LINES)));
     const height = Math.max(...lines.map(({ length }) => length));
@@ -26,7 +32,10 @@ export function printAnomaly(anomaly: Anomaly, width: number): string {
   const others = moments.some((moment) => otherVersions(anomaly, moment) !== '');
   const titles = [...transactions.map((transaction) => transaction.name), ...(others ? ['other transactions'] : [])];
   const table = moments.flatMap((moment) =>
-    row(moment, [...transactions.map((transaction) => cellOf(transaction, moment)), ...(others ? [otherVersions(anomaly, moment)] : [])]),
+    row(moment, [
+      ...transactions.map((transaction) => cellOf(transaction, moment)),
+      ...(others ? [otherVersions(anomaly, moment)] : []),
+    ]),
   );
   const order = dependencies.map((dependency) => describeDependency(dependency, transactions));
   return [
@@ -43,10 +52,13 @@ function cellOf({ start, commit, status, operations }: AnomalyTransaction, momen
   const reads = operations.filter(({ kind }) => kind === 'read').map(describeRead);
   const writes = operations.filter(({ kind }) => kind === 'write').map(describeWrite);
   const unfinished =
-    commit === undefined && status !== 'committed' ? [status === 'aborted' ? 'is rolled back later' : 'has an unknown outcome'] : [];
-  return [...(start === moment ? ['starts', ...reads, ...unfinished] : []), ...(commit === moment ? ['commits', ...writes] : [])].join(
-    '\n',
-  );
+    commit === undefined && status !== 'committed'
+      ? [status === 'aborted' ? 'is rolled back later' : 'has an unknown outcome']
+      : [];
+  return [
+    ...(start === moment ? ['starts', ...reads, ...unfinished] : []),
+    ...(commit === moment ? ['commits', ...writes] : []),
+  ].join('\n');
 }
 
 function describeRead({ key, value, version, isWrong }: AnomalyOperation): string {
@@ -59,7 +71,9 @@ function describeWrite({ key, value }: AnomalyOperation): string {
 
 /** Versions that no transaction of the anomaly has written. */
 function otherVersions({ versions, transactions }: Anomaly, moment: string): string {
-  const others = versions.filter(({ version, writer }) => version === moment && !transactions.some(({ name }) => name === writer));
+  const others = versions.filter(
+    ({ version, writer }) => version === moment && !transactions.some(({ name }) => name === writer),
+  );
   return others.map(({ key, value }) => `commits ${key} = ${value}`).join('\n');
 }
 

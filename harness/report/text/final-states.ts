@@ -3,7 +3,10 @@ import type { TimelineSpan } from '#harness/report/model/actor-timelines';
 import type { RunModel } from '#harness/report/model/run-model';
 import { splitState, statesAt } from '#harness/report/model/state-at';
 
-/** The state of each store and node when the run ended: its status in one line, its internal state below it. A section, if there is any. */
+/**
+ * The state of each store and node when the run ended: its status in one line, its internal state below it. A section,
+ * if there is any.
+ */
 export function printFinalStates(run: RunModel): string[] {
   const lines = statesAt(run, run.report.events.length - 1).flatMap((state) =>
     state.kind === 'client' ? [] : state.peers.flatMap(({ region, span }) => printPeer(state.actor, region, span)),

@@ -11,7 +11,10 @@ import type { Cell, Row } from './row';
 const NEAR_END = 80;
 const BEFORE_OPERATION = 20;
 
-/** One row per step of the run. Routine events far from the end are folded into one row with their numbers, repetitions into one line. */
+/**
+ * One row per step of the run. Routine events far from the end are folded into one row with their numbers, repetitions
+ * into one line.
+ */
 export function rowsOf(run: RunModel): Row[] {
   const rows: Row[] = [];
   const shows = shownRoutine(run);
@@ -44,7 +47,10 @@ export function rowsOf(run: RunModel): Row[] {
   return foldRepetitions(rows);
 }
 
-/** For each event: its kind of routine if the event is hidden. A heartbeat is shown if its step has another event that is shown. */
+/**
+ * For each event: its kind of routine if the event is hidden. A heartbeat is shown if its step has another event that
+ * is shown.
+ */
 function shownRoutine(run: RunModel): (Routine | undefined)[] {
   const { length } = run.report.events;
   const routine = routineEvents(run);
@@ -52,7 +58,9 @@ function shownRoutine(run: RunModel): (Routine | undefined)[] {
   const illegal = run.operations.filter((operation) => operation.illegal);
   const isNear = (index: number): boolean =>
     index >= length - NEAR_END ||
-    illegal.some(({ invokedIndex, returnedIndex = length }) => index >= invokedIndex - BEFORE_OPERATION && index <= returnedIndex);
+    illegal.some(
+      ({ invokedIndex, returnedIndex = length }) => index >= invokedIndex - BEFORE_OPERATION && index <= returnedIndex,
+    );
   const isOfTransactions = run.report.anomaly !== undefined;
   const isShown = (what: Routine, index: number): boolean => {
     if (isOfTransactions && what !== 'heartbeat') return isAboutTransactions(run.report.events[index]!);
@@ -67,10 +75,15 @@ function shownRoutine(run: RunModel): (Routine | undefined)[] {
   });
 }
 
-/** Whether a disk event concerns locks, records and values of transactions. The log of Raft has the same writes before, so it is not shown. */
+/**
+ * Whether a disk event concerns locks, records and values of transactions. The log of Raft has the same writes before,
+ * so it is not shown.
+ */
 function isAboutTransactions({ kind, data }: ReportEvent): boolean {
   if (kind === 'write')
-    return data['sync'] !== true && /(^|; )(lock|unlock|commit|roll back|put value of) "/.test(String(data['operations']));
+    return (
+      data['sync'] !== true && /(^|; )(lock|unlock|commit|roll back|put value of) "/.test(String(data['operations']))
+    );
   return /^(lock|write|value) of "/.test(String(data['record']));
 }
 
@@ -80,7 +93,10 @@ function isProgress({ report, statusChanges }: RunModel, index: number): boolean
   return changes !== undefined && Object.keys(changes).every((name) => ['region', 'commit', 'applied'].includes(name));
 }
 
-/** `… 3 disk events, 2 heartbeat events` for each actor. Changes of internal state and timers are not counted: the next status shows their effect. */
+/**
+ * `… 3 disk events, 2 heartbeat events` for each actor. Changes of internal state and timers are not counted: the next
+ * status shows their effect.
+ */
 function countByActor(folded: readonly { actor: string; what: Routine }[]): Cell[] {
   const counts = new Map<string, Map<Routine, number>>();
   for (const { actor, what } of folded) {

@@ -45,7 +45,10 @@ function titles(place: string, columns: readonly Column[]): string {
 }
 
 /** The events of actors without a column go across the whole width. */
-function printRow(row: Row, { columns, width, place }: { columns: readonly Column[]; width: number; place: Place }): string[] {
+function printRow(
+  row: Row,
+  { columns, width, place }: { columns: readonly Column[]; width: number; place: Place },
+): string[] {
   const text = row.folded ? '' : place(row);
   const places = (line: number): string => `${(line === 0 ? text : '').padStart(TIME_WIDTH - 1)} `;
   const stray = row.cells.filter(({ actor }) => !columns.some((column) => column.actors.includes(actor)));
@@ -67,7 +70,9 @@ function cellLines(row: Row, column: Column): string[] {
   const shared = column.actors.length > 1;
   return row.cells
     .filter(({ actor }) => column.actors.includes(actor))
-    .flatMap(({ actor, text }) => wrapCell(shared ? `${actor.replace('client ', 'c')}: ${text}` : text, column.width, MAX_LINES));
+    .flatMap(({ actor, text }) =>
+      wrapCell(shared ? `${actor.replace('client ', 'c')}: ${text}` : text, column.width, MAX_LINES),
+    );
 }
 
 function join(time: string, cells: readonly string[]): string {
@@ -87,7 +92,10 @@ const COMFORTABLE_WIDTH = 22;
 
 const WIDTH_MIN = 12;
 
-/** One column per actor, or one column for all clients if the text is too narrow. `width`: of all columns, with gaps of 1. */
+/**
+ * One column per actor, or one column for all clients if the text is too narrow. `width`: of all columns, with gaps of
+ * 1.
+ */
 function columnsFor(actors: readonly string[], width: number): Column[] {
   const clients = actors.filter(isClientActor);
   const own = actors.map((actor) => ({ title: actor, actors: [actor] }));

@@ -8,7 +8,8 @@ test('lines break at spaces', () => {
 test('all lines have the indentation of the first, and a long word stays whole', () =>
   expect(wrap('  see reports/one.html there', 8)).toEqual(['  see', '  reports/one.html', '  there']));
 
-test('in a cell, a word longer than a line is broken', () => expect(wrapCell('abcdefghij', 4, 3)).toEqual(['abcd', 'efgh', 'ij']));
+test('in a cell, a word longer than a line is broken', () =>
+  expect(wrapCell('abcdefghij', 4, 3)).toEqual(['abcd', 'efgh', 'ij']));
 
 test('in a cell, a text that is too long ends in an ellipsis', () =>
   expect(wrapCell('one two three four five', 9, 2)).toEqual(['one two', 'three fo…']));

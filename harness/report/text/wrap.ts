@@ -1,8 +1,8 @@
 import { visibleText } from '#kit/visible-text';
 
 /**
- * Breaks a long line at spaces into lines of at most `width` characters. They all keep the indentation of the line. A word that is too long is
- * not broken: it may be a path that a reader copies.
+ * Breaks a long line at spaces into lines of at most `width` characters. They all keep the indentation of the line. A
+ * word that is too long is not broken: it may be a path that a reader copies.
  */
 export function wrap(line: string, width: number): string[] {
   const indentation = /^ */.exec(line)![0];
@@ -13,8 +13,8 @@ export function wrap(line: string, width: number): string[] {
 }
 
 /**
- * Breaks a text for a column of `width` characters into at most `maxLines` lines. A word is broken if the line would be less than half full. A
- * text that is too long ends in `…`.
+ * Breaks a text for a column of `width` characters into at most `maxLines` lines. A word is broken if the line would be
+ * less than half full. A text that is too long ends in `…`.
  */
 export function wrapCell(text: string, width: number, maxLines: number): string[] {
   const broken = lines(oneLine(text), width, maxLines, '', (rest) => {
@@ -26,7 +26,13 @@ export function wrapCell(text: string, width: number, maxLines: number): string[
 }
 
 /** @param endOf the end of the first line of a text; negative: it cannot be broken */
-function lines(text: string, width: number, maxLines: number, indentation: string, endOf: (text: string) => number): string[] {
+function lines(
+  text: string,
+  width: number,
+  maxLines: number,
+  indentation: string,
+  endOf: (text: string) => number,
+): string[] {
   const broken: string[] = [];
   let rest = text;
   while (rest.length > width && broken.length < maxLines - 1) {

@@ -4,7 +4,9 @@ import type { Entry, HardState, Message } from '#kit/wire/raft';
 
 /** `term 3, vote 1, commit 2`. */
 export function describeHardState(hardState: HardState | undefined): string {
-  return hardState === undefined ? 'none' : `term ${hardState.term}, vote ${hardState.vote}, commit ${hardState.commit}`;
+  return hardState === undefined
+    ? 'none'
+    : `term ${hardState.term}, vote ${hardState.vote}, commit ${hardState.commit}`;
 }
 
 /** `1@1 2@1`: index and term of each entry. */

@@ -9,8 +9,10 @@ import { describeIndexes } from '#harness/scenario/raft/describe-ready';
 const ENTRIES_SHOWN = 6;
 
 /**
- * The state that decides what a node does next, as fields of a `state` event: its log, its stable index, the votes of a candidate, the entry up
- * to which a change of members waits, the answers to its pre-votes, its reads without the log, its lease, the configuration if some members do not vote, and of a leader the transfer in progress and what it knows of each member. Fields that do not apply are empty. Never throws: the solution wrote this state.
+ * The state that decides what a node does next, as fields of a `state` event: its log, its stable index, the votes of a
+ * candidate, the entry up to which a change of members waits, the answers to its pre-votes, its reads without the log,
+ * its lease, the configuration if some members do not vote, and of a leader the transfer in progress and what it knows
+ * of each member. Fields that do not apply are empty. Never throws: the solution wrote this state.
  * @param nameOf the name of a member in the fields
  */
 export function describeState(
@@ -18,7 +20,19 @@ export function describeState(
   nameOf: (id: number) => string = (id) => `node ${id}`,
 ): Record<string, TraceValue> {
   try {
-    const { role, vote, votes, progress, log, members, confState, config, transferTarget, transferElapsed, pendingConfIndex } = state;
+    const {
+      role,
+      vote,
+      votes,
+      progress,
+      log,
+      members,
+      confState,
+      config,
+      transferTarget,
+      transferElapsed,
+      pendingConfIndex,
+    } = state;
     const ofMembers = members
       .filter((id) => id !== config.id)
       .map((id) => [nameOf(id), role === 'leader' ? describeProgress(progress.get(id)) : ''] as const);
@@ -26,8 +40,12 @@ export function describeState(
       vote: vote === 0 ? '' : vote,
       log: describeLog(log),
       stable: log.stable,
-      votes: role === 'candidate' ? [...votes].map(([id, granted]) => `${granted ? 'yes' : 'no'} from ${id}`).join(', ') : '',
-      transfer: transferTarget === 0 ? '' : `to ${nameOf(transferTarget)}, ${transferElapsed} of ${config.electionTicks} ticks`,
+      votes:
+        role === 'candidate'
+          ? [...votes].map(([id, granted]) => `${granted ? 'yes' : 'no'} from ${id}`).join(', ')
+          : '',
+      transfer:
+        transferTarget === 0 ? '' : `to ${nameOf(transferTarget)}, ${transferElapsed} of ${config.electionTicks} ticks`,
       change: pendingConfIndex > log.applied ? `pendingConfIndex ${pendingConfIndex}, applied ${log.applied}` : '',
       ...(config.preVote === 'asks' ? { 'pre-votes': describePreVotes(state) } : {}),
       ...(config.readsWithoutLog ? { reads: describeReads(state.reads) } : {}),
@@ -46,9 +64,13 @@ function describePreVotes({ role, leader, preVoteRound, preVotes }: Readonly<Raf
   return `round "${preVoteRound}", yes from ${[...preVotes].join(', ')}`;
 }
 
-/** `wait: "b"; round "3" for "a", index 7, answered by 1; at index 5: "c"`: the reads that wait, are being confirmed, and have an index. */
+/**
+ * `wait: "b"; round "3" for "a", index 7, answered by 1; at index 5: "c"`: the reads that wait, are being confirmed,
+ * and have an index.
+ */
 function describeReads({ waiting, confirming, round, index, answered, confirmed }: Reads): string {
-  const names = (reads: readonly { readonly context: Uint8Array }[]): string => reads.map(({ context }) => printBytes(context)).join(', ');
+  const names = (reads: readonly { readonly context: Uint8Array }[]): string =>
+    reads.map(({ context }) => printBytes(context)).join(', ');
   const parts = [
     ...(waiting.length > 0 ? [`wait: ${names(waiting)}`] : []),
     ...(confirming.length > 0
@@ -59,12 +81,17 @@ function describeReads({ waiting, confirming, round, index, answered, confirmed 
   return parts.join('; ');
 }
 
-/** `latest round began at 1000.0 ms, lease ends at 1073.6 ms`, of a follower `promised at 2000.0 ms`. The times are those of the node's own clock. */
+/**
+ * `latest round began at 1000.0 ms, lease ends at 1073.6 ms`, of a follower `promised at 2000.0 ms`. The times are
+ * those of the node's own clock.
+ */
 function describeLease({ role, reads }: Readonly<RaftState>): string {
   const at = (ms: number): string => `at ${ms.toFixed(1)} ms`;
   if (role !== 'leader') return `promised ${at(reads.promisedAt)}`;
   if (reads.hasTransferred) return 'given up for a transfer';
-  return reads.leaseEndsAt === -Infinity ? 'none' : `latest round began ${at(reads.roundBeganAt)}, lease ends ${at(reads.leaseEndsAt)}`;
+  return reads.leaseEndsAt === -Infinity
+    ? 'none'
+    : `latest round began ${at(reads.roundBeganAt)}, lease ends ${at(reads.leaseEndsAt)}`;
 }
 
 /** `1@1 2@1`, and what was discarded before them. */
@@ -86,7 +113,10 @@ function describeProgress(progress: Progress | undefined): string {
   return [`match ${match}`, `next ${next}`, ...more].join(', ');
 }
 
-/** `6 of 13 ticks`: the ticks since the timer was reset, and when it expires. For the election timer, of a leader for the quorum check. */
+/**
+ * `6 of 13 ticks`: the ticks since the timer was reset, and when it expires. For the election timer, of a leader for
+ * the quorum check.
+ */
 export function describeTimer({ electionElapsed, electionTimeout }: Readonly<RaftState>): string {
   return `${electionElapsed} of ${electionTimeout} ticks`;
 }

@@ -13,10 +13,19 @@ export function describeStatus(status: RaftStatus): string {
   return `${describeRole(status)}; vote ${vote}, last entry ${lastIndex}, commit ${commit}, applied ${applied}`;
 }
 
-/** The fields of a status that are not as expected: `expected term 2, leader 1` and `found term 3, leader 0`; `undefined` if all are. */
-export function compareStatus(expected: Partial<RaftStatus>, found: RaftStatus): { expected: string; found: string } | undefined {
-  const fields = (Object.keys(expected) as (keyof RaftStatus)[]).filter((field) => String(found[field]) !== String(expected[field]));
+/**
+ * The fields of a status that are not as expected: `expected term 2, leader 1` and `found term 3, leader 0`;
+ * `undefined` if all are.
+ */
+export function compareStatus(
+  expected: Partial<RaftStatus>,
+  found: RaftStatus,
+): { expected: string; found: string } | undefined {
+  const fields = (Object.keys(expected) as (keyof RaftStatus)[]).filter(
+    (field) => String(found[field]) !== String(expected[field]),
+  );
   if (fields.length === 0) return undefined;
-  const text = (status: Partial<RaftStatus>): string => fields.map((field) => `${field} ${String(status[field]) || 'none'}`).join(', ');
+  const text = (status: Partial<RaftStatus>): string =>
+    fields.map((field) => `${field} ${String(status[field]) || 'none'}`).join(', ');
   return { expected: text(expected), found: text(found) };
 }

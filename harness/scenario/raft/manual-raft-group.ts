@@ -13,8 +13,8 @@ export interface MessageInFlight {
 }
 
 /**
- * A group in which nothing happens by itself: the caller ticks nodes, and delivers, drops and reorders messages. A subclass says
- * how the output of a node is handled.
+ * A group in which nothing happens by itself: the caller ticks nodes, and delivers, drops and reorders messages. A
+ * subclass says how the output of a node is handled.
  */
 export abstract class ManualRaftGroup<Member extends RaftMember> extends RaftGroup<Member> {
   /** Oldest first. */

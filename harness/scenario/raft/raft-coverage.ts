@@ -14,7 +14,8 @@ export class RaftCoverage implements RaftInvariant {
     if (!isSameIncarnation) return this.cover('a node restarted');
     if (after.start > lastIndexOf(before)) this.cover('a snapshot was installed');
     if (before.role === 'leader' && after.role !== 'leader') this.cover('a leader was deposed');
-    if (before.role === 'candidate' && after.role === 'candidate' && before.term !== after.term) this.cover('an election had no winner');
+    if (before.role === 'candidate' && after.role === 'candidate' && before.term !== after.term)
+      this.cover('an election had no winner');
     if (firstChanged <= lastIndexOf(before)) this.cover('a log suffix was overwritten');
   }
 

@@ -8,7 +8,10 @@ export type Unpersisted = Pick<Ready, 'hardState' | 'entries'>;
 
 /** The disk of a node: what a restart begins with, and a state machine that remembers what was applied to it. */
 export class RaftDisk implements DurableLog {
-  /** The entries that were applied, oldest first; not those that a snapshot contained. They and the applied index are durable together. */
+  /**
+   * The entries that were applied, oldest first; not those that a snapshot contained. They and the applied index are
+   * durable together.
+   */
   readonly applied: Entry[] = [];
   /** Index and term of the entry before the first one that is kept. */
   private start: { readonly index: number; readonly term: number };

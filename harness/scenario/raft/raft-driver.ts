@@ -18,11 +18,11 @@ export function isConfChange({ entryType }: Entry): boolean {
 }
 
 /**
- * Drives one incarnation of the solution's node, step by step. The caller runs an action on `node`, and then handles the output
- * of the node, in one of two ways:
+ * Drives one incarnation of the solution's node, step by step. The caller runs an action on `node`, and then handles
+ * the output of the node, in one of two ways:
  *
- * - Parts 2aa and 2ab have no `ready` yet. `persistState` makes the hard state and the log durable, and `node.takeMessages`
- *   gives the messages.
+ * - Parts 2aa and 2ab have no `ready` yet. `persistState` makes the hard state and the log durable, and
+ *   `node.takeMessages` gives the messages.
  * - From part 2ac on, `settle` handles the readies one after the other.
  *
  * A restart is a new driver with the same disk.
@@ -52,7 +52,8 @@ export class RaftDriver {
   unpersisted(): Unpersisted | undefined {
     const hardState = this.node.hardState();
     const persisted = this.disk.hardState();
-    const isSame = hardState.term === persisted.term && hardState.vote === persisted.vote && hardState.commit === persisted.commit;
+    const isSame =
+      hardState.term === persisted.term && hardState.vote === persisted.vote && hardState.commit === persisted.commit;
     const { entries, snapshotIndex } = this.node.inspect().log;
     const first = entries.findIndex(({ term }, i) => this.disk.termAt(snapshotIndex + 1 + i) !== term);
     if (isSame && first < 0) return undefined;
@@ -73,10 +74,12 @@ export class RaftDriver {
   }
 
   /**
-   * Applies entries to the state machine, and membership changes also to the node. The data of a change are its encoding.
+   * Applies entries to the state machine, and membership changes also to the node. The data of a change are its
+   * encoding.
    *
-   * If a snapshot has arrived since `ready`, the node has the snapshot's configuration, which does not belong to these entries. So entries with a
-   * change of part 5c are not applied: the snapshot replaces them, or after a crash, the node applies them again.
+   * If a snapshot has arrived since `ready`, the node has the snapshot's configuration, which does not belong to these
+   * entries. So entries with a change of part 5c are not applied: the snapshot replaces them, or after a crash, the
+   * node applies them again.
    */
   apply(entries: readonly Entry[]): void {
     const hasNewerSnapshot = this.node.inspect().pendingSnapshot !== undefined;
@@ -92,12 +95,16 @@ export class RaftDriver {
 
   /**
    * Handles readies until there is none.
-   * @param handle handles one, up to and with `advance`; false: the node crashed or waits for its disk, so this was the last
+   * @param handle handles one, up to and with `advance`; false: the node crashed or waits for its disk, so this was the
+   *   last
    * @param event what the readies are for
    * @returns the readies, in order
    * @throws RunFailed if the readies do not end
    */
-  settle(handle: (ready: Ready) => boolean | void = (ready) => this.finish(ready), event = 'one event'): readonly Ready[] {
+  settle(
+    handle: (ready: Ready) => boolean | void = (ready) => this.finish(ready),
+    event = 'one event',
+  ): readonly Ready[] {
     const readies: Ready[] = [];
     while (this.node.hasReady()) {
       if (readies.length === READIES_MAX) throw violation(this.property, this.describeEndless(readies.at(-1)!, event));
@@ -110,6 +117,9 @@ export class RaftDriver {
   private describeEndless(last: Ready, event: string): string {
     const { id, commit, applied } = this.status;
     const found = `Node ${id} still has something to do after ${READIES_MAX} readies for ${event}`;
-    return `${found}. Its commit index is ${commit}, its applied index ${applied}. Its last ready had ${describeReady(last)}.`;
+    return (
+      `${found}. Its commit index is ${commit}, its applied index ${applied}. ` +
+      `Its last ready had ${describeReady(last)}.`
+    );
   }
 }

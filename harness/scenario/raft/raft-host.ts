@@ -37,9 +37,9 @@ export interface Started {
 }
 
 /**
- * Drives one incarnation of a node automatically, in the simulation: timers tick it, the network delivers its messages, and the
- * output of the node is handled after each event. A crash can happen between any two steps. During a write to the disk, ticks,
- * messages and proposals continue.
+ * Drives one incarnation of a node automatically, in the simulation: timers tick it, the network delivers its messages,
+ * and the output of the node is handled after each event. A crash can happen between any two steps. During a write to
+ * the disk, ticks, messages and proposals continue.
  */
 export class RaftHost {
   readonly driver: RaftDriver;
@@ -62,7 +62,10 @@ export class RaftHost {
     this.notes = new StateNotes(home.simulation, actorName(storeId));
   }
 
-  /** Begins to take ticks and messages. The first tick is after a random part of a tick, so that nodes do not tick together. */
+  /**
+   * Begins to take ticks and messages. The first tick is after a random part of a tick, so that nodes do not tick
+   * together.
+   */
   start(): void {
     const { runtime, messages } = this.interfaces;
     messages.onMessage((_, __, message) => this.handle((node) => node.step(message as Message)));
@@ -205,7 +208,11 @@ export class RaftHost {
   }
 
   private watched(): Watched {
-    return { state: this.driver.node.inspect(), incarnation: this.incarnation, isAlive: () => this.interfaces.isAlive() };
+    return {
+      state: this.driver.node.inspect(),
+      incarnation: this.incarnation,
+      isAlive: () => this.interfaces.isAlive(),
+    };
   }
 
   /** Lets the invariants see what the node has become, and records it if it changed. */
@@ -217,7 +224,13 @@ export class RaftHost {
     const shown = `${role} ${term} ${commit} ${applied} ${leader}`;
     if (shown !== this.shown) {
       this.shown = shown;
-      this.home.simulation.record(actorName(this.interfaces.address), 'status', { role, term, commit, applied, leader });
+      this.home.simulation.record(actorName(this.interfaces.address), 'status', {
+        role,
+        term,
+        commit,
+        applied,
+        leader,
+      });
     }
     // Without readies, nothing moves the stable index.
     const hidden = this.home.mode === 'messages' ? { stable: '' } : {};

@@ -15,7 +15,10 @@ export interface SimulatedRaftOptions extends Pick<RaftHome, 'mode' | 'tickMs' |
   readonly config: Omit<RaftConfig, 'id' | 'members' | 'random'>;
   /** What differs from `config` on one node. */
   readonly configOf?: (node: number) => Partial<RaftConfig>;
-  /** The initial storage of a node. With it, the configuration has no members. Default: all nodes are members of a new group. */
+  /**
+   * The initial storage of a node. With it, the configuration has no members. Default: all nodes are members of a new
+   * group.
+   */
   readonly storage?: (node: number) => MemoryRaftStorage;
   /** Invariants and coverage points besides the invariants of Raft. */
   readonly invariants: readonly RaftInvariant[];
@@ -23,7 +26,10 @@ export interface SimulatedRaftOptions extends Pick<RaftHome, 'mode' | 'tickMs' |
 
 export type RaftStore = SimulatedNode<RaftHost>;
 
-/** A Raft group in the simulation: one store per node, which run by themselves, and all properties of Raft checked at every event. */
+/**
+ * A Raft group in the simulation: one store per node, which run by themselves, and all properties of Raft checked at
+ * every event.
+ */
 export class SimulatedRaftGroup extends RaftGroup<RaftMember> {
   readonly stores: readonly RaftStore[];
   private readonly homes: readonly RaftHome[];

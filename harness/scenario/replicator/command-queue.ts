@@ -20,7 +20,9 @@ interface Proposal {
   readonly commands: readonly QueuedCommand[];
 }
 
-/** The commands that clients have sent to one store: those that wait, and those that were proposed and have no answer. */
+/**
+ * The commands that clients have sent to one store: those that wait, and those that were proposed and have no answer.
+ */
 export class CommandQueue {
   private waitingCommands: QueuedCommand[] = [];
   private proposals: Proposal[] = [];
@@ -53,12 +55,13 @@ export class CommandQueue {
 
   /** Notes for each proposal when its entry was committed. */
   noteCommitted(commit: number, now: number): void {
-    for (const { index, commands } of this.proposals) if (index <= commit) for (const { times } of commands) times.committed ??= now;
+    for (const { index, commands } of this.proposals)
+      if (index <= commit) for (const { times } of commands) times.committed ??= now;
   }
 
   /**
-   * An entry is applied. Proposals with its index or a lower one, and those of earlier terms, are decided: their commands are in this entry, or another
-   * entry has taken their place for good.
+   * An entry is applied. Proposals with its index or a lower one, and those of earlier terms, are decided: their
+   * commands are in this entry, or another entry has taken their place for good.
    * @returns the commands in this entry
    */
   decide({ index, term }: Entry, leader: number): readonly QueuedCommand[] {

@@ -13,7 +13,12 @@ export interface CommandTimes {
 }
 
 /** Where the time of a command can go, in this order. */
-const STEPS = ['waited to be proposed', 'waited for a majority of disks', 'was committed, and waited for apply', 'was applied'] as const;
+const STEPS = [
+  'waited to be proposed',
+  'waited for a majority of disks',
+  'was committed, and waited for apply',
+  'was applied',
+] as const;
 
 /** The cost of a run: what stores have sent and synced, and how long commands took. Counted by the host. */
 export class Figures {
@@ -31,7 +36,10 @@ export class Figures {
     this.synced[entries.length > 0 ? 'with entries' : 'without entries']++;
   }
 
-  answered({ arrived, proposed = arrived, committed = proposed, applying = committed }: CommandTimes, now: number): void {
+  answered(
+    { arrived, proposed = arrived, committed = proposed, applying = committed }: CommandTimes,
+    now: number,
+  ): void {
     this.commands++;
     const times = [arrived, proposed, committed, applying, now];
     STEPS.forEach((_, i) => (this.waited[i]! += times[i + 1]! - times[i]!));
@@ -57,7 +65,9 @@ export class Figures {
   /** One line per step: the average time of a command in it. */
   describeTimes(): string {
     const width = 7;
-    return STEPS.map((step, i) => `  ${milliseconds(this.waited[i]! / this.commands).padStart(width)} ms  ${step}`).join('\n');
+    return STEPS.map(
+      (step, i) => `  ${milliseconds(this.waited[i]! / this.commands).padStart(width)} ms  ${step}`,
+    ).join('\n');
   }
 }
 

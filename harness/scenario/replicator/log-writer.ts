@@ -19,8 +19,14 @@ export class LogWriter {
     const { lastIndex: before } = this.state;
     const { index: lastIndex, term: lastTerm } = entries.at(-1) ?? { index: before, term: this.state.lastTerm };
     this.state = { hardState, lastIndex, lastTerm };
-    const replaced = Array.from({ length: Math.max(0, before - lastIndex) }, (_, i) => deleteEntry(this.regionId, lastIndex + 1 + i));
-    return [...entries.map((entry) => putEntry(this.regionId, entry)), ...replaced, putRaftState(this.regionId, this.state)];
+    const replaced = Array.from({ length: Math.max(0, before - lastIndex) }, (_, i) =>
+      deleteEntry(this.regionId, lastIndex + 1 + i),
+    );
+    return [
+      ...entries.map((entry) => putEntry(this.regionId, entry)),
+      ...replaced,
+      putRaftState(this.regionId, this.state),
+    ];
   }
 
   private checkOrder(entries: Ready['entries']): void {
@@ -30,7 +36,9 @@ export class LogWriter {
       check(
         follows,
         'log on disk',
-        () => `${this.actor} persists entry ${index} after entry ${before}. Expected entry ${before + 1}: a log has no gaps.`,
+        () =>
+          `${this.actor} persists entry ${index} after entry ${before}. Expected entry ${before + 1}: ` +
+          'a log has no gaps.',
       );
       before = index;
     });

@@ -26,7 +26,8 @@ export class ReplicatorChecks {
       this.isMajority(copies),
       'committed before applied',
       () =>
-        `${actor} applies entry ${index} of term ${term}, and answers its clients. Expected the entry on the disks of a majority, found it on ${copies} of ${this.logs.length}.`,
+        `${actor} applies entry ${index} of term ${term}, and answers its clients. ` +
+        `Expected the entry on the disks of a majority, found it on ${copies} of ${this.logs.length}.`,
     );
   }
 
@@ -39,7 +40,9 @@ export class ReplicatorChecks {
       this.isMajority(copies),
       'commit index of a message',
       () =>
-        `store ${message.from} sends the message "${describeMessage(message)}". Expected a commit index up to which a majority of the disks has the log, found that ${copies} of ${this.logs.length} have entry ${message.commit}.`,
+        `store ${message.from} sends the message "${describeMessage(message)}". Expected a commit index up to ` +
+        `which a majority of the disks has the log, found that ${copies} of ${this.logs.length} have entry ` +
+        `${message.commit}.`,
     );
   }
 

@@ -27,7 +27,10 @@ export interface ReplicatorOptions {
 
 export type ReplicatorNode = SimulatedNode<ReplicatorStore>;
 
-/** Stores with the solution's replicator (part lab5d) in the simulation. All properties of Raft and of the replicator are checked during the run. */
+/**
+ * Stores with the solution's replicator (part lab5d) in the simulation. All properties of Raft and of the replicator
+ * are checked during the run.
+ */
 export class ReplicatorGroup {
   readonly stores: readonly ReplicatorNode[];
   /** What the stores have done since the last `count`. */
@@ -46,7 +49,8 @@ export class ReplicatorGroup {
     const checks = new ReplicatorChecks(this.stores.map(({ disk }) => new DurableDisk(disk, region.id)));
     const watcher = new GroupWatcher((node) => checks.durable(node), options.invariants);
     this.home = { simulation, watcher, checks, figures: () => this.figures, speed: options.speed };
-    for (const store of this.stores) simulation.note(store.actor, 'subject', () => ({ name: store.actor, kind: 'store' }));
+    for (const store of this.stores)
+      simulation.note(store.actor, 'subject', () => ({ name: store.actor, kind: 'store' }));
     simulation.invariant(() => watcher.checkTouched());
   }
 
@@ -62,7 +66,10 @@ export class ReplicatorGroup {
     const [peer] = await loader.loadPeers(engine);
     const { region, raftState, storage } = peer!;
     const members = region.peers.map(({ id }) => id);
-    const node = new Node({ ...this.options.config, id: storeId, members, random: (bound) => runtime.random(bound) }, storage);
+    const node = new Node(
+      { ...this.options.config, id: storeId, members, random: (bound) => runtime.random(bound) },
+      storage,
+    );
     const log = new LogWriter(actorName(storeId), region.id, raftState);
     const store = new ReplicatorStore(this.home, interfaces, { node, log, incarnation, ReplicatorClass });
     store.start();
@@ -92,7 +99,10 @@ export class ReplicatorGroup {
   /** Whether all stores run, have applied all that the leader has committed, and keep no command without an answer. */
   isIdle(): boolean {
     const commit = this.leader()?.service?.node.status().commit;
-    return commit !== undefined && this.stores.every(({ service }) => service?.unanswered === 0 && service.applied === commit);
+    return (
+      commit !== undefined &&
+      this.stores.every(({ service }) => service?.unanswered === 0 && service.applied === commit)
+    );
   }
 
   /** One line per store. */

@@ -23,7 +23,10 @@ import type { Request } from '#kit/wire/raft-command';
 
 /** How fast the parts of a store are, and how much memory it has. */
 export interface StoreSpeed {
-  /** The time of each sync in milliseconds, at least the longest one of the simulated disk. Default: the simulated disk decides. */
+  /**
+   * The time of each sync in milliseconds, at least the longest one of the simulated disk. Default: the simulated disk
+   * decides.
+   */
   readonly syncMs?: number;
   /** The time that the state machine needs for each call of `apply`, and for each command in it, in milliseconds. */
   readonly applyCallMs: number;
@@ -55,7 +58,10 @@ export interface ExecuteRequest {
   readonly reading: Reading;
 }
 
-/** Hosts the solution's replicator in one incarnation of a store: gives it what it works with, and checks and counts what it does. */
+/**
+ * Hosts the solution's replicator in one incarnation of a store: gives it what it works with, and checks and counts
+ * what it does.
+ */
 export class ReplicatorStore {
   readonly node: RaftNode;
   private readonly commands = new CommandQueue();
@@ -86,7 +92,10 @@ export class ReplicatorStore {
     return actorName(this.interfaces.address);
   }
 
-  /** Begins to take ticks and messages. The first tick is after a random part of a tick, so that stores do not tick together. */
+  /**
+   * Begins to take ticks and messages. The first tick is after a random part of a tick, so that stores do not tick
+   * together.
+   */
   start(): void {
     const { runtime, messages } = this.interfaces;
     messages.onMessage((_, __, message) => this.handle(() => this.node.step(message as Message)));
@@ -144,7 +153,10 @@ export class ReplicatorStore {
     return { state: this.node.inspect(), incarnation: this.boot.incarnation, isAlive: () => this.interfaces.isAlive() };
   }
 
-  /** An entry may leave before it is on disk. If the store crashes in this event, the invariants must have seen who proposed it. */
+  /**
+   * An entry may leave before it is on disk. If the store crashes in this event, the invariants must have seen who
+   * proposed it.
+   */
   private watchBeforeSending(): void {
     if (!this.isWatched) this.home.watcher.check(this.watched());
     this.isWatched = true;
@@ -192,9 +204,12 @@ export class ReplicatorStore {
       pending <= maxPending,
       'memory for commands',
       () =>
-        `${this.actor} proposes ${commands.length} commands. Expected at most ${maxPending} without an answer, its memory, found ${pending}.`,
+        `${this.actor} proposes ${commands.length} commands. ` +
+        `Expected at most ${maxPending} without an answer, its memory, found ${pending}.`,
     );
-    const place = this.node.propose(encodeCommand({ header: undefined, requests: commands.map(({ request }) => request) }));
+    const place = this.node.propose(
+      encodeCommand({ header: undefined, requests: commands.map(({ request }) => request) }),
+    );
     for (const { times } of commands) times.proposed = this.home.simulation.now;
     this.commands.proposed({ ...place, commands });
     this.changed();
@@ -230,7 +245,11 @@ export class ReplicatorStore {
 
   private checkSending(message: Message): void {
     const { checks, figures } = this.home;
-    checkPersisted(message, this.bases.get(message) ?? basisOf(message, this.node.inspect()), checks.durable(this.interfaces.address));
+    checkPersisted(
+      message,
+      this.bases.get(message) ?? basisOf(message, this.node.inspect()),
+      checks.durable(this.interfaces.address),
+    );
     checks.commitIndex(message, this.node);
     this.watchBeforeSending();
     figures().message(message);

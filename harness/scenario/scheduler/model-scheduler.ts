@@ -26,8 +26,8 @@ const TIMEOUT_MS = 500;
 const TIMESTAMP_BATCH_MS = 300;
 
 /**
- * A scheduler without code of lab3c, not started. It knows the newest state of every region, gives ids, and orders nothing: the scenario orders
- * the moves. It crashes like another node, and has nothing to lose.
+ * A scheduler without code of lab3c, not started. It knows the newest state of every region, gives ids, and orders
+ * nothing: the scenario orders the moves. It crashes like another node, and has nothing to lose.
  */
 export function modelScheduler(context: ScenarioContext, known: () => KnownRegions): SimulatedScheduler {
   return schedulerOn(
@@ -49,7 +49,9 @@ export function timestampScheduler(context: ScenarioContext, known: () => KnownR
       ...answers(known),
       tso: (request: wire.TsoRequest) => allocate(oracle, request),
       getGCSafePoint: async ({ header }: wire.GetGCSafePointRequest) =>
-        wire.GetGCSafePointResponse.create(await answerOf(CLUSTER_ID, header, async () => ({ safePoint: await gcSafePoint.current() }))),
+        wire.GetGCSafePointResponse.create(
+          await answerOf(CLUSTER_ID, header, async () => ({ safePoint: await gcSafePoint.current() })),
+        ),
       updateGCSafePoint: (request: wire.UpdateGCSafePointRequest) => raise(gcSafePoint, request),
     };
   });
@@ -64,7 +66,10 @@ async function allocate(oracle: TimestampOracle, { header, count }: wire.TsoRequ
   return wire.TsoResponse.create(fields);
 }
 
-async function raise(current: GcSafePoint, { header, safePoint }: wire.UpdateGCSafePointRequest): Promise<wire.UpdateGCSafePointResponse> {
+async function raise(
+  current: GcSafePoint,
+  { header, safePoint }: wire.UpdateGCSafePointRequest,
+): Promise<wire.UpdateGCSafePointResponse> {
   const fields = await answerOf(CLUSTER_ID, header, async () => ({ newSafePoint: await current.raiseTo(safePoint) }));
   return wire.UpdateGCSafePointResponse.create(fields);
 }
@@ -72,11 +77,15 @@ async function raise(current: GcSafePoint, { header, safePoint }: wire.UpdateGCS
 function answers(known: () => KnownRegions): SchedulerCalls {
   const some: Partial<SchedulerCalls> = {
     getRegion: async ({ header, regionKey }) =>
-      wire.GetRegionResponse.create(await answerOf(CLUSTER_ID, header, () => ({ region: known().regionOf(regionKey) }))),
+      wire.GetRegionResponse.create(
+        await answerOf(CLUSTER_ID, header, () => ({ region: known().regionOf(regionKey) })),
+      ),
     getRegionByID: async ({ header, regionId }) =>
       wire.GetRegionResponse.create(await answerOf(CLUSTER_ID, header, () => ({ region: find(known(), regionId) }))),
     askSplit: async ({ header, region }) =>
-      wire.AskSplitResponse.create(await answerOf(CLUSTER_ID, header, () => splitIds(known(), requestedRegion(region)))),
+      wire.AskSplitResponse.create(
+        await answerOf(CLUSTER_ID, header, () => splitIds(known(), requestedRegion(region))),
+      ),
     regionHeartbeat: async ({ header, region }) =>
       wire.RegionHeartbeatResponse.create(await answerOf(CLUSTER_ID, header, () => ({ regionId: region?.id ?? 0 }))),
     storeHeartbeat: async ({ header }) => answerOf(CLUSTER_ID, header, () => ({})),
@@ -92,6 +101,7 @@ function find(known: KnownRegions, regionId: number): Region | undefined {
 
 function splitIds(known: KnownRegions, region: Region): { newRegionId: number; newPeerIds: number[] } {
   const newest = find(known, region.id);
-  if (newest === undefined || versionOf(newest) > versionOf(region)) throw invalidRequest(`region ${region.id} has a newer epoch`);
+  if (newest === undefined || versionOf(newest) > versionOf(region))
+    throw invalidRequest(`region ${region.id} has a newer epoch`);
   return { newRegionId: known.allocateId(), newPeerIds: newest.peers.map(() => known.allocateId()) };
 }

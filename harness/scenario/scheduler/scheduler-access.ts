@@ -22,7 +22,10 @@ export interface SchedulerClients {
   clientOf(store: Pick<NodeInterfaces, 'call' | 'runtime'>): SchedulerClient;
   /** The same for a client. */
   clientFor(client: SimulatedClient): SchedulerClient;
-  /** Where a client looks up regions. Rejects with `Unavailable` if no answer comes, or if the scheduler does not know the region. */
+  /**
+   * Where a client looks up regions. Rejects with `Unavailable` if no answer comes, or if the scheduler does not know
+   * the region.
+   */
   regionsFor(client: SimulatedClient): RegionSource;
 }
 

@@ -6,7 +6,9 @@ import { Unavailable } from '#kit/unavailable';
 type Method = keyof SchedulerCalls;
 
 /** The calls of the scheduler, each sent by `call`. A call without an answer is rejected with `Unavailable`. */
-export function schedulerCalls(call: (method: Method, request: unknown) => Promise<CallResult<unknown>>): SchedulerCalls {
+export function schedulerCalls(
+  call: (method: Method, request: unknown) => Promise<CallResult<unknown>>,
+): SchedulerCalls {
   const send = async (method: Method, request: unknown): Promise<unknown> => {
     const outcome = await call(method, request);
     if (outcome.kind === 'answered') return outcome.response;

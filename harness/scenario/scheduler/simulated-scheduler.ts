@@ -13,7 +13,10 @@ export interface SchedulerOptions {
 }
 
 /** Creates the scheduler of a run, not started: `cluster/scheduler` with the solution's lab3c. */
-export function simulatedScheduler(context: ScenarioContext, { config = {}, timeoutMs = 500 }: SchedulerOptions = {}): SimulatedScheduler {
+export function simulatedScheduler(
+  context: ScenarioContext,
+  { config = {}, timeoutMs = 500 }: SchedulerOptions = {},
+): SimulatedScheduler {
   const node = context.scheduler(async ({ engine, runtime }, code) => {
     const { Scheduler: SchedulerClass } = code.load<{ Scheduler: typeof Scheduler }>('#cluster/scheduler/scheduler');
     await engine.open();

@@ -29,7 +29,11 @@ export interface SqlNodeService {
 }
 
 /** Starts a SQL node without parser and sessions: the code of `sql/catalogue` and `sql/rows`, as a server runs it. */
-export async function bootSqlNode(interfaces: NodeInterfaces, code: ModuleScope, options: SqlNodeOptions): Promise<SqlNodeService> {
+export async function bootSqlNode(
+  interfaces: NodeInterfaces,
+  code: ModuleScope,
+  options: SqlNodeOptions,
+): Promise<SqlNodeService> {
   const { runtime } = interfaces;
   const { SchemaNode: Schema } = code.load<{ SchemaNode: typeof SchemaNode }>('#sql/catalogue/schema-node');
   const { SchemaUpkeep: Upkeep } = code.load<{ SchemaUpkeep: typeof SchemaUpkeep }>('#sql/catalogue/schema-upkeep');
@@ -42,7 +46,9 @@ export async function bootSqlNode(interfaces: NodeInterfaces, code: ModuleScope,
 
 function clientOf(interfaces: NodeInterfaces, code: ModuleScope, scheduler: SchedulerClients): TransactionClient {
   const { runtime } = interfaces;
-  const { RegionRequests: Requests } = code.load<{ RegionRequests: typeof RegionRequests }>('#cluster/client/region-requests');
+  const { RegionRequests: Requests } = code.load<{ RegionRequests: typeof RegionRequests }>(
+    '#cluster/client/region-requests',
+  );
   const { TransactionClient: Client } = code.load<{ TransactionClient: typeof TransactionClient }>(
     '#cluster/client/transactions/transaction-client',
   );

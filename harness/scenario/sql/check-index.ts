@@ -21,7 +21,10 @@ import { type WriteLog, describeRow } from './write-log';
 /** More than any scenario has. */
 const ENTRIES_MAX = 10_000;
 
-/** Reads all rows and all entries of an index in one transaction of a node, and compares them. @param indexId ids begin at 1 */
+/**
+ * Reads all rows and all entries of an index in one transaction of a node, and compares them.
+ * @param indexId ids begin at 1
+ */
 export async function checkIndex(service: SqlNodeService, log: WriteLog, indexId = 1): Promise<void> {
   const reader = await TableTransaction.begin(service);
   const { table, transaction } = reader;
@@ -68,7 +71,8 @@ function checkEntries(snapshot: Snapshot, state: string): void {
     false,
     'entries without rows',
     () =>
-      `At ${snapshot.at}, the index (${state}) has an entry of row ${id} that does not belong to it: ${row === undefined ? 'there is no such row' : `the row has ${describeRow(numberRow(row))}`}.\n` +
+      `At ${snapshot.at}, the index (${state}) has an entry of row ${id} that does not belong to it: ` +
+      `${row === undefined ? 'there is no such row' : `the row has ${describeRow(numberRow(row))}`}.\n` +
       `The last changes of row ${id}, with the node, and the state of the index there:\n${snapshot.log.describe(id)}`,
   );
 }
@@ -81,9 +85,12 @@ function checkDropped({ entries, at, log }: Snapshot): void {
     false,
     'dropped indexes',
     () =>
-      `At ${at}, the index and the job that has dropped it are not in the schema any more. ${entries.length} of its entries are left, and nobody will delete them. ` +
-      'Either deleteEntries was not called, or it was called too early: until the index is absent, open transactions can add entries.\n' +
-      `One entry belongs to row ${id}. Its last changes, with the node, and the state of the index there:\n${log.describe(id)}`,
+      `At ${at}, the index and the job that has dropped it are not in the schema any more. ` +
+      `${entries.length} of its entries are left, and nobody will delete them. ` +
+      'Either deleteEntries was not called, or it was called too early: ' +
+      'until the index is absent, open transactions can add entries.\n' +
+      `One entry belongs to row ${id}. Its last changes, with the node, and the state of the index there:\n` +
+      `${log.describe(id)}`,
   );
 }
 
@@ -101,7 +108,8 @@ function checkRows(snapshot: Snapshot): void {
     false,
     'rows without entries',
     () =>
-      `At ${snapshot.at}, the public index has no entry of row ${id} with v = ${v ?? 'NULL'}. A query that uses the index does not find the row.\n` +
+      `At ${snapshot.at}, the public index has no entry of row ${id} with v = ${v ?? 'NULL'}. ` +
+      'A query that uses the index does not find the row.\n' +
       `The last changes of row ${id}, with the node, and the state of the index there:\n${snapshot.log.describe(id)}`,
   );
 }

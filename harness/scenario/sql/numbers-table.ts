@@ -3,7 +3,10 @@ import type { Column, Index, IndexState, Table } from '#kit/sql/table';
 
 const COLUMN = { type: { name: 'bigint' }, isNullable: true, state: 'public' } as const satisfies Omit<Column, 'name'>;
 
-/** The table of the simulations: `id`, the value `v` that an index can have, and the number of the write, so that no two versions of a row are equal. */
+/**
+ * The table of the simulations: `id`, the value `v` that an index can have, and the number of the write, so that no two
+ * versions of a row are equal.
+ */
 export function numbersTable(version: number, indexes: readonly Index[] = []): Table {
   return {
     id: 1,

@@ -15,7 +15,14 @@ import { WriteLog } from './write-log';
 export type SqlNode = SimulatedNode<SqlNodeService>;
 
 /** A tenth of the times of a server, so that a run is short. */
-export const SHORT_TIMES: SchemaTimes = { refreshMs: 50, adoptMs: 500, leaseMs: 1_500, commitMs: 3_000, oldUseMs: 500, changeMs: 30_000 };
+export const SHORT_TIMES: SchemaTimes = {
+  refreshMs: 50,
+  adoptMs: 500,
+  leaseMs: 1_500,
+  commitMs: 3_000,
+  oldUseMs: 500,
+  changeMs: 30_000,
+};
 
 export interface SqlClusterOptions {
   /** Of the stores. */
@@ -41,7 +48,9 @@ export class SqlCluster {
 
   static async start(context: ScenarioContext, { scheduler, times }: SqlClusterOptions): Promise<SqlCluster> {
     const nodes = times.map((some) =>
-      context.sqlNode((interfaces, code) => bootSqlNode(interfaces, code, { scheduler, times: { ...SHORT_TIMES, ...some } })),
+      context.sqlNode((interfaces, code) =>
+        bootSqlNode(interfaces, code, { scheduler, times: { ...SHORT_TIMES, ...some } }),
+      ),
     );
     await Promise.all(nodes.map((node) => node.start()));
     const cluster = new SqlCluster(context, nodes);
@@ -54,7 +63,10 @@ export class SqlCluster {
     return service?.schema.current.tables[0]?.indexes[0]?.state ?? 'absent';
   }
 
-  /** Runs a transaction on a node, and logs its changes if it commits. @returns whether it has committed; `undefined`: nobody knows */
+  /**
+   * Runs a transaction on a node, and logs its changes if it commits.
+   * @returns whether it has committed; `undefined`: nobody knows
+   */
   async write(node: SqlNode, body: (transaction: TableTransaction) => Promise<void>): Promise<boolean | undefined> {
     const transaction = await TableTransaction.begin(node.service!);
     await body(transaction);

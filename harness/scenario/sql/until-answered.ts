@@ -3,8 +3,8 @@ import { Unavailable } from '#kit/unavailable';
 const PAUSE_MS = 50;
 
 /**
- * Repeats a step that the cluster did not answer, as a person or a supervisor does. That is no mistake of a solution: it happens during faults, and for some
- * time after them. The limits of the run end a step that never gets an answer.
+ * Repeats a step that the cluster did not answer, as a person or a supervisor does. That is no mistake of a solution:
+ * it happens during faults, and for some time after them. The limits of the run end a step that never gets an answer.
  */
 export async function untilAnswered<Result>(
   clock: { sleep(milliseconds: number): Promise<void> },

@@ -29,7 +29,10 @@ export class WriteLog {
     for (const id of ids) this.uncertain.add(id);
   }
 
-  /** Each transaction must have changed the version of the row that the one before it has left. Otherwise an update is lost. */
+  /**
+   * Each transaction must have changed the version of the row that the one before it has left. Otherwise an update is
+   * lost.
+   */
   checkUpdates(): void {
     const ids = new Set(this.changes.map(({ id }) => id).filter((id) => !this.uncertain.has(id)));
     for (const id of ids) {
@@ -39,7 +42,8 @@ export class WriteLog {
         lost < 0,
         'lost updates',
         () =>
-          `Two transactions have changed the same version of row ${id}, and both have committed. Its last changes:\n${this.describe(id)}`,
+          `Two transactions have changed the same version of row ${id}, and both have committed. ` +
+          `Its last changes:\n${this.describe(id)}`,
       );
     }
   }
@@ -48,7 +52,9 @@ export class WriteLog {
   of(id: number): readonly LoggedChange[] {
     return this.changes
       .filter((change) => change.id === id)
-      .sort((left, right) => (left.commitTimestamp < right.commitTimestamp ? -1 : left.commitTimestamp > right.commitTimestamp ? 1 : 0));
+      .sort((left, right) =>
+        left.commitTimestamp < right.commitTimestamp ? -1 : left.commitTimestamp > right.commitTimestamp ? 1 : 0,
+      );
   }
 
   /** The last changes of a row, one per line: `1204.0  SQL node 2 (write-only): v = 1 → v = 2`. */

@@ -7,7 +7,10 @@ import type { StorePeer } from '#kit/store/store-peer';
 /** The maximum number of proposals that are listed. */
 const SHOWN_MAX = 8;
 
-/** The proposals that wait for an answer, and the peer's own records, as fields of a `state` event. Never throws: the solution may have written them. */
+/**
+ * The proposals that wait for an answer, and the peer's own records, as fields of a `state` event. Never throws: the
+ * solution may have written them.
+ */
 export function describeProposals({ proposals, raftState, applyState }: StorePeer): Record<string, TraceValue> {
   try {
     const { hardState, lastIndex, lastTerm } = raftState;
@@ -16,7 +19,9 @@ export function describeProposals({ proposals, raftState, applyState }: StorePee
     const more = proposals.length - shown.length;
     return {
       proposals: [...shown, ...(more > 0 ? [`and ${more} more`] : [])].join(' '),
-      raftState: `term ${hardState.term} vote ${hardState.vote} commit ${hardState.commit}, last entry ${lastIndex}@${lastTerm}`,
+      raftState:
+        `term ${hardState.term} vote ${hardState.vote} commit ${hardState.commit}, last entry ` +
+        `${lastIndex}@${lastTerm}`,
       applyState: `applied ${appliedIndex}${truncatedIndex === 0 ? '' : `, truncated to ${truncatedIndex}`}`,
     };
   } catch {

@@ -43,7 +43,14 @@ export class IncarnationObserver implements StoreObserver {
     this.recorded.set(peer.regionId, status);
     const { role, term, commit, applied } = status;
     const leader = storeOf(peer, status.leader);
-    this.simulation.record(actorName(this.storeId), 'status', { ...this.nameRegion(peer), role, term, commit, applied, leader });
+    this.simulation.record(actorName(this.storeId), 'status', {
+      ...this.nameRegion(peer),
+      role,
+      term,
+      commit,
+      applied,
+      leader,
+    });
   }
 
   private nameRegion({ regionId }: ObservedPeer): { readonly region?: number } {
@@ -66,7 +73,9 @@ export class IncarnationObserver implements StoreObserver {
   private checkReader(reader: EngineSnapshot, { index, term }: Proposal): void {
     const before = this.readers.get(reader);
     const message = (): string =>
-      `store ${this.storeId} answers a read, entry ${index} of term ${term}. Expected a reader that no other answer has, found the reader that is already in the answer to entry ${before}. The receiver of an answer closes its reader.`;
+      `store ${this.storeId} answers a read, entry ${index} of term ${term}. Expected a reader that no other ` +
+      `answer has, found the reader that is already in the answer to entry ${before}. ` +
+      'The receiver of an answer closes its reader.';
     check(before === undefined, 'one reader per answer', message);
     this.readers.set(reader, index);
   }

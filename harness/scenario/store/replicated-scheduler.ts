@@ -27,7 +27,10 @@ export interface ReplicatedSchedulerOptions {
   readonly lifetimeMs: number;
 }
 
-/** The scheduler as a real cluster has it: a Raft group on a second disk of the stores. The invariants of Raft and of stores are checked for it, too. */
+/**
+ * The scheduler as a real cluster has it: a Raft group on a second disk of the stores. The invariants of Raft and of
+ * stores are checked for it, too.
+ */
 export class ReplicatedScheduler implements SchedulerClients {
   readonly watched: WatchedRegions;
 
@@ -38,7 +41,13 @@ export class ReplicatedScheduler implements SchedulerClients {
   ) {
     const { founders } = options;
     const disks = stores.map((store) => ({ id: store.id, actor: store.actor, disk: store.addSecondDisk() }));
-    this.watched = new WatchedRegions(context, disks, [groupRegion(founders.slice(0, groupSize(founders.length)))], true, []);
+    this.watched = new WatchedRegions(
+      context,
+      disks,
+      [groupRegion(founders.slice(0, groupSize(founders.length)))],
+      true,
+      [],
+    );
   }
 
   /** For one incarnation of a store. */
@@ -74,7 +83,11 @@ export class ReplicatedScheduler implements SchedulerClients {
     return regionsOf(this.clientFor(client));
   }
 
-  private search(call: CallNode, runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>, reconnected?: () => void): SchedulerClient {
+  private search(
+    call: CallNode,
+    runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>,
+    reconnected?: () => void,
+  ): SchedulerClient {
     const candidates = this.stores.map(({ id }) => candidate(id, call));
     return new SchedulerCallClient(CLUSTER_ID, new SchedulerSearch(candidates, runtime, { reconnected }).calls);
   }

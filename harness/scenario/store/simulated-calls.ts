@@ -3,16 +3,23 @@ import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/schedu
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
 import { Unavailable } from '#kit/unavailable';
 
-/** The methods of a store that clients call in the simulation. The response is `unknown` if the store does not know the outcome. */
+/**
+ * The methods of a store that clients call in the simulation. The response is `unknown` if the store does not know the
+ * outcome.
+ */
 export type SimulatedCalls = {
-  [Method in keyof StoreMethods]: (request: StoreMethods[Method]['request']) => Promise<StoreMethods[Method]['response'] | 'unknown'>;
+  [Method in keyof StoreMethods]: (
+    request: StoreMethods[Method]['request'],
+  ) => Promise<StoreMethods[Method]['response'] | 'unknown'>;
 };
 
 /** @param calls the methods that the store has. A call of another method ends the run */
 export function simulatedCalls(calls: Partial<StoreCalls>): SimulatedCalls {
   const call = (method: keyof StoreMethods) => (request: never) =>
     (calls[method]!(request) as Promise<unknown>).catch(ifUnknown('unknown'));
-  return Object.fromEntries(methodNames(STORE_METHODS).map((method) => [method, call(method)])) as unknown as SimulatedCalls;
+  return Object.fromEntries(
+    methodNames(STORE_METHODS).map((method) => [method, call(method)]),
+  ) as unknown as SimulatedCalls;
 }
 
 /** The methods of a member of the replicated scheduler. The response is `unknown` if it is not the scheduler. */
@@ -23,7 +30,8 @@ export function simulatedSchedulerCalls(calls: SchedulerCalls): object {
 }
 
 /**
- * Handles the rejection of a store's answer: a store rejects with `Unavailable` if it does not know the outcome. Any other error ends the run.
+ * Handles the rejection of a store's answer: a store rejects with `Unavailable` if it does not know the outcome. Any
+ * other error ends the run.
  * @param response the response in that case
  */
 export function ifUnknown<Response>(response: Response): (error: unknown) => Response {

@@ -21,7 +21,9 @@ export class SimulatedConnection implements StoreConnection {
     type Response = StoreMethods[Method]['response'];
     const outcome = await this.client.ask(this.group.stores[storeId - 1]!, method, method, request as never, timeoutMs);
     if (outcome.kind !== 'answered') return outcome;
-    return outcome.response === 'unknown' ? { kind: 'unknown' } : { kind: 'answered', response: outcome.response as Response };
+    return outcome.response === 'unknown'
+      ? { kind: 'unknown' }
+      : { kind: 'answered', response: outcome.response as Response };
   }
 }
 

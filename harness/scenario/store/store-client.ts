@@ -9,7 +9,10 @@ import type { KeyValue } from '#kit/engine';
 import { clientRuntime } from './client-runtime';
 import { SimulatedConnection } from './simulated-connection';
 
-/** How long a client waits for one store and for the whole operation, in virtual milliseconds. Defaults: those of `RegionRequests`. */
+/**
+ * How long a client waits for one store and for the whole operation, in virtual milliseconds. Defaults: those of
+ * `RegionRequests`.
+ */
 export interface ClientTimeouts {
   readonly tryTimeoutMs?: number;
   readonly timeoutMs?: number;
@@ -26,7 +29,12 @@ export class StoreClient {
     timeouts: ClientTimeouts = {},
   ) {
     const connection = new SimulatedConnection(client, group);
-    this.kv = new KvClient({ ...timeouts, connection, regions: group.regionsFor(client), runtime: clientRuntime(simulation, client.id) });
+    this.kv = new KvClient({
+      ...timeouts,
+      connection,
+      regions: group.regionsFor(client),
+      runtime: clientRuntime(simulation, client.id),
+    });
   }
 
   get id(): number {
@@ -50,6 +58,8 @@ export class StoreClient {
   }
 
   scan(startKey: Uint8Array, limit: number): Promise<CallResult<KeyValue[]>> {
-    return this.client.operation(`scan from ${printBytes(startKey)}, limit ${limit}`, () => this.kv.scan({ startKey, limit }));
+    return this.client.operation(`scan from ${printBytes(startKey)}, limit ${limit}`, () =>
+      this.kv.scan({ startKey, limit }),
+    );
   }
 }

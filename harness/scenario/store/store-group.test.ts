@@ -1,4 +1,6 @@
-/** Goal: each invariant is violated by a store with the bug that it should detect, and no invariant by the reference. */
+/**
+ * Goal: each invariant is violated by a store with the bug that it should detect, and no invariant by the reference.
+ */
 import { KvService } from '#cluster/store/service/kv-service';
 import { Store, type StoreEnvironment } from '#cluster/store/store';
 import type { StoreConfig } from '#cluster/store/store-config';
@@ -25,7 +27,8 @@ async function script(context: ScenarioContext): Promise<void> {
     store.crash();
     await store.start();
   }
-  for (const key of ['a', 'b']) expect(await client.get(bytesOf(key))).toEqual({ kind: 'answered', response: bytesOf('3') });
+  for (const key of ['a', 'b'])
+    expect(await client.get(bytesOf(key))).toEqual({ kind: 'answered', response: bytesOf('3') });
   await context.simulation.sleep(100);
   for (const { id } of group.stores) group.checkDisk(id, `store ${id} at the end`);
 }
@@ -36,11 +39,16 @@ function run(StoreClass: typeof Store = Store): Promise<RunResult> {
     '#cluster/store/service/kv-service': { KvService },
   };
   const code = { instance: () => ({ load: <Module>(name: string) => modules[name] as Module }) };
-  return runScenario({ id: 'store group', faults: [], run: script, maxMilliseconds: 10_000 }, { seed: 1, code, keepEvents: true });
+  return runScenario(
+    { id: 'store group', faults: [], run: script, maxMilliseconds: 10_000 },
+    { seed: 1, code, keepEvents: true },
+  );
 }
 
 /** A store whose writes are replaced. */
-function storeWithWrite(write: (engine: Engine, batch: WriteBatch, options: WriteOptions) => Promise<void>): typeof Store {
+function storeWithWrite(
+  write: (engine: Engine, batch: WriteBatch, options: WriteOptions) => Promise<void>,
+): typeof Store {
   return class extends Store {
     constructor(config: StoreConfig, environment: StoreEnvironment) {
       const { engine } = environment;
@@ -71,7 +79,8 @@ class SharingStore extends Store {
   constructor(config: StoreConfig, environment: StoreEnvironment) {
     const { engine } = environment;
     const readers: SharingStore['readers'] = { isStarted: false };
-    const snapshot = (): EngineSnapshot => (readers.isStarted ? (readers.shared ??= engine.snapshot()) : engine.snapshot());
+    const snapshot = (): EngineSnapshot =>
+      readers.isStarted ? (readers.shared ??= engine.snapshot()) : engine.snapshot();
     super(config, { ...environment, engine: { ...engine, snapshot } });
     this.readers = readers;
   }
@@ -93,7 +102,9 @@ const BUGS: Record<string, typeof Store> = {
   'applied state': storeWithWrite((engine, batch, options) =>
     engine.write(options.sync ? batch : batch.filter((operation) => !isApplyState(operation)), options),
   ),
-  'log on disk': storeWithWrite((engine, batch, options) => engine.write(options.sync ? batch : [...batch, deleteEntry(1, 1)], options)),
+  'log on disk': storeWithWrite((engine, batch, options) =>
+    engine.write(options.sync ? batch : [...batch, deleteEntry(1, 1)], options),
+  ),
 };
 
 test.each(Object.keys(BUGS))('a store with the matching bug violates "%s"', async (property) => {

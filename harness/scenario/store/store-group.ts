@@ -33,7 +33,10 @@ const FIRST_ID = 100;
 
 const NOTICED = purpose('store: does it notice a closed connection');
 
-/** The time for which a store of the production profile collects work before a round. In a process, this is one turn of the event loop. */
+/**
+ * The time for which a store of the production profile collects work before a round. In a process, this is one turn of
+ * the event loop.
+ */
 const GATHER_MS = 0.5;
 
 /** A store that runs in the simulation, and its service for clients. */
@@ -75,7 +78,10 @@ export interface MessageListener {
   receiving?(storeId: number, message: Message): void;
 }
 
-/** Stores with replicated regions in the simulation. Regions may be split and moved during the run. All invariants of Raft and of stores are checked during the run. */
+/**
+ * Stores with replicated regions in the simulation. Regions may be split and moved during the run. All invariants of
+ * Raft and of stores are checked during the run.
+ */
 export class StoreGroup {
   readonly stores: readonly KvStore[];
   readonly regions: readonly Region[];
@@ -89,11 +95,16 @@ export class StoreGroup {
     private readonly options: StoreGroupOptions,
   ) {
     this.regions = options.regions ?? [wholeRegion(options.stores)];
-    this.stores = Array.from({ length: options.stores }, () => context.store((interfaces, code) => this.boot(interfaces, code)));
-    this.stores.forEach(({ actor }, i) => context.simulation.note(actor, 'subject', () => ({ name: `store ${i + 1}`, kind: 'store' })));
+    this.stores = Array.from({ length: options.stores }, () =>
+      context.store((interfaces, code) => this.boot(interfaces, code)),
+    );
+    this.stores.forEach(({ actor }, i) =>
+      context.simulation.note(actor, 'subject', () => ({ name: `store ${i + 1}`, kind: 'store' })),
+    );
     const { invariants = [], config } = options;
     this.watched = new WatchedRegions(context, this.stores, this.regions, config?.changesRegions ?? false, invariants);
-    this.replicated = options.replicatedScheduler && new ReplicatedScheduler(context, this.stores, options.replicatedScheduler);
+    this.replicated =
+      options.replicatedScheduler && new ReplicatedScheduler(context, this.stores, options.replicatedScheduler);
     if (this.isProduction) for (const store of this.stores) store.onCrash(() => this.closeConnections(store));
     context.describeProgress = () => this.describe();
   }
@@ -112,7 +123,8 @@ export class StoreGroup {
     const { simulation } = this.context;
     const incarnation = (this.incarnations[storeId] = (this.incarnations[storeId] ?? 0) + 1);
     this.checkDisk(storeId, `store ${storeId} at its start`);
-    if (this.isProduction) code.load<typeof Coverage>('#cluster/coverage').onCover((point) => this.context.cover(point));
+    if (this.isProduction)
+      code.load<typeof Coverage>('#cluster/coverage').onCover((point) => this.context.cover(point));
     const transport = new SimulatedTransport(interfaces.messages, runtime, incarnation, {
       receive: (messages) => this.receive(assembled, storeId, messages),
       sending: (message) => this.checkSending(storeId, message),
@@ -122,15 +134,20 @@ export class StoreGroup {
       engine: this.observed(storeId, engine),
       runtime,
       transport: transport.facade(),
-      scheduler: this.replicated?.clientOf(interfaces, () => store.schedulerRestarted()) ?? this.options.scheduler?.clientOf(interfaces),
+      scheduler:
+        this.replicated?.clientOf(interfaces, () => store.schedulerRestarted()) ??
+        this.options.scheduler?.clientOf(interfaces),
       failed: (error) => simulation.failWith(error),
-      observer: new IncarnationObserver(simulation, storeId, this.watched, this.hasManyRegions, () => interfaces.isAlive()),
+      observer: new IncarnationObserver(simulation, storeId, this.watched, this.hasManyRegions, () =>
+        interfaces.isAlive(),
+      ),
       gather: () => runtime.sleep(GATHER_MS),
       member: this.replicated?.memberOn(interfaces),
     });
     const { store, group } = assembled;
     const calls = simulatedCalls(await assembled.start());
-    const admin = (command: RaftCmdRequest) => store.execute(command).then(({ response }) => response, ifUnknown(undefined));
+    const admin = (command: RaftCmdRequest) =>
+      store.execute(command).then(({ response }) => response, ifUnknown(undefined));
     return { store, assembled, ...calls, ...(group && simulatedSchedulerCalls(group.calls)), admin };
   }
 
@@ -170,7 +187,8 @@ export class StoreGroup {
   }
 
   private receive(store: AssembledStore, storeId: number, messages: readonly RaftMessage[]): void {
-    for (const { message } of messages) if (message !== undefined) this.options.onMessage?.receiving?.(storeId, message);
+    for (const { message } of messages)
+      if (message !== undefined) this.options.onMessage?.receiving?.(storeId, message);
     store.receive(messages);
   }
 
@@ -178,7 +196,9 @@ export class StoreGroup {
     if (message.message !== undefined) this.options.onMessage?.sending?.(storeId, message.message);
     const { store, group } = this.stores[storeId - 1]!.service?.assembled ?? {};
     const isOfScheduler = this.replicated !== undefined && message.regionId === GROUP_REGION_ID;
-    const [watched, peer] = isOfScheduler ? [this.replicated.watched, group?.peer] : [this.watched, store?.peer(message.regionId)];
+    const [watched, peer] = isOfScheduler
+      ? [this.replicated.watched, group?.peer]
+      : [this.watched, store?.peer(message.regionId)];
     if (this.isProduction && peer !== undefined) watched.sendsEarly(peer, message);
     watched.checkSending(peer, message);
   }
@@ -238,7 +258,10 @@ export class StoreGroup {
 
   /** Whether all stores run, and every peer of every region has applied all entries that its leader has committed. */
   isCaughtUp(): boolean {
-    return this.stores.every(({ service }) => service !== undefined) && this.newestRegions().every((region) => this.hasApplied(region));
+    return (
+      this.stores.every(({ service }) => service !== undefined) &&
+      this.newestRegions().every((region) => this.hasApplied(region))
+    );
   }
 
   private hasApplied({ id, peers }: Region): boolean {
@@ -254,7 +277,10 @@ export class StoreGroup {
   /** One line per peer. */
   describe(): string {
     return this.newestRegions()
-      .map((region) => (this.hasManyRegions ? `region ${region.id}, ${printRegion(region)}\n` : '') + this.describeRegion(region.id))
+      .map(
+        (region) =>
+          (this.hasManyRegions ? `region ${region.id}, ${printRegion(region)}\n` : '') + this.describeRegion(region.id),
+      )
       .join('\n');
   }
 
@@ -265,7 +291,10 @@ export class StoreGroup {
       if (peer === undefined) return [];
       const { role, term, leader, commit, applied, lastIndex } = peer.status();
       const knownLeader = leader === 0 ? 'no known leader' : `leader ${leader}`;
-      return `${store.actor}: ${role} in term ${term}, ${knownLeader}; log from ${peer.applyState.truncatedIndex + 1} to ${lastIndex}, committed ${commit}, applied ${applied}`;
+      return (
+        `${store.actor}: ${role} in term ${term}, ${knownLeader}; ` +
+        `log from ${peer.applyState.truncatedIndex + 1} to ${lastIndex}, committed ${commit}, applied ${applied}`
+      );
     });
     return lines.join('\n');
   }

@@ -12,8 +12,9 @@ interface Service extends SimulatedCalls {
 }
 
 /**
- * A store that answers the requests of transactions, and its scheduler. Nothing is replicated, and the data are in memory: a run has a tenth of the events of one
- * on a `StoreGroup`. So the store must not crash. Its regions can be split.
+ * A store that answers the requests of transactions, and its scheduler. Nothing is replicated, and the data are in
+ * memory: a run has a tenth of the events of one on a `StoreGroup`. So the store must not crash. Its regions can be
+ * split.
  */
 export class UnreplicatedStore {
   private constructor(
@@ -23,7 +24,9 @@ export class UnreplicatedStore {
 
   static async start(context: ScenarioContext): Promise<UnreplicatedStore> {
     const node = context.store(async (interfaces, code): Promise<Service> => {
-      const { MemoryStore: StoreClass } = code.load<{ MemoryStore: typeof MemoryStore }>('#cluster/transactions/memory-store');
+      const { MemoryStore: StoreClass } = code.load<{ MemoryStore: typeof MemoryStore }>(
+        '#cluster/transactions/memory-store',
+      );
       const { transactionCalls: calls } = code.load<{ transactionCalls: typeof transactionCalls }>(
         '#cluster/transactions/transaction-service',
       );

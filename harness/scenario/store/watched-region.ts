@@ -17,7 +17,10 @@ export class WatchedRegion {
   /** In ascending order: entries up to `upTo` were committed by a majority of each of these groups. */
   private readonly commits: { upTo: number; readonly groups: readonly (readonly number[])[] }[] = [];
 
-  /** @param durable the durable log of each peer @param isRemoved whether the removal of a peer is on the disk of its store */
+  /**
+   * @param durable the durable log of each peer
+   * @param isRemoved whether the removal of a peer is on the disk of its store
+   */
   constructor(
     private readonly regionId: number,
     private readonly map: RegionMap,
@@ -52,7 +55,10 @@ export class WatchedRegion {
     this.watcher.checkTouched();
   }
 
-  /** A command that is acknowledged to a client must be on the disks of a majority (Raft, section 5.3): of the members that committed it. */
+  /**
+   * A command that is acknowledged to a client must be on the disks of a majority (Raft, section 5.3): of the members
+   * that committed it.
+   */
   checkAcknowledged(store: number, peer: ObservedPeer, { index, term }: Proposal): void {
     const { groups } = this.commits.find(({ upTo }) => upTo >= index) ?? { groups: votersOf(peer.inspect()) };
     for (const members of groups) this.checkOnMajority(store, peer, { index, term }, members);
@@ -67,11 +73,18 @@ export class WatchedRegion {
     // A member that was removed since may have deleted its log.
     const replicas = members.filter((member) => this.isRemoved(member) || this.durable(member).has(index, term)).length;
     const message = (): string =>
-      `store ${store} acknowledges a client's command, entry ${index} of term ${term}. Expected the entry on the disks of a majority, found it on ${replicas} of ${members.length}. (Ongaro & Ousterhout 2014, section 5.3.)`;
-    // If Raft counts the entry as committed, the store has said that it is persisted. If Raft has committed another entry there, the callback is wrong.
+      `store ${store} acknowledges a client's command, entry ${index} of term ${term}. Expected the entry on the ` +
+      `disks of a majority, found it on ${replicas} of ${members.length}. ` +
+      '(Ongaro & Ousterhout 2014, section 5.3.)';
+    // If Raft counts the entry as committed, the store has said that it is persisted. If Raft has committed another
+    // entry there, the callback is wrong.
     const { committed, entries, snapshotIndex } = peer.inspect().log;
     const isCommitted = committed >= index && (entries[index - snapshotIndex - 1]?.term ?? term) === term;
-    check(replicas * 2 > members.length, isCommitted ? 'durable before acknowledged' : 'acknowledged before committed', message);
+    check(
+      replicas * 2 > members.length,
+      isCommitted ? 'durable before acknowledged' : 'acknowledged before committed',
+      message,
+    );
   }
 
   /** Records the voters with which a leader has committed its entries. They can change while entries are in flight. */
@@ -86,12 +99,19 @@ export class WatchedRegion {
 }
 
 /** The groups of voters: a decision needs a majority of each. */
-function votersOf({ config, members, confState: { voters, votersOutgoing } }: Readonly<RaftState>): readonly (readonly number[])[] {
+function votersOf({
+  config,
+  members,
+  confState: { voters, votersOutgoing },
+}: Readonly<RaftState>): readonly (readonly number[])[] {
   if (!config.jointConsensus) return [members];
   return votersOutgoing.length === 0 ? [voters] : [voters, votersOutgoing];
 }
 
-/** Raft's members and the peers of the region change together. A snapshot that waits to be installed has changed only the members. */
+/**
+ * Raft's members and the peers of the region change together. A snapshot that waits to be installed has changed only
+ * the members.
+ */
 function checkMembers(peer: ObservedPeer): void {
   const { region, self } = peer;
   const { members, pendingSnapshot } = peer.inspect();
@@ -100,6 +120,7 @@ function checkMembers(peer: ObservedPeer): void {
     members.length === region.peers.length && members.every((member) => hasPeer(region, member)),
     'membership',
     () =>
-      `Peer ${self.id} of region ${region.id} has the Raft members ${members.join(', ')}. Expected those of its region: ${region.peers.map(({ id }) => id).join(', ')}.`,
+      `Peer ${self.id} of region ${region.id} has the Raft members ${members.join(', ')}. ` +
+      `Expected those of its region: ${region.peers.map(({ id }) => id).join(', ')}.`,
   );
 }

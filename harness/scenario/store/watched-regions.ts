@@ -20,7 +20,12 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { WatchedRegion } from './watched-region';
 
 /** The log of a peer that was never on a disk. */
-const NO_LOG: DurableLog = { hardState: () => ({ term: 0, vote: 0, commit: 0 }), lastIndex: 0, termAt: () => undefined, has: () => false };
+const NO_LOG: DurableLog = {
+  hardState: () => ({ term: 0, vote: 0, commit: 0 }),
+  lastIndex: 0,
+  termAt: () => undefined,
+  has: () => false,
+};
 
 /** A disk of a store. */
 type WatchedDisk = Pick<SimulatedNode<unknown>, 'id' | 'actor' | 'disk'>;
@@ -53,7 +58,9 @@ export class WatchedRegions {
   }
 
   private watchDisk(store: WatchedDisk, regions: readonly Region[]): StoreDisk {
-    const disk = new StoreDisk(store.id, store.disk, this.map, regions, (record, before) => this.recordChanged(store, record, before));
+    const disk = new StoreDisk(store.id, store.disk, this.map, regions, (record, before) =>
+      this.recordChanged(store, record, before),
+    );
     store.disk.onWritten = (batch: WriteBatch) => {
       disk.written(batch);
       this.written.add(disk);
@@ -61,7 +68,10 @@ export class WatchedRegions {
     return disk;
   }
 
-  /** An invariant of the simulation. The disks are checked first: a wrong write can be the cause of a wrong state in memory. */
+  /**
+   * An invariant of the simulation. The disks are checked first: a wrong write can be the cause of a wrong state in
+   * memory.
+   */
   private check(): void {
     if (this.written.size > 0) {
       for (const disk of this.written) disk.check();
@@ -78,7 +88,9 @@ export class WatchedRegions {
       const durable = (peerId: number): DurableLog => this.durable(regionId, peerId);
       this.watched.set(
         regionId,
-        (region = new WatchedRegion(regionId, this.map, durable, this.invariants, (peerId) => this.removed.has(peerId))),
+        (region = new WatchedRegion(regionId, this.map, durable, this.invariants, (peerId) =>
+          this.removed.has(peerId),
+        )),
       );
     }
     return region;
@@ -99,9 +111,13 @@ export class WatchedRegions {
     this.regionOf(peer.regionId).checkAcknowledged(store, peer, proposal);
   }
 
-  /** In the production profile, a leader sends entries before they are durable, and before the event ends in which it has created them. */
+  /**
+   * In the production profile, a leader sends entries before they are durable, and before the event ends in which it
+   * has created them.
+   */
   sendsEarly(peer: ObservedPeer, { message }: RaftMessage): void {
-    if (message?.msgType === MessageType.MsgAppend) this.regionOf(peer.regionId).sendsEntries(peer.inspect(), message.entries);
+    if (message?.msgType === MessageType.MsgAppend)
+      this.regionOf(peer.regionId).sendsEntries(peer.inspect(), message.entries);
   }
 
   /** Checks a message that a peer sends. */
@@ -119,11 +135,16 @@ export class WatchedRegions {
       !this.removed.has(peerId) || type === MessageType.MsgHeartbeat,
       'removed peer',
       () =>
-        `Peer ${peerId} was removed, and its store has written that. Expected that the store has stopped it (discard), found that it sends a message: ${messageName(type)}.`,
+        `Peer ${peerId} was removed, and its store has written that. ` +
+        `Expected that the store has stopped it (discard), found that it sends a message: ${messageName(type)}.`,
     );
   }
 
-  private recordChanged(store: WatchedDisk, { region, isTombstone }: RegionRecord, before: RegionRecord | undefined): void {
+  private recordChanged(
+    store: WatchedDisk,
+    { region, isTombstone }: RegionRecord,
+    before: RegionRecord | undefined,
+  ): void {
     const own = peerOnStore(isTombstone ? (before?.region ?? region) : region, store.id)?.id;
     if (own !== undefined && isTombstone) this.removed.add(own);
     this.cover(region, isTombstone, before);
@@ -135,9 +156,11 @@ export class WatchedRegions {
   }
 
   private cover({ id, peers }: Region, isTombstone: boolean, before: RegionRecord | undefined): void {
-    if (before?.isTombstone !== false && !isTombstone && !this.initial.has(id)) this.context.cover('a region was split');
+    if (before?.isTombstone !== false && !isTombstone && !this.initial.has(id))
+      this.context.cover('a region was split');
     if (isTombstone && before?.isTombstone === false) this.context.cover('a peer was removed');
-    if (!isTombstone && before?.isTombstone === false && peers.length > before.region.peers.length) this.context.cover('a peer was added');
+    if (!isTombstone && before?.isTombstone === false && peers.length > before.region.peers.length)
+      this.context.cover('a peer was added');
   }
 
   /** Checks a disk that a crash may have changed. @param who names it in messages */

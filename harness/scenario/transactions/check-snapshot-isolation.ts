@@ -12,8 +12,8 @@ import type { TransactionCluster } from './transaction-cluster';
 const STEPS = 1_000_000;
 
 /**
- * Throws a violation if the transactions did not have snapshot isolation. If the checker exceeds its step budget, it runs again with ten
- * times as many steps. After that the verdict is `unknown`, which costs no points.
+ * Throws a violation if the transactions did not have snapshot isolation. If the checker exceeds its step budget, it
+ * runs again with ten times as many steps. After that the verdict is `unknown`, which costs no points.
  *
  * @param log default: the transactions that have ended
  */

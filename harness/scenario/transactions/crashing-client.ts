@@ -12,8 +12,8 @@ export interface CrashPoint {
 }
 
 /**
- * The interfaces of a client that can crash between any two steps. After the crash its calls and pauses never complete, and its timers have
- * no effect: none of its code runs any more.
+ * The interfaces of a client that can crash between any two steps. After the crash its calls and pauses never complete,
+ * and its timers have no effect: none of its code runs any more.
  */
 export class CrashingClient {
   private point: CrashPoint | undefined;
@@ -58,13 +58,20 @@ export class CrashingClient {
     return { call: (...request) => this.call(() => connection.call(...request), request[1]) };
   }
 
-  runtime({ now, sleep, random }: Pick<Runtime, 'now' | 'sleep' | 'random'>): Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'> {
+  runtime({
+    now,
+    sleep,
+    random,
+  }: Pick<Runtime, 'now' | 'sleep' | 'random'>): Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'> {
     return {
       now,
       random,
       sleep: (ms) => this.whileAlive(() => sleep(ms)),
       setTimer: (delayMs, callback) => {
-        const event = this.simulation.schedule(Math.round(delayMs * MICROSECONDS_PER_MILLISECOND), () => this.isCrashed || callback());
+        const event = this.simulation.schedule(
+          Math.round(delayMs * MICROSECONDS_PER_MILLISECOND),
+          () => this.isCrashed || callback(),
+        );
         return { cancel: () => (event.run = undefined) };
       },
     };

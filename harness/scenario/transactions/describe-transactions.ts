@@ -4,12 +4,17 @@ import { printTimestamp } from '#kit/timestamp';
 
 import type { TransactionLog } from './transaction-log';
 
-/** All transactions of a run, one per line, in the order of their start timestamps: `482.0 to 493.0  client 1, transaction 1: read "a" = nothing, …` */
+/**
+ * All transactions of a run, one per line, in the order of their start timestamps: `482.0 to 493.0 client 1,
+ * transaction 1: read "a" = nothing, …`
+ */
 export function describeTransactions(log: TransactionLog): string {
   const all = log.soFar();
   const inOrder = [...all.transactions].sort((left, right) => (left.startTimestamp < right.startTimestamp ? -1 : 1));
   return inOrder
-    .map((transaction) => `${describeTime(transaction)}  ${all.nameOf(transaction)}: ${describeOperations(transaction)}`)
+    .map(
+      (transaction) => `${describeTime(transaction)}  ${all.nameOf(transaction)}: ${describeOperations(transaction)}`,
+    )
     .join('\n');
 }
 
@@ -22,9 +27,11 @@ function describeTime({ startTimestamp, commitTimestamp, status }: Transaction):
 
 function describeOperations({ operations }: Transaction): string {
   const described = operations.map((operation) => {
-    if (operation.kind === 'scan') return `scanned ${operation.entries.map(({ key }) => printKey(key)).join(' ') || 'nothing'}`;
+    if (operation.kind === 'scan')
+      return `scanned ${operation.entries.map(({ key }) => printKey(key)).join(' ') || 'nothing'}`;
     const { kind, key, value } = operation;
-    if (kind === 'write') return value === null ? `deleted ${printKey(key)}` : `wrote ${printKey(key)} = ${printKey(value)}`;
+    if (kind === 'write')
+      return value === null ? `deleted ${printKey(key)}` : `wrote ${printKey(key)} = ${printKey(value)}`;
     return `read ${printKey(key)} = ${value === null ? 'nothing' : printKey(value)}`;
   });
   return described.join(', ') || 'nothing';

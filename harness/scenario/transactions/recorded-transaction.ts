@@ -17,8 +17,8 @@ export class RecordedTransaction {
 
   /**
    * @param transaction its own methods are not recorded
-   * @param checkIsolation checks the transactions so far, with this one. A scenario that reads impossible data calls it first: its failure names the
-   *   transactions that are the reason
+   * @param checkIsolation checks the transactions so far, with this one. A scenario that reads impossible data calls it
+   *   first: its failure names the transactions that are the reason
    */
   constructor(
     readonly transaction: ClientTransaction,

@@ -20,8 +20,8 @@ interface OpenedReader {
 }
 
 /**
- * The requests of all clients, and the data that the stores had when they handled them: evidence for the explanation of an anomaly. Empty unless the run
- * keeps its events, as a failing run does when it is repeated for its report.
+ * The requests of all clients, and the data that the stores had when they handled them: evidence for the explanation of
+ * an anomaly. Empty unless the run keeps its events, as a failing run does when it is repeated for its report.
  */
 export class RequestLog {
   private readonly requests: LoggedRequest[] = [];
@@ -58,7 +58,10 @@ export class RequestLog {
     return this.requests.filter((each) => each.method === method) as unknown as LoggedRequest<Method>[];
   }
 
-  /** The data that the store had when it opened readers while it handled the request. Another request at the same time may have opened some of them. */
+  /**
+   * The data that the store had when it opened readers while it handled the request. Another request at the same time
+   * may have opened some of them.
+   */
   dataSeenBy({ storeId, sentAt, answered }: LoggedRequest): readonly MemTree[] {
     const isDuring = (at: number): boolean => at >= sentAt && answered !== undefined && at <= answered.at;
     return this.readers.filter((reader) => reader.storeId === storeId && isDuring(reader.at)).map(({ data }) => data);

@@ -1,4 +1,7 @@
-/** Goal: what a request met on a key is read from the data that its store had at that time. Method: a log of few requests, with the data of each reader. */
+/**
+ * Goal: what a request met on a key is read from the data that its store had at that time. Method: a log of few
+ * requests, with the data of each reader.
+ */
 import type { StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { transaction, writes } from '#harness/checkers/snapshot-isolation/scripted-transactions';
@@ -25,7 +28,9 @@ const record = encodeWrite({ kind: WriteKind.Put, startTimestamp: 2n });
 const COMMITTED = MemTree.empty().apply([{ type: 'put', cf: 'write', key: versionKey(KEY, 4n), value: record }]);
 
 const rollbackRecord = encodeWrite({ kind: WriteKind.Rollback, startTimestamp: 2n });
-const ROLLED_BACK = MemTree.empty().apply([{ type: 'put', cf: 'write', key: versionKey(KEY, 2n), value: rollbackRecord }]);
+const ROLLED_BACK = MemTree.empty().apply([
+  { type: 'put', cf: 'write', key: versionKey(KEY, 2n), value: rollbackRecord },
+]);
 
 /** A run in which each request takes one microsecond, and finds the data that `meets` has at that time. */
 class Run {
@@ -43,7 +48,11 @@ class Run {
     return method === 'kvGet' ? GetResponse.create({}) : PrewriteResponse.create({});
   }
 
-  async send<Method extends keyof StoreMethods>(method: Method, request: StoreMethods[Method]['request'], data: MemTree): Promise<void> {
+  async send<Method extends keyof StoreMethods>(
+    method: Method,
+    request: StoreMethods[Method]['request'],
+    data: MemTree,
+  ): Promise<void> {
     this.data = data;
     this.simulation.now += 10;
     const answer = this.connection.call(1, method, request, 100);
@@ -52,7 +61,10 @@ class Run {
   }
 
   get evidence(): RunEvidence {
-    const group = { regionOf: () => ({ id: 1 }), leader: () => ({ disk: { tree: this.data } }) } as unknown as StoreGroup;
+    const group = {
+      regionOf: () => ({ id: 1 }),
+      leader: () => ({ disk: { tree: this.data } }),
+    } as unknown as StoreGroup;
     return new RunEvidence([WRITER, READER, OTHER], this.log, group, () => '');
   }
 }
@@ -87,16 +99,20 @@ test('only the last of several reads counts, and a key that was not read says no
   expect(run.evidence.foundBy(READER, 'read', 'y', WRITER)).toBeUndefined();
 });
 
-test('a rollback has removed a committed write if another transaction was rolled back on its key, and the write is missing', async () => {
-  const removed = async (data: MemTree, ...rollbacks: BatchRollbackRequest[]): Promise<number | undefined> => {
-    const run = new Run();
-    await run.send('kvPrewrite', prewrite, MemTree.empty());
-    for (const each of rollbacks) await run.send('kvBatchRollback', each, data);
-    return run.evidence.removedBy(WRITER, 'x')?.id;
-  };
-  expect(await removed(MemTree.empty(), rollback)).toBe(OTHER.id);
-  expect(await removed(LOCKED, rollback)).toBeUndefined();
-  expect(await removed(COMMITTED, rollback)).toBeUndefined();
-  expect(await removed(MemTree.empty())).toBeUndefined();
-  expect(await removed(MemTree.empty(), { ...rollback, startVersion: 2n })).toBeUndefined();
-});
+test(
+  'a rollback has removed a committed write if another transaction was rolled back on its key, and the ' +
+    'write is missing',
+  async () => {
+    const removed = async (data: MemTree, ...rollbacks: BatchRollbackRequest[]): Promise<number | undefined> => {
+      const run = new Run();
+      await run.send('kvPrewrite', prewrite, MemTree.empty());
+      for (const each of rollbacks) await run.send('kvBatchRollback', each, data);
+      return run.evidence.removedBy(WRITER, 'x')?.id;
+    };
+    expect(await removed(MemTree.empty(), rollback)).toBe(OTHER.id);
+    expect(await removed(LOCKED, rollback)).toBeUndefined();
+    expect(await removed(COMMITTED, rollback)).toBeUndefined();
+    expect(await removed(MemTree.empty())).toBeUndefined();
+    expect(await removed(MemTree.empty(), { ...rollback, startVersion: 2n })).toBeUndefined();
+  },
+);

@@ -20,16 +20,22 @@ export class RunEvidence implements TransactionEvidence {
 
   foundBy(other: Transaction, request: 'read' | 'prewrite', key: string, writer: Transaction): KeyState | undefined {
     // A request is repeated until it succeeds.
-    const last = (request === 'read' ? this.readsOf(other, key) : this.prewritesOf(other, key).filter(hasLocked)).at(-1);
+    const last = (request === 'read' ? this.readsOf(other, key) : this.prewritesOf(other, key).filter(hasLocked)).at(
+      -1,
+    );
     const states = new Set(last && this.requests.dataSeenBy(last).map((data) => stateIn(data, writer, key)));
     const [state, ...others] = states;
     if (state !== 'nothing' || others.length > 0) return others.length === 0 ? state : undefined;
-    const wasLocked = this.prewritesOf(writer, key).some((prewrite) => hasLocked(prewrite) && prewrite.answered!.at <= last!.sentAt);
+    const wasLocked = this.prewritesOf(writer, key).some(
+      (prewrite) => hasLocked(prewrite) && prewrite.answered!.at <= last!.sentAt,
+    );
     return wasLocked ? 'removed' : 'nothing';
   }
 
   private readsOf({ startTimestamp }: Transaction, key: string): LoggedRequest[] {
-    const gets = this.requests.of('kvGet').filter(({ request }) => request.version === startTimestamp && isKey(request.key, key));
+    const gets = this.requests
+      .of('kvGet')
+      .filter(({ request }) => request.version === startTimestamp && isKey(request.key, key));
     const scans = this.requests.of('kvScan').filter(({ request }) => request.version === startTimestamp);
     return gets.length > 0 ? gets : scans;
   }
@@ -37,7 +43,10 @@ export class RunEvidence implements TransactionEvidence {
   private prewritesOf({ startTimestamp }: Transaction, key: string): LoggedRequest<'kvPrewrite'>[] {
     return this.requests
       .of('kvPrewrite')
-      .filter(({ request }) => request.startVersion === startTimestamp && request.mutations.some((mutation) => isKey(mutation.key, key)));
+      .filter(
+        ({ request }) =>
+          request.startVersion === startTimestamp && request.mutations.some((mutation) => isKey(mutation.key, key)),
+      );
   }
 
   removedBy(writer: Transaction, key: string): Transaction | undefined {
@@ -46,7 +55,9 @@ export class RunEvidence implements TransactionEvidence {
     const regions = new Set(prewrites.map(({ request }) => request.context?.regionId));
     const rollbacks = [
       ...this.requests.of('kvBatchRollback').filter(({ request }) => request.keys.some((bytes) => isKey(bytes, key))),
-      ...this.requests.of('kvResolveLock').filter(({ request }) => request.commitVersion === 0n && regions.has(request.context?.regionId)),
+      ...this.requests
+        .of('kvResolveLock')
+        .filter(({ request }) => request.commitVersion === 0n && regions.has(request.context?.regionId)),
     ];
     const others = rollbacks.filter(
       ({ request, sentAt }) => request.startVersion !== writer.startTimestamp && sentAt > prewrites[0]!.sentAt,
@@ -55,7 +66,10 @@ export class RunEvidence implements TransactionEvidence {
     return first && this.transactions.find(({ startTimestamp }) => startTimestamp === first.request.startVersion);
   }
 
-  /** Whether the leader has the committed write, or the lock that becomes one, or the record of the transaction's own rollback. */
+  /**
+   * Whether the leader has the committed write, or the lock that becomes one, or the record of the transaction's own
+   * rollback.
+   */
   private isStored(writer: Transaction, key: string): boolean {
     const leader = this.group.leader(this.group.regionOf(lockKey(bytesOf(key))).id);
     return leader === undefined || stateIn(leader.disk.tree, writer, key) !== 'nothing';
@@ -66,7 +80,8 @@ function stateIn(data: MemTree, { startTimestamp, commitTimestamp }: Transaction
   const userKey = bytesOf(key);
   const lock = data.get('lock', lockKey(userKey));
   if (lock !== undefined && decodeLock(lock).startTimestamp === startTimestamp) return 'lock';
-  if (commitTimestamp !== undefined && data.get('write', versionKey(userKey, commitTimestamp)) !== undefined) return 'version';
+  if (commitTimestamp !== undefined && data.get('write', versionKey(userKey, commitTimestamp)) !== undefined)
+    return 'version';
   // Another transaction may have committed at this timestamp: a bug of the scheduler.
   const record = data.get('write', versionKey(userKey, startTimestamp));
   return record !== undefined && decodeWrite(record).kind === WriteKind.Rollback ? 'rollback' : 'nothing';

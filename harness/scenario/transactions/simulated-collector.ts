@@ -8,10 +8,17 @@ import { CrashingClient } from './crashing-client';
 import type { TransactionCluster } from './transaction-cluster';
 
 /** A garbage collector in the simulation, as a client of its own. */
-export function simulatedCollector(context: ScenarioContext, { group, scheduler, options }: TransactionCluster): GarbageCollector {
+export function simulatedCollector(
+  context: ScenarioContext,
+  { group, scheduler, options }: TransactionCluster,
+): GarbageCollector {
   const client = context.client();
   const runtime = new CrashingClient(context.simulation).runtime(clientRuntime(context.simulation, client.id));
-  const requests = new RegionRequests({ connection: new SimulatedConnection(client, group), regions: group.regionsFor(client), runtime });
+  const requests = new RegionRequests({
+    connection: new SimulatedConnection(client, group),
+    regions: group.regionsFor(client),
+    runtime,
+  });
   const calls = scheduler.clientFor(client);
   const timestamp = (): Promise<bigint> => calls.timestamp();
   return new GarbageCollector({ requests, timestamp, runtime, ...options }, calls);

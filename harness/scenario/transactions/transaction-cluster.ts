@@ -12,5 +12,8 @@ export interface TransactionCluster {
   readonly log: TransactionLog;
   readonly requests: RequestLog;
   /** See `TransactionOptions`. */
-  readonly options: Pick<TransactionOptions, 'lockTtlMs' | 'lifetimeMs' | 'usesAsyncCommit' | 'usesOnePhaseCommit' | 'keyPrefix'>;
+  readonly options: Pick<
+    TransactionOptions,
+    'lockTtlMs' | 'lifetimeMs' | 'usesAsyncCommit' | 'usesOnePhaseCommit' | 'keyPrefix'
+  >;
 }

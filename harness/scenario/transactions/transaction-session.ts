@@ -38,8 +38,8 @@ export class TransactionSession {
   private readonly client: SimulatedClient;
   private readonly runtime: ReturnType<typeof clientRuntime>;
   /**
-   * The transactions that may have committed, because a request was sent that can commit them. By start timestamp, with the commit timestamp;
-   * `undefined` if a store decides on it.
+   * The transactions that may have committed, because a request was sent that can commit them. By start timestamp, with
+   * the commit timestamp; `undefined` if a store decides on it.
    */
   private readonly commits = new Map<bigint, bigint | undefined>();
   private life: { readonly crashing: CrashingClient; readonly transactions: TransactionClient };
@@ -61,7 +61,9 @@ export class TransactionSession {
   private start(): TransactionSession['life'] {
     const { group, scheduler, requests: requestLog, options } = this.cluster;
     const crashing = new CrashingClient(this.context.simulation);
-    const connection = crashing.connection(this.observed(requestLog.observed(new SimulatedConnection(this.client, group))));
+    const connection = crashing.connection(
+      this.observed(requestLog.observed(new SimulatedConnection(this.client, group))),
+    );
     const runtime = crashing.runtime(this.runtime);
     const find = group.regionsFor(this.client);
     const regions = (key: Uint8Array) => crashing.call(() => find(key));
@@ -74,8 +76,10 @@ export class TransactionSession {
   private observed(connection: StoreConnection): StoreConnection {
     return {
       call: (storeId, method, request, timeoutMs) => {
-        if (method === 'kvCommit' && 'commitVersion' in request) this.commits.set(request.startVersion, request.commitVersion);
-        if ('mutations' in request && (request.useAsyncCommit || request.tryOnePc)) this.commits.set(request.startVersion, undefined);
+        if (method === 'kvCommit' && 'commitVersion' in request)
+          this.commits.set(request.startVersion, request.commitVersion);
+        if ('mutations' in request && (request.useAsyncCommit || request.tryOnePc))
+          this.commits.set(request.startVersion, undefined);
         return connection.call(storeId, method, request, timeoutMs);
       },
     };
@@ -128,7 +132,15 @@ export class TransactionSession {
     checkSnapshotIsolation(this.cluster, this.cluster.log.soFar());
   }
 
-  private recordOf({ transaction, recorded, outcome, name, beganAt, endedAt, operation }: Attempt): ReturnType<OpenTransaction> {
+  private recordOf({
+    transaction,
+    recorded,
+    outcome,
+    name,
+    beganAt,
+    endedAt,
+    operation,
+  }: Attempt): ReturnType<OpenTransaction> {
     if (transaction === undefined) return undefined;
     const { startTimestamp } = transaction;
     const commitTimestamp = outcome?.kind === 'committed' ? outcome.commitTimestamp : this.commits.get(startTimestamp);
@@ -164,7 +176,9 @@ function describeEnd({ transaction, outcome }: Attempt): string {
   const start = transaction === undefined ? '' : ` ${printTimestamp(transaction.startTimestamp)}`;
   if (outcome?.kind === 'aborted') return `transaction${start} aborted: ${outcome.reason}`;
   if (outcome?.kind !== 'committed') return `transaction${start}`;
-  return outcome.commitTimestamp === undefined ? `read at${start}` : `committed${start} at ${printTimestamp(outcome.commitTimestamp)}`;
+  return outcome.commitTimestamp === undefined
+    ? `read at${start}`
+    : `committed${start} at ${printTimestamp(outcome.commitTimestamp)}`;
 }
 
 function callResultOf({ kind }: CommitOutcome): CallResult<string> {

@@ -13,7 +13,10 @@ export const LINE_ASSUMPTIONS: readonly Assumption[] = [
     assumes: 'a line that is never silent loses nothing',
     brokenBy: 'loss',
     holds: (context) =>
-      eachLine(context, (line, all, pair) => !line.some((sent) => isLost(sent) && wasAlive(all, pair, sent.sentAt, sent.sentAt))),
+      eachLine(
+        context,
+        (line, all, pair) => !line.some((sent) => isLost(sent) && wasAlive(all, pair, sent.sentAt, sent.sentAt)),
+      ),
   },
   {
     assumes: 'a message that was sent once arrives at most once',
@@ -23,13 +26,17 @@ export const LINE_ASSUMPTIONS: readonly Assumption[] = [
   {
     assumes: 'a message is not overtaken by one that was sent 5 ms later',
     brokenBy: 'reordering',
-    holds: (context) => eachLine(context, (line) => !line.some((sent, i) => line.slice(i + 1).some((later) => overtakes(later, sent)))),
+    holds: (context) =>
+      eachLine(context, (line) => !line.some((sent, i) => line.slice(i + 1).some((later) => overtakes(later, sent)))),
   },
   {
     assumes: 'messages that arrive as evenly as they were sent are at most 60 ms old',
     brokenBy: 'delay',
     holds: (context) =>
-      eachLine(context, (line) => !runsOf(line, 6).some((run) => arrivesEvenly(run) && run.every((sent) => age(sent) > 60))),
+      eachLine(
+        context,
+        (line) => !runsOf(line, 6).some((run) => arrivesEvenly(run) && run.every((sent) => age(sent) > 60)),
+      ),
   },
   {
     assumes: 'messages that were sent at intervals do not arrive in a burst',
@@ -41,7 +48,8 @@ export const LINE_ASSUMPTIONS: readonly Assumption[] = [
     brokenBy: 'cut',
     holds: (context) =>
       eachLine(context, (line, all, [from, to]) => {
-        const isUnheard = (run: Line): boolean => run.every(isLost) && wasAlive(all, [to, from], run[0]!.sentAt, run.at(-1)!.sentAt);
+        const isUnheard = (run: Line): boolean =>
+          run.every(isLost) && wasAlive(all, [to, from], run[0]!.sentAt, run.at(-1)!.sentAt);
         return !runsOf(line, 25).some(isUnheard);
       }),
   },
@@ -63,7 +71,10 @@ async function eachLine(
   return pairsOf(2).every((pair) => holds(all.line(...pair), all, pair));
 }
 
-/** Both stores stay up and the line is never silent, from before the first message until the last one would have arrived. */
+/**
+ * Both stores stay up and the line is never silent, from before the first message until the last one would have
+ * arrived.
+ */
 function wasAlive(all: Chatter, pair: readonly [number, number], first: number, last: number): boolean {
   const [start, end] = [first - BEFORE, last + LATEST];
   return pair.every((store) => staysUp(all, store, start, end)) && isNeverSilent(all, pair, start, end);
@@ -89,19 +100,29 @@ function isBetween(value: number, min: number, max: number): boolean {
   return value >= min && value <= max;
 }
 
-/** Whether messages arrive in order, at three or more times that are close together. Those that waited for a paused store arrive at one time. */
+/**
+ * Whether messages arrive in order, at three or more times that are close together. Those that waited for a paused
+ * store arrive at one time.
+ */
 function isBurst(run: Line): boolean {
   const times = run.map(firstReceived);
   const isInOrder = times.every((at, i) => i === 0 || at >= times[i - 1]!);
   return isInOrder && times.at(-1)! - times[0]! < 0.5 && new Set(times).size >= 3;
 }
 
-/** In both directions all messages of the same period are lost, while both stores are up and one of them reaches the third. */
+/**
+ * In both directions all messages of the same period are lost, while both stores are up and one of them reaches the
+ * third.
+ */
 function arePartitioned(all: Chatter, one: number, other: number, third: number): boolean {
   return outages(all.line(one, other)).some(([start, end]) => {
-    const isMutual = outages(all.line(other, one)).some((outage) => Math.abs(outage[0] - start) < 1.6 && Math.abs(outage[1] - end) < 1.6);
+    const isMutual = outages(all.line(other, one)).some(
+      (outage) => Math.abs(outage[0] - start) < 1.6 && Math.abs(outage[1] - end) < 1.6,
+    );
     const areUp = [one, other].every((store) => staysUp(all, store, start, end));
-    return isMutual && areUp && isNeverSilent(all, [one, third], start, end) && isNeverSilent(all, [third, one], start, end);
+    return (
+      isMutual && areUp && isNeverSilent(all, [one, third], start, end) && isNeverSilent(all, [third, one], start, end)
+    );
   });
 }
 

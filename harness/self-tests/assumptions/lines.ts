@@ -3,7 +3,9 @@ import type { Chatter, Line, Sent } from './chatter';
 /** Virtual milliseconds. A fault that makes a line silent lasts at least 10. */
 const SILENCE = 6;
 
-/** The maximum lateness of a message: 100 by a delay, 100 by reordering, 50 by a slow store, and the rest as a margin. */
+/**
+ * The maximum lateness of a message: 100 by a delay, 100 by reordering, 50 by a slow store, and the rest as a margin.
+ */
 export const LATEST = 260;
 
 /** All lines between two of the stores. */
@@ -22,7 +24,12 @@ export function isLost({ receivedAt }: Sent): boolean {
 }
 
 /** Whether store `to` receives messages from store `from` without a gap from `start` to `end`. */
-export function isNeverSilent(chatter: Chatter, [from, to]: readonly [number, number], start: number, end: number): boolean {
+export function isNeverSilent(
+  chatter: Chatter,
+  [from, to]: readonly [number, number],
+  start: number,
+  end: number,
+): boolean {
   const times = chatter
     .line(from, to)
     .flatMap(({ receivedAt }) => receivedAt)

@@ -71,7 +71,9 @@ class Worker implements Work {
 
 /** Ignores errors. */
 async function write({ engine }: NodeInterfaces, number: number): Promise<void> {
-  await engine.write([{ type: 'put', cf: 'default', key: KEY, value: bytesOf(String(number)) }], { sync: false }).catch(() => undefined);
+  await engine
+    .write([{ type: 'put', cf: 'default', key: KEY, value: bytesOf(String(number)) }], { sync: false })
+    .catch(() => undefined);
 }
 
 async function read({ engine }: NodeInterfaces): Promise<number> {

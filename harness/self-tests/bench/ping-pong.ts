@@ -6,8 +6,8 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { Simulation } from '#harness/simulation/simulation';
 
 /**
- * Stores that send each message on to the next one as soon as it comes: the world's own cost of an event, with the hash on
- * and one invariant. Gives the number of events that ran.
+ * Stores that send each message on to the next one as soon as it comes: the world's own cost of an event, with the hash
+ * on and one invariant. Gives the number of events that ran.
  */
 export async function pingPong(stores: number, messages: number): Promise<number> {
   const simulation = new Simulation({

@@ -15,7 +15,10 @@ const TRANSITIONS: Readonly<Record<string, ConfChangeTransition>> = {
 /** `auto:v4r3l5`: node 4 votes, node 3 is removed, node 5 learns. `auto:` leaves a joint configuration. */
 export function parseChange(text: string): ConfChangeV2 {
   const [transition, singles] = text.split(':') as [string, string];
-  const changes = [...singles.matchAll(/([vrl])(\d)/g)].map(([, kind, id]) => ({ changeType: KINDS[kind!]!, nodeId: Number(id) }));
+  const changes = [...singles.matchAll(/([vrl])(\d)/g)].map(([, kind, id]) => ({
+    changeType: KINDS[kind!]!,
+    nodeId: Number(id),
+  }));
   return { transition: TRANSITIONS[transition]!, changes, context: new Uint8Array(0) };
 }
 

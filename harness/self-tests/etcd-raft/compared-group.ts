@@ -85,10 +85,14 @@ export class ComparedGroup extends RaftGroup<ComparedNode> {
     }
   }
 
-  /** A node that does not lead ticks, but not any more after its election timeout has elapsed: the answers of the others can restart its timer. */
+  /**
+   * A node that does not lead ticks, but not any more after its election timeout has elapsed: the answers of the others
+   * can restart its timer.
+   */
   tick(id: number, ticks: number): void {
     const { length } = this.inFlight;
-    for (let i = 0; i < ticks && !this.member(id).leads && this.inFlight.length === length; i++) this.act(id, (node) => node.tick());
+    for (let i = 0; i < ticks && !this.member(id).leads && this.inFlight.length === length; i++)
+      this.act(id, (node) => node.tick());
   }
 
   /** Delivers all messages, in rounds: those that are sent meanwhile belong to the next round. */
@@ -105,7 +109,10 @@ export class ComparedGroup extends RaftGroup<ComparedNode> {
     }
   }
 
-  /** Delivers all messages. Then one election timeout passes for each leader: it sends heartbeats, and checks its quorum. */
+  /**
+   * Delivers all messages. Then one election timeout passes for each leader: it sends heartbeats, and checks its
+   * quorum.
+   */
   settle(): void {
     this.deliver();
     const ticks = new Map<string, number>();

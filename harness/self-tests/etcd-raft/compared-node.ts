@@ -25,7 +25,13 @@ export class ComparedNode implements RaftMember {
   /** Starts with what its disk has. */
   start(): void {
     this.incarnations++;
-    const config = { id: this.id, members: this.voters, electionTicks: ELECTION_TICKS, heartbeatTicks: 1, checkQuorum: true };
+    const config = {
+      id: this.id,
+      members: this.voters,
+      electionTicks: ELECTION_TICKS,
+      heartbeatTicks: 1,
+      checkQuorum: true,
+    };
     const features = { changesMembers: true, jointConsensus: true, preVote: this.preVote };
     this.driver = new RaftDriver(RaftNode, { ...config, ...features, random: (bound) => this.draw(bound) }, this.disk);
   }

@@ -32,7 +32,9 @@ export class Changes {
 const FIELDS = ['role', 'term', 'vote', 'leader', 'commit', 'voters', 'learners', 'next', 'autoLeave'];
 
 function differentFields(before: Described['state'], after: Described['state']): string[] {
-  return FIELDS.filter((field) => (before[field] ?? '') !== (after[field] ?? '')).map((field) => `${field}=${after[field] ?? ''}`);
+  return FIELDS.filter((field) => (before[field] ?? '') !== (after[field] ?? '')).map(
+    (field) => `${field}=${after[field] ?? ''}`,
+  );
 }
 
 function differentEntries(before: Described['log'], after: Described['log']): string[] {
@@ -51,13 +53,18 @@ function describe({ driver, disk }: ComparedNode, history: readonly Entry[]): De
   const { voters, votersOutgoing, learners, learnersNext, autoLeave } = driver.node.inspect().confState;
   const state = {
     ...{ role, term, vote, leader, commit, autoLeave },
-    ...{ voters: `${voters.join('')}&${votersOutgoing.join('')}`, learners: learners.join(''), next: learnersNext.join('') },
+    ...{
+      voters: `${voters.join('')}&${votersOutgoing.join('')}`,
+      learners: learners.join(''),
+      next: learnersNext.join(''),
+    },
   };
   return { state: Object.fromEntries(Object.entries(state).map(([field, value]) => [field, String(value)])), log };
 }
 
 /** The term and the content: `3.x`, `3.auto:v4r3`, and `3` for an empty entry. */
 function describeEntry({ term, data, entryType }: Entry): string {
-  const content = entryType === EntryType.EntryConfChangeV2 ? describeChange(ConfChangeV2.decode(data)) : utf8.decode(data);
+  const content =
+    entryType === EntryType.EntryConfChangeV2 ? describeChange(ConfChangeV2.decode(data)) : utf8.decode(data);
   return content === '' ? String(term) : `${term}.${content}`;
 }

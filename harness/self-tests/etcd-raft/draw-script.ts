@@ -21,7 +21,9 @@ class ScriptDraw {
   constructor(seed: number) {
     this.choices = new SeededChoices(seed, 'etcd scripts');
     const isMixed = this.below(4) === 0;
-    const setup = `group ${1 + this.below(5)} ${NODES.map(() => `${3 + this.below(3)}${isMixed && this.below(2) === 0 ? '!' : ''}`).join(' ')}`;
+    const setup =
+      `group ${1 + this.below(5)} ` +
+      `${NODES.map(() => `${3 + this.below(3)}${isMixed && this.below(2) === 0 ? '!' : ''}`).join(' ')}`;
     this.commands.push(setup);
     this.run = new ScriptRun(setup);
     for (let i = 0; i < STEPS; i++) this.addStep();
@@ -85,7 +87,9 @@ class ScriptDraw {
     const sides = 1 + this.below(30);
     const isAlone = leaders.length > 0 && this.below(2) === 0;
     const isLeft = (id: number): boolean => (isAlone ? leaders.includes(id) : ((sides >> (id - 1)) & 1) === 1);
-    return NODES.flatMap((from) => NODES.filter((to) => isLeft(from) !== isLeft(to)).map((to) => `${from}${to}`)).join(' ');
+    return NODES.flatMap((from) => NODES.filter((to) => isLeft(from) !== isLeft(to)).map((to) => `${from}${to}`)).join(
+      ' ',
+    );
   }
 
   private linksFrom(node: number): string {
@@ -115,11 +119,15 @@ class ScriptDraw {
    * Two things are left out, because how fast a node gets the log depends on the implementation:
    *
    * - a leader that leaves and a new member in one change: the leader does not wait for the member;
-   * - a node that a change removes and adds again: etcd's raft forgets what the node has, TypeKV does not (lab3a, "Applying a change").
+   * - a node that a change removes and adds again: etcd's raft forgets what the node has, TypeKV does not (lab3a,
+   *   "Applying a change").
    */
   private change(leader: number): string {
     if (this.below(5) === 0) return 'auto:';
-    const drawn = Array.from({ length: 1 + this.below(3) }, () => ({ kind: this.oneOf(['v', 'v', 'r', 'l']), id: this.oneOf(NODES) }));
+    const drawn = Array.from({ length: 1 + this.below(3) }, () => ({
+      kind: this.oneOf(['v', 'v', 'r', 'l']),
+      id: this.oneOf(NODES),
+    }));
     const isLeaving = drawn.some(({ kind, id }) => id === leader && kind !== 'v');
     const singles = drawn.filter(({ id }, i) => {
       const wasRemoved = drawn.slice(0, i).some((before) => before.kind === 'r' && before.id === id);

@@ -1,6 +1,6 @@
 /**
- * The network and the host of TypeKV's nodes make up for the rules in which etcd's raft differs on purpose, and for nothing else. The page of lab5c has
- * the list. For some of them, `recorder/` does it on the side of etcd's raft.
+ * The network and the host of TypeKV's nodes make up for the rules in which etcd's raft differs on purpose, and for
+ * nothing else. The page of lab5c has the list. For some of them, `recorder/` does it on the side of etcd's raft.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { isVoter } from '#labs/lab5c/configuration';
@@ -32,12 +32,17 @@ export function stepLikeEtcd(node: RaftNode, message: Message): Message | undefi
   return undefined;
 }
 
-/** A leader of etcd's raft announces a new commit index at once. These are the announcements that TypeKV does not make. */
+/**
+ * A leader of etcd's raft announces a new commit index at once. These are the announcements that TypeKV does not make.
+ */
 export class Announcements {
   /** The last one, by leader, term and member. */
   private readonly announced = new Map<string, number>();
 
-  /** @returns the members that a leader must tell its commit index now: they have accepted an append, and do not know it yet */
+  /**
+   * @returns the members that a leader must tell its commit index now: they have accepted an append, and do not know it
+   *   yet
+   */
   take({ config, term, log, progress }: Readonly<RaftState>): number[] {
     const keyOf = (member: number): string => `${config.id}@${term}→${member}`;
     const due = [...progress.keys()].filter(

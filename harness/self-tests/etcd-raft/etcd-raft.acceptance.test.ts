@@ -1,6 +1,7 @@
 /**
- * Goal: TypeKV's Raft decides as etcd's raft does. Method: random scripts, whose outcomes on etcd's raft are recorded, run on TypeKV's Raft. After each
- * step all members must have the same role, term, vote, leader, commit index, configuration and log. `etcd-differences.ts` lists what may differ.
+ * Goal: TypeKV's Raft decides as etcd's raft does. Method: random scripts, whose outcomes on etcd's raft are recorded,
+ * run on TypeKV's Raft. After each step all members must have the same role, term, vote, leader, commit index,
+ * configuration and log. `etcd-differences.ts` lists what may differ.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +15,10 @@ const SCRIPTS = splitScripts(gunzipSync(readFileSync(join(__dirname, RECORDED_FI
 /** Runs the commands of a recorded script. @returns them with their outcomes */
 function replay([setup, ...lines]: readonly string[]): string[] {
   const run = new ScriptRun(setup!);
-  return [setup!, ...lines.filter(isCommand).flatMap((command) => [command, ...run.run(command).map((line) => `- ${line}`)])];
+  return [
+    setup!,
+    ...lines.filter(isCommand).flatMap((command) => [command, ...run.run(command).map((line) => `- ${line}`)]),
+  ];
 }
 
 /** The script up to the first step with another outcome. */
@@ -28,7 +32,8 @@ test('500 random scripts have the same outcome, step by step, as with etcd', () 
   expect(SCRIPTS).toHaveLength(500);
   for (const script of SCRIPTS) {
     const found = replay(script);
-    if (found.join('\n') !== script.join('\n')) expect(untilDifference(found, script)).toBe(untilDifference(script, found));
+    if (found.join('\n') !== script.join('\n'))
+      expect(untilDifference(found, script)).toBe(untilDifference(script, found));
   }
 });
 

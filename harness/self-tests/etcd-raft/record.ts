@@ -1,6 +1,6 @@
 /**
- * Draws scripts, runs them on etcd's raft, and writes `recorded-scripts.txt.gz`. This needs Go, and the source of etcd 3.4 in `GOPATH`. Debian 12 has both
- * as the packages `golang-go` and `golang-etcd-server-dev`:
+ * Draws scripts, runs them on etcd's raft, and writes `recorded-scripts.txt.gz`. This needs Go, and the source of etcd
+ * 3.4 in `GOPATH`. Debian 12 has both as the packages `golang-go` and `golang-etcd-server-dev`:
  *
  *     export GO111MODULE=off GOPATH=/usr/share/gocode
  *     node -C reference -r ./tools/typescript/register.js harness/self-tests/etcd-raft/record.ts
@@ -19,7 +19,12 @@ const SPARE = 20;
 
 const drawn = Array.from({ length: SCRIPTS + SPARE }, (_, i) => drawScript(i + 1)).flat();
 const input = `${drawn.join('\n')}\n`;
-const output = execFileSync('go', ['run', '.'], { cwd: join(__dirname, 'recorder'), input, encoding: 'utf8', maxBuffer: 2 ** 30 });
+const output = execFileSync('go', ['run', '.'], {
+  cwd: join(__dirname, 'recorder'),
+  input,
+  encoding: 'utf8',
+  maxBuffer: 2 ** 30,
+});
 const usable = splitScripts(output).filter((script) => !script.includes('- unusable'));
 const version = output.slice(0, output.indexOf('\n'));
 const lines = [version, ...usable.slice(0, SCRIPTS).flat()];

@@ -11,9 +11,9 @@ export const PRIMARY: Address = 1;
 const ASK_MS = 60;
 
 /**
- * Follows the primary, and answers reads while it holds a lease: the primary then commits no write that this backup does not
- * have. It does not show a state before it knows that the state is committed, because another backup might still answer with
- * the previous one.
+ * Follows the primary, and answers reads while it holds a lease: the primary then commits no write that this backup
+ * does not have. It does not show a state before it knows that the state is committed, because another backup might
+ * still answer with the previous one.
  */
 export class Backup extends Replica {
   protected readonly role = 'backup';

@@ -12,7 +12,10 @@ export interface SeedSearch {
 }
 
 /** The run of the first failing seed; `undefined` if all pass. */
-export async function firstFailure(protocol: Partial<Protocol>, { seeds, checks }: SeedSearch): Promise<RunResult | undefined> {
+export async function firstFailure(
+  protocol: Partial<Protocol>,
+  { seeds, checks }: SeedSearch,
+): Promise<RunResult | undefined> {
   for (let seed = 1; seed <= seeds; seed++) {
     const run = await runScenario(primaryBackup(checks), { seed, code: codeOf(protocol), keepEvents: false });
     if (run.failure !== undefined) return run;

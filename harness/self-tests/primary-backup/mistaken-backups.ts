@@ -67,7 +67,10 @@ export class EndsLeaseByTimer extends Backup {
     super.useLease(lease);
     this.end?.cancel();
     this.held = super.holdsLease();
-    this.end = this.interfaces.runtime.setTimer(Math.max(0, this.leaseEnds - this.interfaces.runtime.now()), () => (this.held = false));
+    this.end = this.interfaces.runtime.setTimer(
+      Math.max(0, this.leaseEnds - this.interfaces.runtime.now()),
+      () => (this.held = false),
+    );
   }
 
   protected override holdsLease(): boolean {

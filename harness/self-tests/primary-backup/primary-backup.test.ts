@@ -24,7 +24,8 @@ test('a run that is stuck names the operations that wait, their stores, and the 
   const { failure } = (await firstFailure(protocol, { seeds: 20 }))!;
   expect(failure!.message).toMatch(/^recovery: not done after 1000 ms of virtual time without faults\./);
   expect(failure!.message).toMatch(/\n {2}still waiting: client \d: (append|get) x( at store \d)?, by several calls\n/);
-  for (const store of [1, 2, 3]) expect(failure!.message).toMatch(new RegExp(`\n  store ${store} last did: \\w+ .* at [\\d.]+ ms`));
+  for (const store of [1, 2, 3])
+    expect(failure!.message).toMatch(new RegExp(`\n  store ${store} last did: \\w+ .* at [\\d.]+ ms`));
 });
 
 test('a failing seed fails again in the same way, with the same trace', async () => {

@@ -8,9 +8,9 @@ import { type RegisterWrite, execute, wasExecuted } from './state';
 const RETRANSMIT_MS = 10;
 
 /**
- * Store 1, the only store that accepts writes. It executes one write at a time: it saves the new state, sends it to the backups,
- * and answers when the write is committed. A write is committed when a majority of all stores has it on disk, and no backup
- * without it can still hold a lease.
+ * Store 1, the only store that accepts writes. It executes one write at a time: it saves the new state, sends it to the
+ * backups, and answers when the write is committed. A write is committed when a majority of all stores has it on disk,
+ * and no backup without it can still hold a lease.
  */
 export class Primary extends Replica {
   protected readonly role = 'primary';
@@ -67,7 +67,8 @@ export class Primary extends Replica {
   /** Sends the state to each backup that may not have it. */
   protected replicate(): void {
     const body: Replicate = { state: this.state };
-    for (const backup of this.backups()) if (!this.has(backup)) this.interfaces.messages.send(backup, 'replicate', body);
+    for (const backup of this.backups())
+      if (!this.has(backup)) this.interfaces.messages.send(backup, 'replicate', body);
   }
 
   /** A backup gets no new lease before it has the last write, so these times do not change. */

@@ -15,7 +15,11 @@ export interface Protocol {
 export const CORRECT: Protocol = { Primary, Backup, StateDisk };
 
 /** Starts a store from its disk. */
-export async function startReplica(interfaces: NodeInterfaces, storeCount: number, protocol: Protocol): Promise<Replica> {
+export async function startReplica(
+  interfaces: NodeInterfaces,
+  storeCount: number,
+  protocol: Protocol,
+): Promise<Replica> {
   await interfaces.engine.open();
   const disk = new protocol.StateDisk(interfaces.engine);
   const Role = interfaces.address === PRIMARY ? protocol.Primary : protocol.Backup;

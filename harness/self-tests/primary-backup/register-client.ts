@@ -52,7 +52,8 @@ export class RegisterClient {
 
   /** Reads at store `at` until it answers; it may send the client elsewhere. */
   async read(key: string, at: number, retry: RetryOptions): Promise<void> {
-    const send = (): Promise<CallResult<Answer>> => this.client.call(this.stores[at - 1]!, `get ${key}`, 'read', key, retry.timeoutMs);
+    const send = (): Promise<CallResult<Answer>> =>
+      this.client.call(this.stores[at - 1]!, `get ${key}`, 'read', key, retry.timeoutMs);
     const read = (): Promise<CallResult<Answer>> =>
       this.tryAgain(`get ${key} at store ${at}`, retry, send, (response) => this.isValue(response, at));
     await this.history.record(this.id, { kind: 'get', key: bytesOf(key) }, read, outputOf);

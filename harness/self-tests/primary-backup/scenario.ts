@@ -73,7 +73,11 @@ async function runClients(context: ScenarioContext, checks: Checks): Promise<voi
   await Promise.all(clients.map((client) => useRegister(context, client, stores.length)));
   context.heal();
   if (checks.liveness)
-    await context.within(RECOVERY_MS, 'recovery', Promise.all(clients.map((client) => useAllStores(client, stores.length))));
+    await context.within(
+      RECOVERY_MS,
+      'recovery',
+      Promise.all(clients.map((client) => useAllStores(client, stores.length))),
+    );
   if (checks.history) checkLinearizable(keyValueModel, history);
 }
 

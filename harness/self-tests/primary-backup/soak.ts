@@ -34,7 +34,8 @@ export async function run({ firstSeed, seeds, print = () => undefined, seconds =
   }
   const hash = combineHashes(hashes);
   print(
-    `seeds ${firstSeed} to ${firstSeed + seeds - 1}, each twice: ${2 * events} events, ${(seconds() - startedAt).toFixed(1)} s, hash ${hash}`,
+    `seeds ${firstSeed} to ${firstSeed + seeds - 1}, each twice: ` +
+      `${2 * events} events, ${(seconds() - startedAt).toFixed(1)} s, hash ${hash}`,
   );
   return { events, hash, covered };
 }
@@ -42,8 +43,10 @@ export async function run({ firstSeed, seeds, print = () => undefined, seconds =
 async function runTwice(seed: number): ReturnType<typeof runScenario> {
   const options = { seed, code: codeOf(), keepEvents: false };
   const result = await runScenario(primaryBackup(), options);
-  if (result.failure !== undefined) throw new Error(`seed ${seed}: ${result.failure.property}: ${result.failure.message}`);
+  if (result.failure !== undefined)
+    throw new Error(`seed ${seed}: ${result.failure.property}: ${result.failure.message}`);
   const again = await runScenario(primaryBackup(), options);
-  if (again.traceHash !== result.traceHash) throw new Error(`seed ${seed} gave ${result.traceHash}, and then ${again.traceHash}`);
+  if (again.traceHash !== result.traceHash)
+    throw new Error(`seed ${seed} gave ${result.traceHash}, and then ${again.traceHash}`);
   return result;
 }

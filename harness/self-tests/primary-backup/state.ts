@@ -11,7 +11,10 @@ export const EMPTY_STATE: State = { sequence: 0, values: {}, lastWrites: {} };
 
 export interface RegisterWrite {
   readonly client: number;
-  /** Numbers this client's writes, from 1. A client repeats a write until it is answered, and never repeats an older one. */
+  /**
+   * Numbers this client's writes, from 1. A client repeats a write until it is answered, and never repeats an older
+   * one.
+   */
   readonly number: number;
   readonly kind: 'put' | 'append';
   readonly key: string;

@@ -31,7 +31,8 @@ function checkMajority(context: ScenarioContext, stores: readonly WatchedStore[]
 /** A store that would answer a read has all committed writes. */
 function checkReaders([primary, ...backups]: readonly WatchedStore[]): void {
   for (const { actor, reads } of backups) {
-    const message = (): string => `Write ${primary!.committed} is committed, but ${actor} would answer a read with write ${reads}.`;
+    const message = (): string =>
+      `Write ${primary!.committed} is committed, but ${actor} would answer a read with write ${reads}.`;
     check(reads === undefined || reads >= primary!.committed, 'current reads', message);
   }
 }
@@ -44,7 +45,8 @@ class Agreement {
     const state = JSON.stringify(Object.entries(values).sort());
     const first = this.known.get(sequence);
     if (first === undefined) this.known.set(sequence, { state, actor });
-    const message = (): string => `After write ${sequence} ${first!.actor} held ${first!.state}, and ${actor} holds ${state}.`;
+    const message = (): string =>
+      `After write ${sequence} ${first!.actor} held ${first!.state}, and ${actor} holds ${state}.`;
     check(first === undefined || first.state === state, 'agreement', message);
   }
 }
@@ -81,7 +83,8 @@ class WatchedStore {
     this.tree = durableTree;
     const { sequence } = this.durable;
     this.durable = stateOn(durableTree);
-    const message = (): string => `The disk of ${this.actor} went back from write ${sequence} to write ${this.durable.sequence}.`;
+    const message = (): string =>
+      `The disk of ${this.actor} went back from write ${sequence} to write ${this.durable.sequence}.`;
     check(this.durable.sequence >= sequence, 'monotonic sequence', message);
     this.agreement.check(this.actor, this.durable);
   }

@@ -8,7 +8,9 @@ export class CommandLine {
     const [name, ...rest] = line.split(/ +/);
     this.name = name!;
     this.words = rest.filter((word) => !word.includes('='));
-    this.options = new Map(rest.filter((word) => word.includes('=')).map((word) => word.split('=') as [string, string]));
+    this.options = new Map(
+      rest.filter((word) => word.includes('=')).map((word) => word.split('=') as [string, string]),
+    );
   }
 
   /** @throws Error for an option with another name */

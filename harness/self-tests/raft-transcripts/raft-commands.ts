@@ -12,8 +12,8 @@ import type { TranscriptGroup } from './transcript-group';
 type Command = (group: TranscriptGroup, line: CommandLine) => readonly string[];
 
 /**
- * The commands of the transcripts of Raft, one per line. Nothing happens by itself: messages stay in flight until a command delivers
- * them, and time passes by ticks. Each command returns its effects, in lines.
+ * The commands of the transcripts of Raft, one per line. Nothing happens by itself: messages stay in flight until a
+ * command delivers them, and time passes by ticks. Each command returns its effects, in lines.
  *
  *     group 1 2 3                a new group; also election=10 heartbeat=1 inflight=64 bytes=1048576 quorum=1 (see RaftScript)
  *     given 2 term=3 log=1x2,3   node 2 starts from a disk with term 3 and entries of terms 1, 1 and 3; also vote=1 commit=2

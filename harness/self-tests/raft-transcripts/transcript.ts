@@ -4,9 +4,9 @@ const LINE = '----';
 /**
  * Runs a script, and returns it with the transcript of its commands.
  *
- * A script is text in paragraphs. Lines that begin with `#` are comments. A paragraph may have commands, one per line; then
- * a line `----` follows, and the transcript of these commands, which is replaced. So a file can be run again, and stays the
- * same unless the behavior changed (as etcd's testdata).
+ * A script is text in paragraphs. Lines that begin with `#` are comments. A paragraph may have commands, one per line;
+ * then a line `----` follows, and the transcript of these commands, which is replaced. So a file can be run again, and
+ * stays the same unless the behavior changed (as etcd's testdata).
  *
  * @param run runs one command, and returns its effects in lines; none of them is empty
  */

@@ -1,6 +1,7 @@
 /**
- * Goal: the timestamps of a replicated scheduler never go back, also when another member becomes the scheduler. Method: three members in the simulation with crashes, pauses,
- * partitions and clocks that drift; some clients always ask the same member, also after it was deposed.
+ * Goal: the timestamps of a replicated scheduler never go back, also when another member becomes the scheduler. Method:
+ * three members in the simulation with crashes, pauses, partitions and clocks that drift; some clients always ask the
+ * same member, also after it was deposed.
  */
 import assert from 'node:assert/strict';
 
@@ -43,10 +44,19 @@ function scenario(run: Run): Scenario {
       let incarnations = 0;
       const members = MEMBERS.map((storeId) =>
         context.store<Timestamps>(async ({ engine, runtime, messages }) => {
-          const host = { receive: (arrived: Parameters<SchedulerGroup['receive']>[0]) => group.receive(arrived), sending: () => undefined };
+          const host = {
+            receive: (arrived: Parameters<SchedulerGroup['receive']>[0]) => group.receive(arrived),
+            sending: () => undefined,
+          };
           const transport = new SimulatedTransport(messages, runtime, ++incarnations, host).facade();
           const group: SchedulerGroup = new SchedulerGroup(
-            { storeId, founders: MEMBERS, wasInitialized: false, scheduler: { clusterId: CLUSTER_ID }, leaseMs: LEASE_MS },
+            {
+              storeId,
+              founders: MEMBERS,
+              wasInitialized: false,
+              scheduler: { clusterId: CLUSTER_ID },
+              leaseMs: LEASE_MS,
+            },
             { Store, Scheduler },
             {
               engine,
@@ -102,13 +112,17 @@ async function nextTimestamp(calls: SchedulerCalls): Promise<number | undefined>
 
 const code = { instance: () => ({ load: () => assert.fail('no code of a solution is loaded') }) };
 
-test('no timestamp is below one that was received before it was requested, also while schedulers crash, pause and are cut off', async () => {
-  const run: Run = { count: 0, schedulers: 0, wentBack: [] };
-  const seeds = Number(process.env['SEEDS'] ?? 12);
-  for (let seed = 1; seed <= seeds; seed++) {
-    const { failure } = await runScenario(scenario(run), { seed, code, keepEvents: false });
-    expect({ seed, failure, wentBack: run.wentBack }).toEqual({ seed, failure: undefined, wentBack: [] });
-  }
-  expect(run.count).toBeGreaterThan(seeds * 300);
-  expect(run.schedulers).toBeGreaterThan(seeds);
-});
+test(
+  'no timestamp is below one that was received before it was requested, also while schedulers crash, pause ' +
+    'and are cut off',
+  async () => {
+    const run: Run = { count: 0, schedulers: 0, wentBack: [] };
+    const seeds = Number(process.env['SEEDS'] ?? 12);
+    for (let seed = 1; seed <= seeds; seed++) {
+      const { failure } = await runScenario(scenario(run), { seed, code, keepEvents: false });
+      expect({ seed, failure, wentBack: run.wentBack }).toEqual({ seed, failure: undefined, wentBack: [] });
+    }
+    expect(run.count).toBeGreaterThan(seeds * 300);
+    expect(run.schedulers).toBeGreaterThan(seeds);
+  },
+);

@@ -1,8 +1,9 @@
 /**
  * The one source of all decisions of the simulation: delays, losses, which of two events comes first, when to crash.
  *
- * A choice is identified by purpose and identity, never as "the next number". A seeded source answers with a pure function of
- * both, so removing one fault from a run leaves every other choice unchanged. This makes shrinking possible.
+ * A choice is identified by purpose and identity, never as "the next number". A seeded source answers with a pure
+ * function of both, so removing one fault from a run leaves every other choice unchanged. This makes shrinking
+ * possible.
  */
 export interface Choices {
   /**
@@ -42,13 +43,23 @@ function hashName(name: string): number {
 }
 
 /** An integer in [`min`, `max`], both inclusive. */
-export function chooseBetween(choices: Choices, what: Purpose, subject: number, ordinal: number, min: number, max: number): number {
+export function chooseBetween(
+  choices: Choices,
+  what: Purpose,
+  subject: number,
+  ordinal: number,
+  min: number,
+  max: number,
+): number {
   return min + choices.choose(what, subject, ordinal, max - min + 1);
 }
 
-/** The same choices, except that every message and every disk takes its minimal time. Failures are easier to read so. */
+/**
+ * The same choices, except that every message and every disk takes its minimal time. Failures are easier to read so.
+ */
 export function withMinimalLatency(choices: Choices): Choices {
   return {
-    choose: (purpose, subject, ordinal, bound) => (purpose.isLatency ? 0 : choices.choose(purpose, subject, ordinal, bound)),
+    choose: (purpose, subject, ordinal, bound) =>
+      purpose.isLatency ? 0 : choices.choose(purpose, subject, ordinal, bound),
   };
 }

@@ -27,7 +27,9 @@ test('another seed, name, purpose, subject or ordinal gives another choice', () 
 });
 
 test('two purposes with the same name are equal', () => {
-  expect(new SeededChoices(7).choose(purpose('x'), 1, 1, 1000)).toBe(new SeededChoices(7).choose(purpose('x'), 1, 1, 1000));
+  expect(new SeededChoices(7).choose(purpose('x'), 1, 1, 1000)).toBe(
+    new SeededChoices(7).choose(purpose('x'), 1, 1, 1000),
+  );
 });
 
 test('choices are within their bounds, and all values are about equally frequent', () => {
@@ -53,5 +55,7 @@ test('with minimal latency, latencies are minimal and all other choices are unch
   const [choices, minimal] = [new SeededChoices(5), withMinimalLatency(new SeededChoices(5))];
   expect(minimal.choose(DELAY, 1, 1, 1000)).toBe(0);
   expect(minimal.choose(latencyPurpose('disk: sync latency'), 1, 1, 1000)).toBe(0);
-  expect(minimal.choose(purpose('network: is it lost'), 1, 1, 1000)).toBe(choices.choose(purpose('network: is it lost'), 1, 1, 1000));
+  expect(minimal.choose(purpose('network: is it lost'), 1, 1, 1000)).toBe(
+    choices.choose(purpose('network: is it lost'), 1, 1, 1000),
+  );
 });

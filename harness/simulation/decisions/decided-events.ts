@@ -1,5 +1,10 @@
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
-import { EventQueue, type EventSchedule, type EventSubject, type ScheduledEvent } from '#harness/simulation/event-queue';
+import {
+  EventQueue,
+  type EventSchedule,
+  type EventSubject,
+  type ScheduledEvent,
+} from '#harness/simulation/event-queue';
 import { actorName } from '#harness/simulation/address';
 
 /** The decisions about an event that waits. */
@@ -23,8 +28,8 @@ export interface DecisionEffects {
 }
 
 /**
- * Lets the earliest event happen, except where a decision says otherwise. The events that a decision passes over happen late. A decision that is
- * impossible, because the code has changed since, is left out.
+ * Lets the earliest event happen, except where a decision says otherwise. The events that a decision passes over happen
+ * late. A decision that is impossible, because the code has changed since, is left out.
  */
 export class DecidedEvents implements EventSchedule {
   private readonly queue = new EventQueue();

@@ -1,8 +1,8 @@
 import type { Address } from '#harness/simulation/address';
 
 /**
- * What a person decides instead of the schedule: which event happens next, or that something fails. Only what a real network, disk or
- * machine could do.
+ * What a person decides instead of the schedule: which event happens next, or that something fails. Only what a real
+ * network, disk or machine could do.
  */
 export type Decision =
   /** Runs a pending event now. `event` is the id of a pending event, such as `store 1 → store 2`. */
@@ -24,7 +24,7 @@ export type Decision =
   | { readonly do: 'heal' };
 
 /**
- * A decision takes the place of event number `step` of the run; the first event has number 1. At most one per step, in the order of the steps.
- * Between decisions, the earliest event happens.
+ * A decision takes the place of event number `step` of the run; the first event has number 1. At most one per step, in
+ * the order of the steps. Between decisions, the earliest event happens.
  */
 export type DecisionAt = Decision & { readonly step: number };

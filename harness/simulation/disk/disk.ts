@@ -20,9 +20,9 @@ export interface CrashOutcome {
 }
 
 /**
- * A store's disk. It outlives the store's incarnations. As in LevelDB, batches are appended to a log in the order in which they
- * take effect, and a sync makes the whole log durable. A crash keeps the synced part and some prefix of the rest. A batch
- * survives completely or not at all. If that prefix is complete, each batch in flight may survive, too.
+ * A store's disk. It outlives the store's incarnations. As in LevelDB, batches are appended to a log in the order in
+ * which they take effect, and a sync makes the whole log durable. A crash keeps the synced part and some prefix of the
+ * rest. A batch survives completely or not at all. If that prefix is complete, each batch in flight may survive, too.
  */
 export class SimulatedDisk {
   private visible = MemTree.empty();
@@ -92,7 +92,10 @@ export class SimulatedDisk {
   crash(unsynced?: 'lost' | 'kept'): CrashOutcome {
     const crashNumber = ++this.crashes;
     const isKept = unsynced === undefined ? undefined : unsynced === 'kept';
-    const survivors = this.unsynced.slice(0, isKept === undefined ? this.survivingPrefix(crashNumber) : isKept ? undefined : 0);
+    const survivors = this.unsynced.slice(
+      0,
+      isKept === undefined ? this.survivingPrefix(crashNumber) : isKept ? undefined : 0,
+    );
     const lost = this.unsynced.length - survivors.length;
     const late = lost > 0 ? [] : [...this.inFlight].filter((begun) => isKept ?? this.survives(begun));
     for (const batch of [...survivors, ...late.map((begun) => begun.batch)]) this.durable = this.durable.apply(batch);

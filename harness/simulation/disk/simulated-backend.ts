@@ -79,7 +79,11 @@ export class SimulatedBackend implements EngineBackend {
     // The data stays on disk.
   }
 
-  private record<Kind extends EventKind>(kind: Kind, data: EventData[Kind], more?: () => Partial<EventData[Kind]>): void {
+  private record<Kind extends EventKind>(
+    kind: Kind,
+    data: EventData[Kind],
+    more?: () => Partial<EventData[Kind]>,
+  ): void {
     this.incarnation.simulation.record(this.incarnation.actor, kind, data, more);
   }
 }

@@ -21,8 +21,8 @@ export function openedAt(site: Error): string {
 }
 
 /**
- * The engine of one incarnation of a store. The store may crash in the middle of any call. After that, no call has an effect,
- * and none is ever answered.
+ * The engine of one incarnation of a store. The store may crash in the middle of any call. After that, no call has an
+ * effect, and none is ever answered.
  */
 export class SimulatedEngine implements Engine {
   private readonly engine: CheckedEngine;
@@ -74,7 +74,9 @@ export class SimulatedEngine implements Engine {
     return { ...this.engine.openHandles(), openedAt: site === undefined ? '' : openedAt(site) };
   }
 
-  /** The object for the store's code. It has only the methods of `Engine`, so that the code cannot reach the simulation. */
+  /**
+   * The object for the store's code. It has only the methods of `Engine`, so that the code cannot reach the simulation.
+   */
   facade(): Engine {
     return Object.freeze<Engine>({
       open: () => this.open(),

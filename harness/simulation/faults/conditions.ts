@@ -12,7 +12,10 @@ export interface Direction {
   readonly to: Address | 'any';
 }
 
-/** The condition of one direction of a link at one moment. If several faults of one kind are active, the worst one counts. */
+/**
+ * The condition of one direction of a link at one moment. If several faults of one kind are active, the worst one
+ * counts.
+ */
 export interface LinkCondition {
   /** Every message is lost. */
   cut: boolean;

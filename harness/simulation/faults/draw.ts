@@ -9,8 +9,8 @@ const HOW_MANY = purpose('faults: how many');
 const MAX_OF_A_KIND = 3;
 
 /**
- * Draws a run's faults. Swarm testing (Groce et al., ISSTA 2012): each seed disables each kind with probability 1/3, because
- * a fault that is always present hides what happens without it.
+ * Draws a run's faults. Swarm testing (Groce et al., ISSTA 2012): each seed disables each kind with probability 1/3,
+ * because a fault that is always present hides what happens without it.
  */
 export function drawFaults(choices: Choices, allowed: readonly FaultKind[], space: FaultSpace): FaultPlan {
   const kinds = KINDS.filter((kind) => allowed.includes(kind));
@@ -21,5 +21,7 @@ export function drawFaults(choices: Choices, allowed: readonly FaultKind[], spac
 function drawKind(choices: Choices, kind: FaultKind, space: FaultSpace): Fault[] {
   const subject = KINDS.indexOf(kind);
   const count = chooseBetween(choices, HOW_MANY, subject, 0, 1, MAX_OF_A_KIND);
-  return Array.from({ length: count }, (_, number) => definitionOf(kind).draw(new FaultDraw(choices, space, subject, number)));
+  return Array.from({ length: count }, (_, number) =>
+    definitionOf(kind).draw(new FaultDraw(choices, space, subject, number)),
+  );
 }

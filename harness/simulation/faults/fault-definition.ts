@@ -23,8 +23,8 @@ export interface FaultEnvironment {
 }
 
 /**
- * One kind of fault, complete. Definitions are listed in `kinds.ts`. Everything that handles faults (the draws, the driver, the
- * report) reads them from there and knows no kind by name.
+ * One kind of fault, complete. Definitions are listed in `kinds.ts`. Everything that handles faults (the draws, the
+ * driver, the report) reads them from there and knows no kind by name.
  */
 export interface FaultDefinition<Fault extends FaultData> {
   readonly kind: Fault['kind'];

@@ -68,7 +68,10 @@ export class FaultDraw {
     return { fromMs, toMs: fromMs + this.between(HOW_LONG, Math.ceil(maxDurationMs / 10), maxDurationMs) };
   }
 
-  /** In about a third of the draws, one end is `any`. If there are many clients, only some take part, so that faults hit stores often enough. */
+  /**
+   * In about a third of the draws, one end is `any`. If there are many clients, only some take part, so that faults hit
+   * stores often enough.
+   */
   direction(): Direction {
     const { stores, others } = this.space;
     const ends = [

@@ -14,7 +14,9 @@ test('healing cancels a disk error that has not happened yet', async () => {
       context.injectFaults([store], { untilMs: 10 });
       await context.simulation.sleep(10);
       context.heal();
-      await store.service!.write([{ type: 'put', cf: 'default', key: bytesOf('x'), value: bytesOf('1') }], { sync: true });
+      await store.service!.write([{ type: 'put', cf: 'default', key: bytesOf('x'), value: bytesOf('1') }], {
+        sync: true,
+      });
       written = true;
     },
     { faults: [{ kind: 'disk error', store: 1, atMs: 5, downMs: 5 }] },

@@ -49,7 +49,10 @@ export class FaultDriver implements FaultEnvironment {
     });
   }
 
-  /** Ends all faults and restarts all stores that are down. From now on nothing goes wrong. Clocks keep their offset and drift. */
+  /**
+   * Ends all faults and restarts all stores that are down. From now on nothing goes wrong. Clocks keep their offset and
+   * drift.
+   */
   heal(): void {
     this.healed = true;
     this.simulation.record(SIMULATION_ACTOR, 'heal', {});

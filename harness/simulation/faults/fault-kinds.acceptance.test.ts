@@ -14,7 +14,11 @@ const SEEDS_OFF = 40;
 const CODE = { instance: () => ({ load: () => undefined as never }) };
 
 /** The first seed of 1 to `seeds` that violates the assumption under faults of these kinds. */
-async function firstViolation({ assumes, holds }: Assumption, faults: readonly FaultKind[], seeds: number): Promise<number | undefined> {
+async function firstViolation(
+  { assumes, holds }: Assumption,
+  faults: readonly FaultKind[],
+  seeds: number,
+): Promise<number | undefined> {
   for (let seed = 1; seed <= seeds; seed++) {
     const scenario = {
       id: assumes,

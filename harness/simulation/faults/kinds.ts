@@ -13,7 +13,10 @@ import { slowDisk } from '#harness/simulation/faults/kinds/slow-disk';
 import { slowStore } from '#harness/simulation/faults/kinds/slow-store';
 import { stall } from '#harness/simulation/faults/kinds/stall';
 
-/** All kinds of faults. A kind's position in this list is part of the identity of its draws: append new kinds to the end. */
+/**
+ * All kinds of faults. A kind's position in this list is part of the identity of its draws: append new kinds to the
+ * end.
+ */
 const DEFINITIONS = [
   crash,
   pause,

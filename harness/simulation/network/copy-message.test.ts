@@ -18,7 +18,9 @@ function spoil(body: Body): void {
   body.from.name = 'spoilt';
 }
 
-const EVERYTHING_TWICE = [{ kind: 'duplication', from: 'any', to: 'any', fromMs: 0, toMs: 100, perMille: 1000 }] as const;
+const EVERYTHING_TWICE = [
+  { kind: 'duplication', from: 'any', to: 'any', fromMs: 0, toMs: 100, perMille: 1000 },
+] as const;
 
 test('a change of a message by its sender or receiver affects neither the other side nor a duplicate', async () => {
   const received: Body[] = [];

@@ -2,7 +2,10 @@ import { TypeKVError } from '#kit/errors';
 import type { RunningHash } from '#harness/trace/hash';
 import { ownBytes } from '#harness/simulation/own-data';
 
-/** A larger message is refused: the bytes and characters of all values, and `VALUE_SIZE` for each. No test needs a tenth of it. */
+/**
+ * A larger message is refused: the bytes and characters of all values, and `VALUE_SIZE` for each. No test needs a tenth
+ * of it.
+ */
 const MAX_SIZE = 20_000_000;
 
 /** The size of each value in bytes, in addition to its content, because it uses memory. */
@@ -14,15 +17,18 @@ const MAX_DEPTH = 100;
 /** 64 bits, with or without a sign. */
 const MAX_BIGINT = 1n << 64n;
 
-/** Fields that messages got later. If they are not set, they add nothing to the hash: a run has the same hash as before there were such fields. */
+/**
+ * Fields that messages got later. If they are not set, they add nothing to the hash: a run has the same hash as before
+ * there were such fields.
+ */
 const LATER_FIELDS: ReadonlySet<string> = new Set(['role', 'jointConsensus', 'changePeerV2']);
 
 /**
  * A deep copy of a message that shares nothing with the original. Adds the message to `hash`. Messages are plain data:
  * objects, arrays, bytes, texts, numbers, bigints, booleans, null and undefined.
  *
- * The message is a solution's, which may have made it of getters and proxies. So each value is read once, no method of it is
- * called, and its size is limited.
+ * The message is a solution's, which may have made it of getters and proxies. So each value is read once, no method of
+ * it is called, and its size is limited.
  *
  * @throws TypeKVError `InvalidArgument` for a message that is not plain data, or too large
  */

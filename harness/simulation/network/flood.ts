@@ -1,12 +1,15 @@
 /** Virtual microseconds. */
 const WINDOW = 200_000;
 
-/** The maximum number of network messages from one node to another in a window. Correct solutions stay below a tenth of it. */
+/**
+ * The maximum number of network messages from one node to another in a window. Correct solutions stay below a tenth of
+ * it.
+ */
 const MESSAGES_MAX = 2_000;
 
 /**
- * Recognizes that a node floods another one: its messages cause new messages, and their number grows. Without an end here, such a run would use up
- * the memory of its process long before it reaches its limit of events.
+ * Recognizes that a node floods another one: its messages cause new messages, and their number grows. Without an end
+ * here, such a run would use up the memory of its process long before it reaches its limit of events.
  */
 export class SentMessages {
   private windowBegan = -Infinity;

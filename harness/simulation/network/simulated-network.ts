@@ -33,7 +33,10 @@ export interface Message {
   readonly call?: NodeCall;
   /** Whether the body is a `NodeAnswer`. */
   readonly isAnswer?: boolean;
-  /** Messages with a region that are sent in the same event share network messages; see `Batches`. Other messages leave alone. */
+  /**
+   * Messages with a region that are sent in the same event share network messages; see `Batches`. Other messages leave
+   * alone.
+   */
   readonly region?: number;
   /** Assigned by the network, unique in a run. */
   readonly number?: number;
@@ -142,7 +145,10 @@ export class SimulatedNetwork {
     }));
   }
 
-  /** Adds a message to a network message that has departed in this event. The latency and the faults of the network message apply to both. */
+  /**
+   * Adds a message to a network message that has departed in this event. The latency and the faults of the network
+   * message apply to both.
+   */
   private join(flight: Flight, message: Message): void {
     flight.messages.push(message);
     if (flight.lost !== undefined) this.drop([message], flight.lost, flight.link.from);
@@ -152,7 +158,10 @@ export class SimulatedNetwork {
     const key = from * ADDRESSES + to;
     let link = this.links.get(key);
     if (link === undefined)
-      this.links.set(key, (link = { key, from, to, sent: 0, lastArrival: 0, batches: new Batches(), recent: new SentMessages() }));
+      this.links.set(
+        key,
+        (link = { key, from, to, sent: 0, lastArrival: 0, batches: new Batches(), recent: new SentMessages() }),
+      );
     return link;
   }
 
@@ -172,7 +181,9 @@ export class SimulatedNetwork {
     const { link } = flight;
     const onTime = this.simulation.now + this.latency(LATENCY, flight) + toMicroseconds(condition.delayMs);
     if (this.happens(REORDERING, flight, condition.reorderingPerMille)) {
-      return onTime + this.choices.choose(LATENESS, link.key, flight.ordinal, toMicroseconds(condition.reorderingMs) + 1);
+      return (
+        onTime + this.choices.choose(LATENESS, link.key, flight.ordinal, toMicroseconds(condition.reorderingMs) + 1)
+      );
     }
     link.lastArrival = Math.max(onTime, link.lastArrival);
     return link.lastArrival;

@@ -101,25 +101,30 @@ test('a message arrives as it was sent, whatever either side changes in it', asy
 
 /** One message of each region, in one event. */
 function sendForRegions({ service }: SimulatedNode<End>, ...regions: readonly number[]): void {
-  for (const regionId of regions) service!.transport.send(raftMessage(makeMessage(MessageType.MsgHeartbeat, 12), regionId));
+  for (const regionId of regions)
+    service!.transport.send(raftMessage(makeMessage(MessageType.MsgHeartbeat, 12), regionId));
 }
 
 const regionsOf = ({ received }: End): number[] => received.map(({ regionId }) => regionId);
 
-test('messages of different regions that are sent together arrive in one network message, and two of one region in two', async () => {
-  const script: Script = async (one, two, context) => {
-    sendForRegions(one, 7, 7, 8, 9, 9, 9);
-    await context.simulation.sleep(10);
-    expect(two.service!.batches).toEqual([3, 2, 1]);
-    expect(regionsOf(two.service!)).toEqual([7, 8, 9, 7, 9, 9]);
-    sendForRegions(one, 7);
-    await context.simulation.sleep(0);
-    sendForRegions(one, 8);
-    await context.simulation.sleep(10);
-    expect(two.service!.batches).toEqual([3, 2, 1, 1, 1]);
-  };
-  await play(script);
-});
+test(
+  'messages of different regions that are sent together arrive in one network message, and two of one ' +
+    'region in two',
+  async () => {
+    const script: Script = async (one, two, context) => {
+      sendForRegions(one, 7, 7, 8, 9, 9, 9);
+      await context.simulation.sleep(10);
+      expect(two.service!.batches).toEqual([3, 2, 1]);
+      expect(regionsOf(two.service!)).toEqual([7, 8, 9, 7, 9, 9]);
+      sendForRegions(one, 7);
+      await context.simulation.sleep(0);
+      sendForRegions(one, 8);
+      await context.simulation.sleep(10);
+      expect(two.service!.batches).toEqual([3, 2, 1, 1, 1]);
+    };
+    await play(script);
+  },
+);
 
 test('a network message is lost with all of its messages, or with none', async () => {
   const script: Script = async (one, two, context) => {
@@ -139,18 +144,23 @@ test('a network message is lost with all of its messages, or with none', async (
   await play(script, { faults: [{ kind: 'loss', from: 1, to: 2, perMille: 500, fromMs: 0, toMs: 1000 }] });
 });
 
-test('a duplicated network message arrives twice with all of its messages, whatever the receiver changes in the first copy', async () => {
-  const script: Script = async (one, two, context) => {
-    sendForRegions(one, 7, 8);
-    while (two.service!.received.length < 4) {
-      await context.simulation.sleep(0.1);
-      if (two.service!.received.length === 2) for (const message of two.service!.received) message.message!.commit = 99;
-    }
-    expect(regionsOf(two.service!)).toEqual([7, 8, 7, 8]);
-    expect(two.service!.received.map(({ message }) => message!.commit)).toEqual([99, 99, 0, 0]);
-  };
-  await play(script, { faults: [{ kind: 'duplication', from: 1, to: 2, perMille: 1000, fromMs: 0, toMs: 100 }] });
-});
+test(
+  'a duplicated network message arrives twice with all of its messages, whatever the receiver changes in ' +
+    'the first copy',
+  async () => {
+    const script: Script = async (one, two, context) => {
+      sendForRegions(one, 7, 8);
+      while (two.service!.received.length < 4) {
+        await context.simulation.sleep(0.1);
+        if (two.service!.received.length === 2)
+          for (const message of two.service!.received) message.message!.commit = 99;
+      }
+      expect(regionsOf(two.service!)).toEqual([7, 8, 7, 8]);
+      expect(two.service!.received.map(({ message }) => message!.commit)).toEqual([99, 99, 0, 0]);
+    };
+    await play(script, { faults: [{ kind: 'duplication', from: 1, to: 2, perMille: 1000, fromMs: 0, toMs: 100 }] });
+  },
+);
 
 test('a snapshot arrives complete, with its pieces in order; then sending completes', async () => {
   await play(async (one, two, context) => {
@@ -169,7 +179,10 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])('pieces that arrive out of order are put in 
     await one.service!.transport.sendSnapshot(snapshot(), chunks(context, ['a', 'b', 'c', 'd']));
     expect(dataOf(two.service!)).toEqual(['abcd']);
   };
-  await play(script, { seed, faults: [{ kind: 'reordering', from: 1, to: 2, perMille: 1000, extraMs: 50, fromMs: 0, toMs: 1000 }] });
+  await play(script, {
+    seed,
+    faults: [{ kind: 'reordering', from: 1, to: 2, perMille: 1000, extraMs: 50, fromMs: 0, toMs: 1000 }],
+  });
 });
 
 test.each([
@@ -204,9 +217,13 @@ test('a snapshot that could not be sent has closed its source', async () => {
         closed = true;
       }
     };
-    await expect(one.service!.transport.sendSnapshot(snapshot(), tooLarge())).rejects.toMatchObject({ code: 'InvalidArgument' });
+    await expect(one.service!.transport.sendSnapshot(snapshot(), tooLarge())).rejects.toMatchObject({
+      code: 'InvalidArgument',
+    });
     expect(closed).toBe(true);
-    await expect(one.service!.transport.sendSnapshot(snapshot(), chunks(context, ['']))).rejects.toMatchObject({ code: 'InvalidArgument' });
+    await expect(one.service!.transport.sendSnapshot(snapshot(), chunks(context, ['']))).rejects.toMatchObject({
+      code: 'InvalidArgument',
+    });
     expect(() => one.service!.transport.send({ ...EMPTY, toPeer: undefined })).toThrow(
       expect.objectContaining({ code: 'InvalidArgument' }),
     );

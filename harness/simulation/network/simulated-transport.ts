@@ -43,8 +43,9 @@ const TRANSFER_MS = 2_000;
 const MAX_PIECES = 10_000;
 
 /**
- * A store's messages to other stores, on the simulated network. A snapshot is sent in pieces, each a message of its own. The
- * receiver delivers the snapshot when it has all pieces, and answers. A duplicated snapshot of one piece is delivered twice.
+ * A store's messages to other stores, on the simulated network. A snapshot is sent in pieces, each a message of its
+ * own. The receiver delivers the snapshot when it has all pieces, and answers. A duplicated snapshot of one piece is
+ * delivered twice.
  */
 export class SimulatedTransport implements Transport {
   private transfers = 0;
@@ -83,15 +84,20 @@ export class SimulatedTransport implements Transport {
     let number = 0;
     for await (const chunk of chunks) {
       checkSize(chunk);
-      if (before !== undefined) this.sendPiece(to, { transfer, number: number++, isLast: false, message: own, data: before });
-      if (number > MAX_PIECES) throw new TypeKVError('InvalidArgument', `a snapshot has more than ${MAX_PIECES} pieces`);
+      if (before !== undefined)
+        this.sendPiece(to, { transfer, number: number++, isLast: false, message: own, data: before });
+      if (number > MAX_PIECES)
+        throw new TypeKVError('InvalidArgument', `a snapshot has more than ${MAX_PIECES} pieces`);
       before = ownBytes(chunk);
     }
     this.sendPiece(to, { transfer, number, isLast: true, message: own, data: before ?? new Uint8Array(0) });
     await received;
   }
 
-  /** The object for the store's code. It has only the methods of `Transport`, so that the code cannot reach the simulation. */
+  /**
+   * The object for the store's code. It has only the methods of `Transport`, so that the code cannot reach the
+   * simulation.
+   */
   facade(): Transport {
     return Object.freeze<Transport>({
       send: (message) => this.send(message),
@@ -101,7 +107,8 @@ export class SimulatedTransport implements Transport {
 
   private sendPiece(to: Address, piece: SnapshotPiece): void {
     const { index, term } = piece.message.message!.snapshot!.metadata!;
-    const which = piece.number === 0 && piece.isLast ? '' : `piece ${piece.number + 1}${piece.isLast ? ', the last,' : ''} of `;
+    const which =
+      piece.number === 0 && piece.isLast ? '' : `piece ${piece.number + 1}${piece.isLast ? ', the last,' : ''} of `;
     const summary = (): string => `${which}the snapshot at ${index}@${term} of region ${piece.message.regionId}`;
     this.messages.send(to, PIECE, piece, { summary });
   }
@@ -161,5 +168,8 @@ function storeOf({ toPeer }: RaftMessage): Address {
 
 function checkSize(chunk: Uint8Array): void {
   if (chunk.length > 0 && chunk.length <= MAX_SNAPSHOT_CHUNK_BYTES) return;
-  throw new TypeKVError('InvalidArgument', `a piece of a snapshot has ${chunk.length} bytes, not 1 to ${MAX_SNAPSHOT_CHUNK_BYTES}`);
+  throw new TypeKVError(
+    'InvalidArgument',
+    `a piece of a snapshot has ${chunk.length} bytes, not 1 to ${MAX_SNAPSHOT_CHUNK_BYTES}`,
+  );
 }

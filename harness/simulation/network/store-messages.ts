@@ -7,7 +7,10 @@ export interface SendOptions<Body> {
   readonly summary?: (copy: Body) => string;
   /** Is called with the copy before it is sent. */
   readonly sending?: (copy: Body) => void;
-  /** Messages of different regions that are sent in the same event share a network message. Default: the message leaves alone. */
+  /**
+   * Messages of different regions that are sent in the same event share a network message. Default: the message leaves
+   * alone.
+   */
   readonly region?: number;
 }
 
@@ -46,7 +49,10 @@ export class SimulatedMessages implements StoreMessages {
     };
   }
 
-  /** The object for the store's code. It has only the methods of `StoreMessages`, so that the code cannot reach the simulation. */
+  /**
+   * The object for the store's code. It has only the methods of `StoreMessages`, so that the code cannot reach the
+   * simulation.
+   */
   facade(): StoreMessages {
     return Object.freeze<StoreMessages>({
       send: (to, type, body, options) => this.send(to, type, body, options),

@@ -11,7 +11,10 @@ export interface StoresRun {
 }
 
 /** Runs a script in the simulation: for tests of the simulation. */
-export function runStores(script: (context: ScenarioContext) => Promise<void>, options: StoresRun = {}): Promise<RunResult> {
+export function runStores(
+  script: (context: ScenarioContext) => Promise<void>,
+  options: StoresRun = {},
+): Promise<RunResult> {
   const { faults = [], seed = 1, latency } = options;
   const network = latency === undefined ? undefined : { latencyMin: latency, latencyMax: latency };
   const code = { instance: () => ({ load: () => undefined as never }) };

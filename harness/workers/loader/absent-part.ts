@@ -1,8 +1,8 @@
 import { NotImplemented } from '#kit/errors';
 
 /**
- * A module of a part that is neither graded nor needed by a graded part. Every use of it throws `NotImplemented`. The given hosts
- * import all parts. They get this module for later parts, so that unfinished later work costs no points.
+ * A module of a part that is neither graded nor needed by a graded part. Every use of it throws `NotImplemented`. The
+ * given hosts import all parts. They get this module for later parts, so that unfinished later work costs no points.
  *
  * @param name `#labs/lab2c/raft-snapshot`
  */

@@ -21,7 +21,10 @@ function solution(): Evaluation {
   const evaluate = (expression: string): unknown => {
     writeFileSync(join(folder, 'main.ts'), `export const value = (): unknown => (${expression});\n`);
     const loader = new ModuleLoader({ root: folder, parts: new Map([['lab1', folder]]), requireShared: () => ({}) });
-    const scope = loader.instance({ forbidden: (message) => forbidden.push(message), output: (line) => lines.push(line) });
+    const scope = loader.instance({
+      forbidden: (message) => forbidden.push(message),
+      output: (line) => lines.push(line),
+    });
     return scope.load<{ value(): unknown }>('#labs/lab1/main').value();
   };
   return { forbidden, lines, evaluate };
@@ -30,7 +33,8 @@ function solution(): Evaluation {
 const NOW = 'use runtime.now() (kit/runtime)';
 const RANDOM = 'use runtime.random(bound) (kit/runtime)';
 const TIMER = 'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs) (kit/runtime)';
-const INTERFACES = 'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
+const INTERFACES =
+  'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
 
 const because = (what: string, instead: string): string =>
   `${what} is not available to a solution: a run must be a function of its seed. Instead: ${instead}.`;
@@ -49,7 +53,11 @@ test.each([
   ['new BroadcastChannel("x")', 'BroadcastChannel', INTERFACES],
   ['new MessageChannel()', 'MessageChannel', 'use queueMicrotask or a promise'],
   ['Buffer.from("x")', 'Buffer', 'use Uint8Array, and the functions of kit/bytes'],
-  ['new WeakRef({})', 'WeakRef', 'close or delete what is no longer needed; the machine decides when the collector runs'],
+  [
+    'new WeakRef({})',
+    'WeakRef',
+    'close or delete what is no longer needed; the machine decides when the collector runs',
+  ],
   ['WebAssembly.compile', 'WebAssembly', 'write TypeScript'],
   ['Atomics.wait', 'Atomics', 'await a promise'],
   ['eval("1")', 'eval', 'write the code in a file of the part'],
@@ -60,7 +68,9 @@ test.each([
   ['typeof WebSocket', 'WebSocket', INTERFACES],
 ])('%s is refused when the file is compiled, with its line and what to use instead', (expression, what, instead) => {
   const { evaluate } = solution();
-  expect(() => evaluate(expression)).toThrow(new ForbiddenCall(`${join(folder, 'main.ts')}:1: ${because(what, instead)}`));
+  expect(() => evaluate(expression)).toThrow(
+    new ForbiddenCall(`${join(folder, 'main.ts')}:1: ${because(what, instead)}`),
+  );
 });
 
 test.each([

@@ -2,11 +2,17 @@ import { formatWithOptions } from 'node:util';
 
 import type { CodeWatcher } from '#harness/scenario/code-source';
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
-import { ALLOWED_GLOBALS, USE_RUNTIME_NOW, USE_RUNTIME_RANDOM, forbiddenMessage, globalNames } from '#harness/workers/loader/globals';
+import {
+  ALLOWED_GLOBALS,
+  USE_RUNTIME_NOW,
+  USE_RUNTIME_RANDOM,
+  forbiddenMessage,
+  globalNames,
+} from '#harness/workers/loader/globals';
 
 /**
- * The global objects that are made for each instance of a solution's modules, by name. They are parameters of the function
- * that wraps each module. The other allowed names are the frozen intrinsics themselves.
+ * The global objects that are made for each instance of a solution's modules, by name. They are parameters of the
+ * function that wraps each module. The other allowed names are the frozen intrinsics themselves.
  */
 export type Capabilities = Readonly<Record<string, unknown>>;
 
@@ -74,6 +80,8 @@ const PRINTED_BY_NODE = { customInspect: false };
 
 /** Lines go into the trace, where a report shows them at their virtual time. */
 function tracedConsole(watcher: CodeWatcher): unknown {
-  const write = Object.freeze((...values: unknown[]): void => watcher.output(formatWithOptions(PRINTED_BY_NODE, ...values)));
+  const write = Object.freeze((...values: unknown[]): void =>
+    watcher.output(formatWithOptions(PRINTED_BY_NODE, ...values)),
+  );
   return Object.freeze({ log: write, info: write, warn: write, error: write, debug: write, trace: write, dir: write });
 }

@@ -20,7 +20,8 @@ export interface CompileOptions {
 }
 
 /**
- * Compiles a TypeScript file. The same file gives the same function again, so that its optimized code serves the solution of every part.
+ * Compiles a TypeScript file. The same file gives the same function again, so that its optimized code serves the
+ * solution of every part.
  *
  * @throws SolutionError naming the file and the line
  * @throws ForbiddenCall for a global name that a solution may not use, with what to use instead
@@ -39,10 +40,13 @@ export function compileModule(options: CompileOptions): ModuleFunction {
 
 function newFunction({ file, source, parameterNames, restricted }: CompileOptions): ModuleFunction {
   const code = toJavaScript(file, source);
-  // On one line with the code's first line, so that line numbers stay. Strict, so that `this` is never the global object.
+  // On one line with the code's first line, so that line numbers stay. Strict, so that `this` is never the global
+  // object.
   const wrapped = `(function (${parameterNames.join(', ')}) {'use strict';${code}\n})`;
   if (restricted) {
-    const names = cached('names', file, `${parameterNames.join()}\n${source}`, () => loadAnalysis().freeIdentifiers(wrapped));
+    const names = cached('names', file, `${parameterNames.join()}\n${source}`, () =>
+      loadAnalysis().freeIdentifiers(wrapped),
+    );
     refuseGlobals(file, wrapped, names);
   }
   return evaluate(file, wrapped) as ModuleFunction;
@@ -50,7 +54,10 @@ function newFunction({ file, source, parameterNames, restricted }: CompileOption
 
 const functions = new Map<string, ModuleFunction>();
 
-/** A whole solution with the cluster has about 200 files. The zoo has many solutions, and the oldest functions are discarded. */
+/**
+ * A whole solution with the cluster has about 200 files. The zoo has many solutions, and the oldest functions are
+ * discarded.
+ */
 const MAX_FUNCTIONS = 1_000;
 
 /** Loaded when a file has changed: it takes as long as the start of a small simulation. */
@@ -64,5 +71,7 @@ function refuseGlobals(file: string, code: string, names: readonly FreeIdentifie
   const refused = names.find(({ name }) => isRefusedGlobal(name));
   if (refused === undefined) return;
   const line = originalLine(code, refused.line, refused.column);
-  throw new ForbiddenCall(`${showPath(file)}${line === undefined ? '' : `:${line}`}: ${forbiddenMessage(refused.name)}`);
+  throw new ForbiddenCall(
+    `${showPath(file)}${line === undefined ? '' : `:${line}`}: ${forbiddenMessage(refused.name)}`,
+  );
 }

@@ -2,8 +2,8 @@ import { readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 
 /**
- * Finds a file or folder by its path. As on Windows and macOS, names may differ in upper and lower case, and in the encoding of accents. So
- * a solution has the same result on every system.
+ * Finds a file or folder by its path. As on Windows and macOS, names may differ in upper and lower case, and in the
+ * encoding of accents. So a solution has the same result on every system.
  *
  * @param home a folder above `path`; its own name is not compared
  * @returns the path with the names that are on the disk; `undefined` if there is no such file

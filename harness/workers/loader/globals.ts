@@ -1,6 +1,7 @@
 /**
- * The global names of JavaScript that a solution may use. Every other name is refused when the file is compiled, and the message names the
- * interface to use instead: a run must be a function of its seed, and a store must share nothing with another.
+ * The global names of JavaScript that a solution may use. Every other name is refused when the file is compiled, and
+ * the message names the interface to use instead: a run must be a function of its seed, and a store must share nothing
+ * with another.
  */
 
 /** Names that depend on their inputs alone, and whose objects are frozen before a solution loads. */
@@ -15,7 +16,10 @@ export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
   ...['TextEncoder', 'TextDecoder'],
 ]);
 
-/** Refused names that some versions of Node or some browsers do not have. So a solution has the same result on each of them. */
+/**
+ * Refused names that some versions of Node or some browsers do not have. So a solution has the same result on each of
+ * them.
+ */
 const REFUSED_EVERYWHERE: ReadonlySet<string> = new Set([
   ...['process', 'Buffer', 'global', 'setImmediate', 'clearImmediate'],
   ...['navigator', 'Navigator', 'WebSocket', 'CloseEvent', 'URLPattern', 'Float16Array'],
@@ -40,7 +44,8 @@ const MICROTASK = 'use queueMicrotask or a promise';
 const COLLECTOR = 'close or delete what is no longer needed; the machine decides when the collector runs';
 const EVAL = 'write the code in a file of the part';
 /** The default for a refused name that is not listed below: it accesses the world outside of the store. */
-const INTERFACES = 'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
+const INTERFACES =
+  'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
 
 const INSTEAD: Readonly<Record<string, string>> = {
   performance: NOW,

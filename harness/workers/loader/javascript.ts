@@ -13,7 +13,8 @@ import { SolutionError } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
 
 /**
- * How a process of Node compiles TypeScript, runs the result, and finds places in it. `browser/host/javascript.ts` does the same in a browser.
+ * How a process of Node compiles TypeScript, runs the result, and finds places in it. `browser/host/javascript.ts` does
+ * the same in a browser.
  */
 
 interface CompiledSource {
@@ -33,7 +34,9 @@ export function evaluate(file: string, expression: string): unknown {
   return new Script(expression, { filename: file }).runInThisContext() as unknown;
 }
 
-/** The line in the TypeScript file, from 1, of a place in the code that `toJavaScript` made from it; `column` is from 0. */
+/**
+ * The line in the TypeScript file, from 1, of a place in the code that `toJavaScript` made from it; `column` is from 0.
+ */
 export function originalLine(code: string, line: number, column: number): number | undefined {
   return originalPlaces(code)({ line, column })?.line;
 }
@@ -49,11 +52,14 @@ export function originalPlaces(code: string): (place: CodePlace) => CodePlace | 
   };
 }
 
-const SWC_OPTIONS = { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } } as const;
+const SWC_OPTIONS = {
+  jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+  module: { type: 'commonjs' },
+} as const;
 
 /**
- * The compiled code with its source map inline. Other files in the folder, such as a `package.json`, do not matter: a part
- * is always compiled as a module of CommonJS.
+ * The compiled code with its source map inline. Other files in the folder, such as a `package.json`, do not matter: a
+ * part is always compiled as a module of CommonJS.
  */
 export function toJavaScript(file: string, source: string): string {
   const compiled = cached('code', file, source, () => transform(file, source));
@@ -85,7 +91,10 @@ function transform(file: string, source: string): CompiledSource {
   }
 }
 
-/** Stacks of compiled files show the places in their sources. Called once in a process; it adds to what the compiler hook installed. */
+/**
+ * Stacks of compiled files show the places in their sources. Called once in a process; it adds to what the compiler
+ * hook installed.
+ */
 export function mapStacks(): void {
   install({ environment: 'node', retrieveFile: (path) => compiledCode.get(path) ?? '' });
 }

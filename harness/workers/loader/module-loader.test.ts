@@ -34,7 +34,12 @@ function tree(files: Files): Tree {
     return { name };
   };
   const loader = new ModuleLoader({ root, parts, requireShared });
-  return { root, loader, shared, instance: () => loader.instance({ forbidden: () => undefined, output: () => undefined }) };
+  return {
+    root,
+    loader,
+    shared,
+    instance: () => loader.instance({ forbidden: () => undefined, output: () => undefined }),
+  };
 }
 
 test('parts are found by name, from each other and from the cluster', () => {
@@ -50,11 +55,19 @@ test('the host decides which given code belongs to an instance, and shares all o
   const { root, loader, shared } = tree({
     'parts/lab1/one.ts': 'export const one: number = 1;',
     'sql/server.ts':
-      "import { one } from '#labs/lab1/one';\nimport * as client from '#cluster/client';\nexport const found = [one, client];",
+      "import { one } from '#labs/lab1/one';\nimport * as client from '#cluster/client';\n" +
+      'export const found = [one, client];',
   });
-  expect(() => loader.instance({ forbidden: () => undefined, output: () => undefined }).load('#sql/server')).toThrow('cluster/client');
+  expect(() => loader.instance({ forbidden: () => undefined, output: () => undefined }).load('#sql/server')).toThrow(
+    'cluster/client',
+  );
   const requireShared = (name: string): unknown => ({ name: shared.push(name) && name });
-  const own = new ModuleLoader({ root, parts: new Map([['lab1', join(root, 'parts', 'lab1')]]), ownFolders: ['sql'], requireShared });
+  const own = new ModuleLoader({
+    root,
+    parts: new Map([['lab1', join(root, 'parts', 'lab1')]]),
+    ownFolders: ['sql'],
+    requireShared,
+  });
   const { load } = own.instance({ forbidden: () => undefined, output: () => undefined });
   expect(load('#sql/server')).toEqual({ found: [1, expect.objectContaining({ name: '#cluster/client' })] });
 });
@@ -79,21 +92,26 @@ test("a part's own files are found relative to each other, and a folder by its i
 
 test('an import names the compiled file or the source file, as for the compiler', () => {
   const { instance } = tree({
-    'parts/lab1/main.ts': "export { one } from './names.js';\nexport { two } from './names.ts';\nexport { three } from './inner/index.js';",
+    'parts/lab1/main.ts':
+      "export { one } from './names.js';\nexport { two } from './names.ts';\nexport { three } from './inner/index.js';",
     'parts/lab1/names.ts': 'export const one = 1;\nexport const two = 2;',
     'parts/lab1/inner/index.ts': 'export const three = 3;',
   });
   expect({ ...instance().load<object>('#labs/lab1/main') }).toEqual({ one: 1, two: 2, three: 3 });
 });
 
-test('a file is found by a name with other cases and accents in another encoding, as on macOS, and is loaded once', () => {
-  const { instance } = tree({
-    'parts/lab1/Main.ts': "export { list } from './Inner/Z\u00e4hler';\nexport { list as same } from './inner/za\u0308hler';",
-    'parts/lab1/Inner/za\u0308hler.ts': 'export const list: number[] = [];',
-  });
-  const { list, same } = instance().load<{ list: object; same: object }>('#labs/lab1/main');
-  expect(list).toBe(same);
-});
+test(
+  'a file is found by a name with other cases and accents in another encoding, as on macOS, and ' + 'is loaded once',
+  () => {
+    const { instance } = tree({
+      'parts/lab1/Main.ts':
+        "export { list } from './Inner/Z\u00e4hler';\nexport { list as same } from './inner/za\u0308hler';",
+      'parts/lab1/Inner/za\u0308hler.ts': 'export const list: number[] = [];',
+    });
+    const { list, same } = instance().load<{ list: object; same: object }>('#labs/lab1/main');
+    expect(list).toBe(same);
+  },
+);
 
 test('a file is the same text in every encoding of Windows', () => {
   const text = 'export const text = `größer\r\nals`;\r\n';
@@ -121,11 +139,19 @@ test('each instance has modules of its own; within one there is one of each', ()
   expect(second.load<Counter>('#labs/lab1/counter').next()).toBe(1);
 });
 
-test('a file is compiled once in a process, so that the loader of each part uses the optimized code of the others', () => {
-  const options = { file: '/solution/lab1/one.ts', source: 'export const one: number = 1;', parameterNames: ['exports'], restricted: true };
-  expect(compileModule(options)).toBe(compileModule({ ...options }));
-  expect(compileModule(options)).not.toBe(compileModule({ ...options, file: '/other/lab1/one.ts' }));
-});
+test(
+  'a file is compiled once in a process, so that the loader of each part uses the optimized code ' + 'of the others',
+  () => {
+    const options = {
+      file: '/solution/lab1/one.ts',
+      source: 'export const one: number = 1;',
+      parameterNames: ['exports'],
+      restricted: true,
+    };
+    expect(compileModule(options)).toBe(compileModule({ ...options }));
+    expect(compileModule(options)).not.toBe(compileModule({ ...options, file: '/other/lab1/one.ts' }));
+  },
+);
 
 test('modules of kit are shared, and loaded by the host', () => {
   const { instance, shared } = tree({ 'parts/lab1/main.ts': "export { name } from '#kit/bytes';" });
@@ -145,7 +171,8 @@ test.each([
   [
     "Node's modules",
     "import 'node:fs';",
-    "imports Node's module 'node:fs'. A solution may import '#kit/…' without its engines, parts such as '#labs/lab1/…', and its own files.",
+    "imports Node's module 'node:fs'. A solution may import '#kit/…' without its engines, parts such as " +
+      "'#labs/lab1/…', and its own files.",
   ],
   ["Node's modules by their old names", "import 'fs';", "imports Node's module 'fs'. A solution may import"],
   ['packages', "import 'memdown';", "imports 'memdown'. A solution may import"],
@@ -194,7 +221,9 @@ test.each([
 
 test('a file that is no TypeScript file is refused', () => {
   const { instance } = tree({ 'parts/lab1/main.ts': "import './table.json';", 'parts/lab1/table.json': '[]' });
-  expect(() => instance().load('#labs/lab1/main')).toThrow(/table\.json is not a TypeScript file \('\.\/table\.json' is imported by /);
+  expect(() => instance().load('#labs/lab1/main')).toThrow(
+    /table\.json is not a TypeScript file \('\.\/table\.json' is imported by /,
+  );
 });
 
 test('a syntax error is shown with file, line and place', () => {
@@ -209,9 +238,12 @@ test('an error at import is reported as one; the error of a stub passes through'
   const { instance } = tree({
     'parts/lab1/main.ts': "import './thrower';",
     'parts/lab1/thrower.ts': "throw new RangeError('boom');",
-    'parts/lab2/stub.ts': "class NotImplemented extends Error { override name = 'NotImplemented'; }\nthrow new NotImplemented('lab2');",
+    'parts/lab2/stub.ts':
+      "class NotImplemented extends Error { override name = 'NotImplemented'; }\nthrow new NotImplemented('lab2');",
   });
-  expect(() => instance().load('#labs/lab1/main')).toThrow(/thrower\.ts threw when it was imported\.\nRangeError: boom/);
+  expect(() => instance().load('#labs/lab1/main')).toThrow(
+    /thrower\.ts threw when it was imported\.\nRangeError: boom/,
+  );
   expect(() => instance().load('#labs/lab1/main')).toThrow(expect.objectContaining({ name: 'SolutionError' }));
   expect(() => instance().load('#labs/lab2/stub')).toThrow(expect.objectContaining({ name: 'NotImplemented' }));
 });
@@ -221,14 +253,18 @@ test('a type error is no reason not to run', () => {
   expect(instance().load('#labs/lab1/main')).toEqual({ wrong: 'text' });
 });
 
-test('of a part that was not given, a host finds functions that nobody has written yet, and only if it calls them', () => {
-  const { instance } = tree({
-    'cluster/host.ts': "import { send } from '#labs/lab3/send';\nexport const early = 1;\nexport function later(): void { send(); }",
-  });
-  const host = instance().load<{ early: number; later(): void }>('#cluster/host');
-  expect(host.early).toBe(1);
-  expect(() => host.later()).toThrow('not implemented yet: lab3: send');
-});
+test(
+  'of a part that was not given, a host finds functions that nobody has written yet, and only if ' + 'it calls them',
+  () => {
+    const { instance } = tree({
+      'cluster/host.ts':
+        "import { send } from '#labs/lab3/send';\nexport const early = 1;\nexport function later(): void { send(); }",
+    });
+    const host = instance().load<{ early: number; later(): void }>('#cluster/host');
+    expect(host.early).toBe(1);
+    expect(() => host.later()).toThrow('not implemented yet: lab3: send');
+  },
+);
 
 test.each([
   ['a way out of a folder by name', "export * from '#labs/../lab2/secret';", "imports '#labs/../lab2/secret'"],
@@ -243,7 +279,10 @@ test.each([
 });
 
 test('a link out of the part is refused, whatever it is called', () => {
-  const { instance, root } = tree({ 'parts/lab1/own.ts': 'export const one = 1;', 'elsewhere/main.ts': 'export const two = 2;' });
+  const { instance, root } = tree({
+    'parts/lab1/own.ts': 'export const one = 1;',
+    'elsewhere/main.ts': 'export const two = 2;',
+  });
   symlinkSync(join(root, 'elsewhere/main.ts'), join(root, 'parts/lab1/main.ts'));
   expect(() => instance().load('#labs/lab1/main')).toThrow(/main\.ts is a link to a file outside of its part/);
 });
@@ -252,7 +291,9 @@ test('what is no regular file, and what is too large, is refused at once', () =>
   const { instance, root } = tree({ 'parts/lab1/own.ts': '', 'parts/lab1/large.ts': `// ${'x'.repeat(1_000_001)}` });
   execFileSync('mkfifo', [join(root, 'parts/lab1/pipe.ts')]);
   expect(() => instance().load('#labs/lab1/pipe')).toThrow(/pipe\.ts is not a regular file/);
-  expect(() => instance().load('#labs/lab1/large')).toThrow(/large\.ts has \d+ bytes\. A source file may have at most 1000000/);
+  expect(() => instance().load('#labs/lab1/large')).toThrow(
+    /large\.ts has \d+ bytes\. A source file may have at most 1000000/,
+  );
 });
 
 test.each([
@@ -270,7 +311,12 @@ test('a line for the shell at the head of a file is no error', () => {
 });
 
 describe('a missing file', () => {
-  const OURS = { failure: { verdict: 'unknown', message: expect.stringContaining('The installation of TypeKV is incomplete') as string } };
+  const OURS = {
+    failure: {
+      verdict: 'unknown',
+      message: expect.stringContaining('The installation of TypeKV is incomplete') as string,
+    },
+  };
 
   function errorOfLoading(name: string, files: Files): unknown {
     const { root } = tree(files);
@@ -289,7 +335,11 @@ describe('a missing file', () => {
     ['a test loads', '#cluster/lost', {}],
     ['given code imports', '#cluster/host', { 'cluster/host.ts': "import './lost';" }],
     ['given code shares', '#cluster/host', { 'cluster/host.ts': "import '#kit/lost';" }],
-    ['a module of the kit imports', '#labs/lab1/one', { 'parts/lab1/one.ts': "import '#kit/there';", 'kit/there.ts': '' }],
+    [
+      'a module of the kit imports',
+      '#labs/lab1/one',
+      { 'parts/lab1/one.ts': "import '#kit/there';", 'kit/there.ts': '' },
+    ],
   ])('of TypeKV that %s gives no verdict', (_, name, files) => {
     expect(errorOfLoading(name, files)).toMatchObject(OURS);
   });

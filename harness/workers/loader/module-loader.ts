@@ -33,8 +33,8 @@ const PARAMETERS = ['exports', 'require', 'module'] as const;
 const OF_STORES = ['cluster', 'sql'];
 
 /**
- * Serves the part map of package.json inside the grader: takes each part from any folder, and gives every store of every
- * run fresh instances of the solution's modules and of the given code around them. Files are compiled once.
+ * Serves the part map of package.json inside the grader: takes each part from any folder, and gives every store of
+ * every run fresh instances of the solution's modules and of the given code around them. Files are compiled once.
  */
 export class ModuleLoader implements CodeSource {
   private readonly compiled = new Map<string, ModuleFunction>();
@@ -63,7 +63,9 @@ export class ModuleLoader implements CodeSource {
     if (known !== undefined) return known.exports;
     const module = { exports: {} };
     instances.set(file, module);
-    const require = Object.freeze((wanted: unknown): unknown => this.load(checkName(wanted, file), file, instances, capabilities));
+    const require = Object.freeze((wanted: unknown): unknown =>
+      this.load(checkName(wanted, file), file, instances, capabilities),
+    );
     // Stacks show this name for the frame of a module's own statements.
     const topLevel = this.compile(file);
     try {
@@ -75,8 +77,8 @@ export class ModuleLoader implements CodeSource {
   }
 
   /**
-   * Node resolves a module again for each request, which would be most of the cost of a new instance. Parts reach this code only
-   * if they were not given.
+   * Node resolves a module again for each request, which would be most of the cost of a new instance. Parts reach this
+   * code only if they were not given.
    */
   private requireShared(name: string, importer: string | undefined): unknown {
     if (!this.shared.has(name)) this.shared.set(name, this.findShared(currentImport(name), importer));
@@ -90,7 +92,8 @@ export class ModuleLoader implements CodeSource {
     } catch (error) {
       if (!isModuleMissing(error)) throw error;
       // A solution can name a module of the kit that has never existed.
-      const isMistyped = this.partOf(importer) !== undefined && !existsSync(join(this.options.root, `${name.slice(1)}.ts`));
+      const isMistyped =
+        this.partOf(importer) !== undefined && !existsSync(join(this.options.root, `${name.slice(1)}.ts`));
       throw isMistyped ? error : brokenInstallation(error.message.split('\n', 1)[0]!);
     }
   }
@@ -106,12 +109,16 @@ export class ModuleLoader implements CodeSource {
     return this.resolved.get(key);
   }
 
-  /** The error that a solution's module threw while it was loaded, with the file's name. An error that already names it is unchanged. */
+  /**
+   * The error that a solution's module threw while it was loaded, with the file's name. An error that already names it
+   * is unchanged.
+   */
   private loadError(file: string, error: unknown): unknown {
     if (RunFailed.is(error)) return error;
     // Checked by its fields and not by its class: it may be an Error of another realm.
     const { name = '', stack } = (error ?? {}) as Partial<Error>;
-    if (this.partOf(file) === undefined || ['SolutionError', 'ForbiddenCall', 'NotImplemented'].includes(name)) return error;
+    if (this.partOf(file) === undefined || ['SolutionError', 'ForbiddenCall', 'NotImplemented'].includes(name))
+      return error;
     const text = stack ?? String(error);
     return new SolutionError(`${show(file)} threw when it was imported.\n${text}`);
   }
@@ -132,11 +139,13 @@ export class ModuleLoader implements CodeSource {
   /** The file behind a name; `undefined` for a module that is shared. */
   private resolve(name: string, importer: string | undefined): string | undefined {
     if (name.startsWith('.')) return this.existing(this.resolveRelative(name, importer), name, importer);
-    if (this.partOf(importer) !== undefined && !isForSolutions(name)) throw new ForbiddenCall(refusedImport(name, importer));
+    if (this.partOf(importer) !== undefined && !isForSolutions(name))
+      throw new ForbiddenCall(refusedImport(name, importer));
     const [, folder, path = ''] = /^#([^/]+)\/(.+)$/.exec(name) ?? [];
     if (folder === 'labs') return this.resolvePart(name, path, importer);
     const { ownFolders = OF_STORES, root } = this.options;
-    if (folder !== undefined && ownFolders.includes(folder)) return this.existing(join(root, folder, path), name, importer);
+    if (folder !== undefined && ownFolders.includes(folder))
+      return this.existing(join(root, folder, path), name, importer);
     return undefined;
   }
 
@@ -154,7 +163,8 @@ export class ModuleLoader implements CodeSource {
     if (home !== undefined && !target.startsWith(home + sep)) {
       const [meant = 'lab1/…'] = /\blab\d\w*\/[\w/-]+/.exec(name) ?? [];
       throw new ForbiddenCall(
-        `${show(importer)} imports '${name}', which is outside of its part. Import other parts by name, '#labs/${meant}'.`,
+        `${show(importer)} imports '${name}', which is outside of its part. ` +
+          `Import other parts by name, '#labs/${meant}'.`,
       );
     }
     return target;
@@ -197,15 +207,23 @@ function isForSolutions(name: string): boolean {
   return folder === '#labs' || (folder === '#kit' && path[0] !== 'engines');
 }
 
-/** Compiled code calls `require` by this name, and so can a solution. With an object, each use of the name could give another one. */
+/**
+ * Compiled code calls `require` by this name, and so can a solution. With an object, each use of the name could give
+ * another one.
+ */
 function checkName(name: unknown, importer: string): string {
   if (typeof name === 'string') return name;
-  throw new ForbiddenCall(`${show(importer)} imports a module by a value of type ${typeof name}. Name the module by a string.`);
+  throw new ForbiddenCall(
+    `${show(importer)} imports a module by a value of type ${typeof name}. Name the module by a string.`,
+  );
 }
 
 function refusedImport(name: string, importer: string | undefined): string {
   const what = isBuiltin(name) ? `Node's module '${name}'` : `'${name}'`;
-  return `${show(importer)} imports ${what}. A solution may import '#kit/…' without its engines, parts such as '#labs/lab1/…', and its own files.`;
+  return (
+    `${show(importer)} imports ${what}. A solution may import '#kit/…' without its engines, parts such as ` +
+    `'#labs/lab1/…', and its own files.`
+  );
 }
 
 function isModuleMissing(error: unknown): error is Error {

@@ -4,7 +4,8 @@ import { basename, join } from 'node:path';
 import { folded } from '#harness/workers/loader/find-file';
 
 /**
- * Whether a person may have meant the name `wanted` by the name `name`: it is a copy, or has another ending or other separators.
+ * Whether a person may have meant the name `wanted` by the name `name`: it is a copy, or has another ending or other
+ * separators.
  *
  * *Example:* `raw-api.ts.txt`, `raw-api (1).ts` and `RawApi.ts` for `raw-api.ts`.
  */
@@ -20,12 +21,18 @@ function essence(name: string): string {
     .replace(/[^\p{L}\p{N}.]/gu, '');
 }
 
-/** Whether a file or folder was made by a system or a package manager: `.DS_Store`, `._raw-api.ts`, `__MACOSX`, `node_modules`. */
+/**
+ * Whether a file or folder was made by a system or a package manager: `.DS_Store`, `._raw-api.ts`, `__MACOSX`,
+ * `node_modules`.
+ */
 export function isForeign(name: string): boolean {
   return name.startsWith('.') || name === '__MACOSX' || name === 'node_modules';
 }
 
-/** The files below `folders` that a person may have meant by the missing file `path`, which may also be in a wrong folder. */
+/**
+ * The files below `folders` that a person may have meant by the missing file `path`, which may also be in a wrong
+ * folder.
+ */
 export function similarFiles(path: string, folders: readonly string[]): readonly string[] {
   return folders.flatMap(filesBelow).filter((file) => isSimilar(basename(file), basename(path)));
 }

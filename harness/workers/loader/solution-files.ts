@@ -12,13 +12,15 @@ import { SolutionError } from '#harness/workers/loader/solution-error';
 const MAX_SOURCE_BYTES = 1_000_000;
 
 /**
- * The TypeScript file that an import of `path` means; `undefined` if there is none. As for the compiler, `names.js` is the name of the
- * compiled file, and means `names.ts`.
+ * The TypeScript file that an import of `path` means; `undefined` if there is none. As for the compiler, `names.js` is
+ * the name of the compiled file, and means `names.ts`.
  *
  * @param home the part's folder; `undefined` for a given file
  */
 export function typescriptFile(path: string, home: string | undefined): string | undefined {
-  const candidates = [path.replace(/\.js$/, '.ts'), `${path}.ts`, join(path, 'index.ts')].filter((candidate) => candidate.endsWith('.ts'));
+  const candidates = [path.replace(/\.js$/, '.ts'), `${path}.ts`, join(path, 'index.ts')].filter((candidate) =>
+    candidate.endsWith('.ts'),
+  );
   const files = candidates.map((candidate) => (home === undefined ? candidate : findFile(home, candidate)));
   return files.find((file) => file !== undefined && existsSync(file));
 }
@@ -30,7 +32,8 @@ export function typescriptFile(path: string, home: string | undefined): string |
  * @param parts the folders of the parts
  */
 export function describeMissing(path: string, why: string, parts: readonly string[]): string {
-  if (existsSync(path) && statSync(path).isFile()) return `${showPath(path)} is not a TypeScript file${why}. A part consists of .ts files.`;
+  if (existsSync(path) && statSync(path).isFile())
+    return `${showPath(path)} is not a TypeScript file${why}. A part consists of .ts files.`;
   const file = `${path.replace(/\.js$/, '')}.ts`;
   const similar = similarFiles(file, parts).map(showPath);
   const advice = similar.length === 0 ? '' : ` Did you mean ${similar.join(' or ')}? Rename or move it.`;
@@ -47,15 +50,21 @@ export function describeMissing(path: string, why: string, parts: readonly strin
 export function readSolutionFile(file: string, home: string): string {
   const realHome = realpathSync(home);
   if (realHome !== join(realpathSync(dirname(home)), basename(home))) {
-    throw new ForbiddenCall(`${showPath(home)} is a link. The folder of a part must be a folder with the part's own files.`);
+    throw new ForbiddenCall(
+      `${showPath(home)} is a link. The folder of a part must be a folder with the part's own files.`,
+    );
   }
   if (!realpathSync(file).startsWith(realHome + sep)) {
-    throw new ForbiddenCall(`${showPath(file)} is a link to a file outside of its part. A part consists of its own files.`);
+    throw new ForbiddenCall(
+      `${showPath(file)} is a link to a file outside of its part. A part consists of its own files.`,
+    );
   }
   const status = statSync(file);
   if (!status.isFile()) throw new SolutionError(`${showPath(file)} is not a regular file.`);
   if (status.size > MAX_SOURCE_BYTES) {
-    throw new SolutionError(`${showPath(file)} has ${status.size} bytes. A source file may have at most ${MAX_SOURCE_BYTES}.`);
+    throw new SolutionError(
+      `${showPath(file)} has ${status.size} bytes. A source file may have at most ${MAX_SOURCE_BYTES}.`,
+    );
   }
   try {
     return decodeText(readFileSync(file));

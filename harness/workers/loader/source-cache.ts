@@ -21,11 +21,12 @@ export function keepValuesIn(newStore: TextStore): void {
 const TEXTS_PER_FILE = 16;
 
 /**
- * What `make` makes of a source, so that a worker compiles only what was edited. Solutions share most of their files, for example all mutants of
- * the zoo.
+ * What `make` makes of a source, so that a worker compiles only what was edited. Solutions share most of their files,
+ * for example all mutants of the zoo.
  *
  * @param purpose what is made: a word
- * @param file the path of the source. Sources with the same name in two folders replace each other in the store after a while.
+ * @param file the path of the source. Sources with the same name in two folders replace each other in the store after a
+ *   while.
  * @param make a function of `text` alone. Its value can be written as JSON.
  */
 export function cached<Value>(purpose: string, file: string, text: string, make: () => Value): Value {

@@ -2,7 +2,13 @@ import { url as debuggerUrl } from 'node:inspector';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
-import { BLOCKED_SECONDS, type FromChild, MAX_RESIDENT_BYTES, type ToChild, WATCHDOG_DESCRIPTOR } from '#harness/workers/pool/protocol';
+import {
+  BLOCKED_SECONDS,
+  type FromChild,
+  MAX_RESIDENT_BYTES,
+  type ToChild,
+  WATCHDOG_DESCRIPTOR,
+} from '#harness/workers/pool/protocol';
 
 export interface TaskControl<Progress> {
   /** [0] is incremented with every event, for the watchdog. */
@@ -13,7 +19,9 @@ export interface TaskControl<Progress> {
 }
 
 /** Runs in a child of the pool: executes tasks one at a time until the parent exits. */
-export function serveTasks<Task, Progress, Result>(run: (task: Task, control: TaskControl<Progress>) => Promise<Result>): void {
+export function serveTasks<Task, Progress, Result>(
+  run: (task: Task, control: TaskControl<Progress>) => Promise<Result>,
+): void {
   const beats = startWatchdog();
   writeAtOnce(process.stdout);
   writeAtOnce(process.stderr);
@@ -82,6 +90,7 @@ function parentId(): number | undefined {
 
 /** The limit that the parent has set for this process; `undefined` if there is none. */
 function heapLimitMegabytes(): number | undefined {
-  const [, megabytes] = process.execArgv.map((flag) => /^--max-old-space-size=(\d+)$/.exec(flag)).find((match) => match !== null) ?? [];
+  const [, megabytes] =
+    process.execArgv.map((flag) => /^--max-old-space-size=(\d+)$/.exec(flag)).find((match) => match !== null) ?? [];
   return megabytes === undefined ? undefined : Number(megabytes);
 }

@@ -1,7 +1,14 @@
 import { WINDOWS } from '#server/system/testing/fake-systems';
 import { deathOf, type ProcessExit } from '#harness/workers/pool/death-of';
 
-const KILLED: ProcessExit = { code: null, signal: 'SIGKILL', stderr: '', ranTask: true, residentBytes: 300, maxBytes: 500 };
+const KILLED: ProcessExit = {
+  code: null,
+  signal: 'SIGKILL',
+  stderr: '',
+  ranTask: true,
+  residentBytes: 300,
+  maxBytes: 500,
+};
 
 test.each<[string, Partial<ProcessExit>, string]>([
   ['killed by another process, or by the system', {}, 'killed'],
@@ -11,7 +18,11 @@ test.each<[string, Partial<ProcessExit>, string]>([
   ['ended by itself', { code: 0, signal: null }, 'exit'],
   ['aborted by itself', { signal: 'SIGABRT' }, 'exit'],
   ['ended by a fault in memory', { signal: 'SIGSEGV' }, 'exit'],
-  ['aborted because the heap was full', { signal: 'SIGABRT', stderr: 'FATAL ERROR: JavaScript heap out of memory' }, 'memory'],
+  [
+    'aborted because the heap was full',
+    { signal: 'SIGABRT', stderr: 'FATAL ERROR: JavaScript heap out of memory' },
+    'memory',
+  ],
 ])('a process that was %s', (_, exit, kind) => {
   expect(deathOf({ ...KILLED, ...exit }).kind).toBe(kind);
 });

@@ -12,16 +12,22 @@ export interface ProcessExit extends Exit {
   readonly maxBytes: number;
 }
 
-/** The signals by which a process ends through a mistake of its own. All others come from another process or from the operating system. */
+/**
+ * The signals by which a process ends through a mistake of its own. All others come from another process or from the
+ * operating system.
+ */
 const OWN_SIGNALS: readonly string[] = ['SIGABRT', 'SIGBUS', 'SIGFPE', 'SIGILL', 'SIGSEGV', 'SIGSYS', 'SIGTRAP'];
 
 const OUT_OF_MEMORY = ['heap out of memory', 'Array buffer allocation failed'];
 
-/** Decides whether a process has ended because of its task. If it was killed from outside, the task must not pay for it. */
+/**
+ * Decides whether a process has ended because of its task. If it was killed from outside, the task must not pay for it.
+ */
 export function deathOf(exit: ProcessExit, system: System = THIS_SYSTEM): Death {
   const { code, stderr, ranTask, residentBytes, maxBytes } = exit;
   const signal = system.signalOf(exit, stderr.trim() !== '');
-  if (!ranTask) return { kind: 'killed', how: `${signal ?? `exit code ${code}`}, before the test began\n${stderr}`.trim() };
+  if (!ranTask)
+    return { kind: 'killed', how: `${signal ?? `exit code ${code}`}, before the test began\n${stderr}`.trim() };
   if (OUT_OF_MEMORY.some((words) => stderr.includes(words))) return { kind: 'memory' };
   if (signal === null || OWN_SIGNALS.includes(signal)) return { kind: 'exit', code, signal, stderr };
   // In a small container, the operating system ends a process that takes too much memory before the pool does.

@@ -1,6 +1,6 @@
 /**
- * Goal: a child that has escaped from the loader costs the task that it runs, and no other. Method: a child that does on demand
- * what such code could do, and an honest task after each.
+ * Goal: a child that has escaped from the loader costs the task that it runs, and no other. Method: a child that does
+ * on demand what such code could do, and an honest task after each.
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -52,7 +52,9 @@ test.each<[string, Misbehaviour, unknown]>([
 
 test('a stopped process is ended, and costs only its task', async () => {
   const stopping = pool.submit({ kind: 'flood', bytes: 0 }).end;
-  const [pid] = execFileSync('pgrep', ['-P', String(process.pid), '-f', 'misbehaving-worker'], { encoding: 'utf8' }).split('\n');
+  const [pid] = execFileSync('pgrep', ['-P', String(process.pid), '-f', 'misbehaving-worker'], {
+    encoding: 'utf8',
+  }).split('\n');
   await new Promise((resolve) => setTimeout(resolve, 3_000));
   process.kill(Number(pid), 'SIGSTOP');
   expect(await stopping).toEqual({ kind: 'died', death: { kind: 'unresponsive' } });

@@ -23,9 +23,14 @@ export interface CpuUse {
 export const WATCHDOG_DESCRIPTOR = 4;
 
 export type WatchdogReport =
-  /** A heartbeat, about once per second: the CPU time that the process has used so far, and the memory that it holds. */
+  /**
+   * A heartbeat, about once per second: the CPU time that the process has used so far, and the memory that it holds.
+   */
   | { readonly kind: 'alive'; readonly cpuMicroseconds: number; readonly residentBytes: number }
-  /** The stack of the main thread, innermost frame first; empty if the thread cannot be paused, inside of a built-in function. */
+  /**
+   * The stack of the main thread, innermost frame first; empty if the thread cannot be paused, inside of a built-in
+   * function.
+   */
   | Spin
   /** The main thread waits for something outside of the process. */
   | { readonly kind: 'blocked' }
@@ -57,14 +62,19 @@ export type Death =
   | { readonly kind: 'silent'; readonly seconds: number }
   | { readonly kind: 'memory' }
   | { readonly kind: 'output' }
-  /** It used more than the budget of the task, its test or its grade; or the budget was used up before the task began. */
+  /**
+   * It used more than the budget of the task, its test or its grade; or the budget was used up before the task began.
+   */
   | { readonly kind: 'cpu'; readonly budgetSeconds: number; readonly owner: 'task' | BudgetOwner }
   /** None of its threads has sent a heartbeat for long. */
   | { readonly kind: 'unresponsive' }
   /** It sent a message that a child never sends, or not in this state. */
   | { readonly kind: 'protocol'; readonly message: string }
   | { readonly kind: 'exit'; readonly code: number | null; readonly signal: string | null; readonly stderr: string }
-  /** The process was ended from outside, or never started. The task did not cause it. `how`: `SIGKILL`, or another reason. */
+  /**
+   * The process was ended from outside, or never started. The task did not cause it. `how`: `SIGKILL`, or another
+   * reason.
+   */
   | { readonly kind: 'killed'; readonly how: string };
 
 /** A child that takes more memory than this in all, its program and its buffers with it, is stopped. */
@@ -73,7 +83,10 @@ export const MAX_RESIDENT_BYTES = 1_200_000_000;
 /** Code that uses this much CPU time without an event is taken to spin. A busy machine changes nothing about it. */
 export const SPIN_CPU_SECONDS = 10;
 
-/** A main thread that uses no CPU time for this long without an event, in a task, waits for something outside of the process. */
+/**
+ * A main thread that uses no CPU time for this long without an event, in a task, waits for something outside of the
+ * process.
+ */
 export const BLOCKED_SECONDS = 30;
 
 /** The longest line of a watchdog, a stack of 50 frames, is far shorter. Characters. */
@@ -101,7 +114,9 @@ function readReport(line: string): WatchdogReport | undefined {
   }
   if (!isRecord(value)) return undefined;
   if (value.kind === 'alive')
-    return [value.cpuMicroseconds, value.residentBytes].every(Number.isSafeInteger) ? (value as unknown as WatchdogReport) : undefined;
+    return [value.cpuMicroseconds, value.residentBytes].every(Number.isSafeInteger)
+      ? (value as unknown as WatchdogReport)
+      : undefined;
   if (value.kind === 'spinning')
     return isStack(value.stack) && isStack(value.endless ?? []) ? (value as unknown as WatchdogReport) : undefined;
   return value.kind === 'memory' || value.kind === 'blocked' ? { kind: value.kind } : undefined;
@@ -113,7 +128,12 @@ function isStack(value: unknown): boolean {
 
 function isFrame(value: unknown): value is StackFrame {
   if (!isRecord(value)) return false;
-  return typeof value.name === 'string' && typeof value.file === 'string' && Number.isInteger(value.line) && Number.isInteger(value.column);
+  return (
+    typeof value.name === 'string' &&
+    typeof value.file === 'string' &&
+    Number.isInteger(value.line) &&
+    Number.isInteger(value.column)
+  );
 }
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -41,14 +41,22 @@ test.each([
   TEST_TIMEOUT_MS,
 );
 
-const SHORT_LOOP = 'function sum() { let all = 0; for (let i = 0; i < 1e6; i++) all = (all * 31 + i) % 7; return all; }';
+const SHORT_LOOP =
+  'function sum() { let all = 0; for (let i = 0; i < 1e6; i++) all = (all * 31 + i) % 7; return all; }';
 
 test.each([
-  ['a loop that calls a short one', `${SHORT_LOOP} function spin() { for (let all = 0; ; ) all += sum(); } setTimeout(spin, 100);`],
-  ['a loop that a short one calls', 'function spin() { for (;;); } setTimeout(() => { for (let i = 0; i < 3; i++) spin(); }, 100);'],
+  [
+    'a loop that calls a short one',
+    `${SHORT_LOOP} function spin() { for (let all = 0; ; ) all += sum(); } setTimeout(spin, 100);`,
+  ],
+  [
+    'a loop that a short one calls',
+    'function spin() { for (;;); } setTimeout(() => { for (let i = 0; i < 3; i++) spin(); }, 100);',
+  ],
   [
     'a loop that awaits a short one',
-    `${SHORT_LOOP} async function step() { await null; return sum(); } async function spin() { for (;;) await step(); } setTimeout(async () => { await spin(); }, 100);`,
+    `${SHORT_LOOP} async function step() { await null; return sum(); ` +
+      '} async function spin() { for (;;) await step(); } setTimeout(async () => { await spin(); }, 100);',
   ],
 ])(
   'of %s, the function that does not return is found',
@@ -102,7 +110,8 @@ test(
     const child = spawn(process.execPath, ['-e', `${SETUP}\ncounters[1] = 0; setTimeout(() => { for (;;); }, 100);`], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    // The parent that was killed no longer reads. Whether this or the new parent is noticed first is a matter of chance.
+    // The parent that was killed no longer reads. Whether this or the new parent is noticed first is a matter of
+    // chance.
     child.stdout.once('data', () => child.stdout.destroy());
     const signal = new Promise((resolve) => child.on('exit', (_, by) => resolve(by)));
     const tooLate = setTimeout(() => child.kill('SIGINT'), 20_000);

@@ -1,9 +1,9 @@
 'use strict';
 /**
  * A thread in every child of the pool. It watches a counter that the main thread raises with every event. When the main
- * thread uses CPU time for too long without an event, the watchdog pauses it through the inspector, takes its stack, and
- * reports it. It also reports a main thread that waits for something outside, a process that takes too much memory (what V8
- * limits is only a part of it), and ends a process whose parent is gone.
+ * thread uses CPU time for too long without an event, the watchdog pauses it through the inspector, takes its stack,
+ * and reports it. It also reports a main thread that waits for something outside, a process that takes too much memory
+ * (what V8 limits is only a part of it), and ends a process whose parent is gone.
  *
  * CPU time and not the clock: on a busy machine, a process that waits for a core has not spun.
  *
@@ -15,9 +15,15 @@ const { workerData } = require('node:worker_threads');
 
 const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
 
-/** @type {{ beats: SharedArrayBuffer, blockedSeconds: number, maxHeapMegabytes?: number, maxBytes: number, descriptor: number, parent?: number }} */
+/**
+ * @type {{ beats: SharedArrayBuffer, blockedSeconds: number, maxHeapMegabytes?: number, maxBytes: number, descriptor:
+ *   number, parent?: number }}
+ */
 const { beats, blockedSeconds, maxHeapMegabytes, maxBytes, descriptor } = workerData;
-/** [0]: raised with every event; [1]: while a task runs, the seconds of CPU time after which it is taken to spin; otherwise 0. */
+/**
+ * [0]: raised with every event; [1]: while a task runs, the seconds of CPU time after which it is taken to spin;
+ * otherwise 0.
+ */
 const counters = new Int32Array(beats);
 
 const SAMPLE_MS = 250;
@@ -34,9 +40,15 @@ const BLOCKED_SAMPLES = (blockedSeconds * 1000) / SAMPLE_MS;
 const MAX_FRAMES = 50;
 /** Steps from inside of Node to the code that it runs: an endless chain of microtasks pauses between two of them. */
 const MAX_STEPS = 20;
-/** CPU time, but no more than the limit of the task. A built-in function, such as a search through 2^53 elements, cannot be paused. */
+/**
+ * CPU time, but no more than the limit of the task. A built-in function, such as a search through 2^53 elements, cannot
+ * be paused.
+ */
 const PAUSE_WITHIN_MICROSECONDS = 5_000_000;
-/** CPU time. A function that does not return within this time, after the limit has passed already, is taken to be endless. */
+/**
+ * CPU time. A function that does not return within this time, after the limit has passed already, is taken to be
+ * endless.
+ */
 const RETURN_WITHIN_MICROSECONDS = 500_000;
 /** More of the heap than this in use, and the collector is what spins. */
 const FULL_HEAP = 0.8;
@@ -74,7 +86,8 @@ const timer = setInterval(() => {
   if (spinCpuSeconds > 0 && cpu - cpuAtLastBeat >= spinCpuSeconds * 1e6) reportStack();
 }, SAMPLE_MS);
 
-// A process that grows reports it immediately: in a small container, the operating system may end it before the next heartbeat is due.
+// A process that grows reports it immediately: in a small container, the operating system may end it before the next
+// heartbeat is due.
 setInterval(() => {
   if (reported) return;
   const residentBytes = process.memoryUsage.rss();
@@ -96,7 +109,8 @@ function write(line) {
   try {
     writeSync(descriptor, `${JSON.stringify(line)}\n`);
   } catch (error) {
-    // The parent is gone; Windows says EOF. An exception would end only this thread, and a main thread that spins would stay.
+    // The parent is gone; Windows says EOF. An exception would end only this thread, and a main thread that spins would
+    // stay.
     if (error.code === 'EPIPE' || error.code === 'EOF') process.kill(process.pid, 'SIGKILL');
     throw error;
   }
@@ -110,8 +124,8 @@ function report(death) {
 }
 
 /**
- * Pauses the main thread, and takes its stack. The innermost function may be a correct one that the endless loop calls. So the thread then steps
- * out of one function after the other, until one does not return.
+ * Pauses the main thread, and takes its stack. The innermost function may be a correct one that the endless loop calls.
+ * So the thread then steps out of one function after the other, until one does not return.
  *
  * The timer stays meanwhile: without it nothing would keep this thread alive until the answer comes.
  */
@@ -130,9 +144,11 @@ function reportStack() {
     const stack = params.callFrames.slice(0, MAX_FRAMES).map((frame) => frameOf({ ...frame, ...frame.location }));
     // The code was slow, not endless. It must not finish its task: the report would count for the next one.
     if (first !== undefined && counters[0] !== beat) return report({ kind: 'spinning', stack: first });
-    if (stack.every(({ file }) => file.startsWith('node:')) && ++stepsInNode <= MAX_STEPS) return session.post('Debugger.stepInto');
+    if (stack.every(({ file }) => file.startsWith('node:')) && ++stepsInNode <= MAX_STEPS)
+      return session.post('Debugger.stepInto');
     stepsInNode = 0;
-    if (first !== undefined) return stepsOut === MAX_FRAMES ? reportAsyncLoop(stack, params.asyncStackTrace) : stepOut(stack);
+    if (first !== undefined)
+      return stepsOut === MAX_FRAMES ? reportAsyncLoop(stack, params.asyncStackTrace) : stepOut(stack);
     // A heap that is nearly full makes the collector run again and again: the cause is the memory.
     session.post('Runtime.getHeapUsage', (error, usage) => {
       if (!error && usage.usedSize > FULL_HEAP * heapLimitBytes()) return report({ kind: 'memory' });
@@ -145,17 +161,27 @@ function reportStack() {
   session.post('Debugger.pause');
 
   function frameOf({ functionName, url, scriptId, lineNumber, columnNumber = 0 }) {
-    return { name: functionName || '(anonymous)', file: url || urls.get(scriptId) || '?', line: lineNumber + 1, column: columnNumber + 1 };
+    return {
+      name: functionName || '(anonymous)',
+      file: url || urls.get(scriptId) || '?',
+      line: lineNumber + 1,
+      column: columnNumber + 1,
+    };
   }
 
   /**
-   * A loop that awaits leaves its function in every round, so stepping out never ends. The inspector knows only the calls since it was connected.
-   * So the outermost function that it knows has run all the time.
+   * A loop that awaits leaves its function in every round, so stepping out never ends. The inspector knows only the
+   * calls since it was connected. So the outermost function that it knows has run all the time.
    */
   function reportAsyncLoop(stack, asyncStack) {
     const frames = [...stack];
-    for (let caller = asyncStack; caller !== undefined; caller = caller.parent) frames.push(...caller.callFrames.map(frameOf));
-    report({ kind: 'spinning', stack: first, endless: frames.filter(({ file }) => !file.startsWith('node:')).slice(-1) });
+    for (let caller = asyncStack; caller !== undefined; caller = caller.parent)
+      frames.push(...caller.callFrames.map(frameOf));
+    report({
+      kind: 'spinning',
+      stack: first,
+      endless: frames.filter(({ file }) => !file.startsWith('node:')).slice(-1),
+    });
   }
 
   function stepOut(stack) {

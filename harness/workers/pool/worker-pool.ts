@@ -5,7 +5,10 @@ export interface SubmitOptions<Progress> {
   readonly onProgress?: (progress: Progress) => void;
   /** Pays for the task's CPU time; the task does not start when it is used up, and ends when that happens later. */
   readonly budget?: CpuBudget;
-  /** CPU time without an event after which the task is taken to spin; called when the task starts. Default: `SPIN_CPU_SECONDS`. */
+  /**
+   * CPU time without an event after which the task is taken to spin; called when the task starts. Default:
+   * `SPIN_CPU_SECONDS`.
+   */
   readonly spinCpuSeconds?: () => number;
   /** Of the waiting tasks, one with the lowest number starts first. Default: 0. */
   readonly order?: number;
@@ -30,12 +33,17 @@ export interface TaskHandle<Result> {
   cancel(): void;
 }
 
-/** A task whose process is killed from outside runs again. After this number of times, the task fails: the reason is probably permanent. */
+/**
+ * A task whose process is killed from outside runs again. After this number of times, the task fails: the reason is
+ * probably permanent.
+ */
 const KILLS_MAX = 3;
 
 /**
- * Runs tasks in at most `size` child processes. The first one starts at once, the others when there are tasks for them. Of the tasks with the same `order`, the first one starts first. A child that dies is replaced by the next task. If one is killed from
- * outside, mostly because the machine has no memory left, its task runs again, and one process less runs at a time.
+ * Runs tasks in at most `size` child processes. The first one starts at once, the others when there are tasks for them.
+ * Of the tasks with the same `order`, the first one starts first. A child that dies is replaced by the next task. If
+ * one is killed from outside, mostly because the machine has no memory left, its task runs again, and one process less
+ * runs at a time.
  */
 export class WorkerPool<Task, Progress, Result> {
   private readonly idle: PoolWorker<Task, Progress, Result>[] = [];
@@ -57,8 +65,8 @@ export class WorkerPool<Task, Progress, Result> {
   }
 
   /**
-   * Runs `task` in a process that never runs a task of `submit`, so that it shares nothing with the earlier runs of that task.
-   * Meanwhile one of the other processes waits.
+   * Runs `task` in a process that never runs a task of `submit`, so that it shares nothing with the earlier runs of
+   * that task. Meanwhile one of the other processes waits.
    */
   async runApart(task: Task, budget?: CpuBudget): Promise<TaskEnd<Result>> {
     // It is never cancelled, so it has an end.

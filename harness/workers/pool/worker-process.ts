@@ -27,7 +27,10 @@ export interface WorkerOptions<Task, Progress, Result> {
   readonly maxMemoryMegabytes: number;
   /** CPU time that a task may use, all threads of the child together. */
   readonly cpuSecondsPerTask: number;
-  /** After this number of checks without a message from the child's watchdog, the child is killed. There is one check per second. Default: 120. */
+  /**
+   * After this number of checks without a message from the child's watchdog, the child is killed. There is one check
+   * per second. Default: 120.
+   */
   readonly silentChecksMax?: number;
   /** Whether `value` is a message that a child may send in answer to `task`. Messages of a child are not trusted. */
   readonly isProgress: (value: unknown, task: Task) => value is Progress;
@@ -38,7 +41,9 @@ export interface WorkerOptions<Task, Progress, Result> {
 const MAX_OUTPUT_BYTES = 4_000_000;
 const KEPT_STDERR_CHARACTERS = 20_000;
 
-/** The watchdog of a child sends a heartbeat every second. After this number of checks without one, the child is killed. */
+/**
+ * The watchdog of a child sends a heartbeat every second. After this number of checks without one, the child is killed.
+ */
 const CHECK_MS = 1_000;
 const DEFAULT_SILENT_CHECKS_MAX = 120;
 
@@ -95,7 +100,9 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
       this.stderr = (this.stderr + chunk.toString()).slice(-KEPT_STDERR_CHARACTERS);
       this.countOutput(chunk);
     });
-    (this.child.stdio?.[WATCHDOG_DESCRIPTOR] as Readable | undefined)?.on('data', (piece: Buffer) => this.hearWatchdog(piece.toString()));
+    (this.child.stdio?.[WATCHDOG_DESCRIPTOR] as Readable | undefined)?.on('data', (piece: Buffer) =>
+      this.hearWatchdog(piece.toString()),
+    );
     const checks = setInterval(() => this.checkAlive(), CHECK_MS);
     checks.unref();
     this.child.on('close', () => clearInterval(checks));
@@ -164,7 +171,11 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
       this.onProgress(message.progress);
     } else {
       this.state = 'idle';
-      this.finish?.(message.kind === 'done' ? { kind: 'done', result: message.result } : { kind: 'broken', message: message.message });
+      this.finish?.(
+        message.kind === 'done'
+          ? { kind: 'done', result: message.result }
+          : { kind: 'broken', message: message.message },
+      );
     }
   }
 
@@ -175,7 +186,9 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
       case 'ready':
         return this.state === 'starting' && isCpuUse(message);
       case 'progress':
-        return this.state === 'busy' && ++this.progressCount <= MAX_PROGRESS && isProgress(message.progress, this.task!);
+        return (
+          this.state === 'busy' && ++this.progressCount <= MAX_PROGRESS && isProgress(message.progress, this.task!)
+        );
       case 'done':
         return this.state === 'busy' && isCpuUse(message) && isResult(message.result, this.task!);
       case 'broken':

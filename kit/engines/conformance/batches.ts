@@ -22,30 +22,41 @@ export function describeBatches<E extends Engine>(subject: EngineSubject<E>): vo
       ],
       NO_SYNC,
     );
-    expect([await contents(engine), await contents(engine, 'lock')]).toEqual([['"a"="2"', '"c"="new"', '"d"="2"'], ['"a"="other"']]);
+    expect([await contents(engine), await contents(engine, 'lock')]).toEqual([
+      ['"a"="2"', '"c"="new"', '"d"="2"'],
+      ['"a"="other"'],
+    ]);
   });
 
-  engineTest(subject, 'a batch with an unknown column family changes nothing, wherever in the batch it stands', async (engine) => {
-    await engine.write([put('a', '1')], NO_SYNC);
-    const good = [put('a', '2'), put('b', '2', 'lock')];
-    for (const options of [SYNC, NO_SYNC]) {
-      for (const at of [0, 1, 2]) {
-        const batch = good.toSpliced(at, 0, put('c', '2', 'unknown'));
-        expect(await rejected(engine.write(batch, options))).toBe('UnknownColumnFamily');
+  engineTest(
+    subject,
+    'a batch with an unknown column family changes nothing, wherever in the batch it stands',
+    async (engine) => {
+      await engine.write([put('a', '1')], NO_SYNC);
+      const good = [put('a', '2'), put('b', '2', 'lock')];
+      for (const options of [SYNC, NO_SYNC]) {
+        for (const at of [0, 1, 2]) {
+          const batch = good.toSpliced(at, 0, put('c', '2', 'unknown'));
+          expect(await rejected(engine.write(batch, options))).toBe('UnknownColumnFamily');
+        }
       }
-    }
-    expect([await contents(engine), await contents(engine, 'lock')]).toEqual([['"a"="1"'], []]);
-  });
+      expect([await contents(engine), await contents(engine, 'lock')]).toEqual([['"a"="1"'], []]);
+    },
+  );
 
-  engineTest(subject, 'empty keys, empty values and empty batches are fine, and so is deleting what is not there', async (engine) => {
-    for (const options of [SYNC, NO_SYNC]) {
-      await engine.write([], options);
-      await engine.write([remove('missing'), remove('')], options);
-    }
-    expect(await contents(engine)).toEqual([]);
-    await engine.write([put('', ''), put('a', '')], NO_SYNC);
-    expect(await contents(engine)).toEqual(['""=""', '"a"=""']);
-  });
+  engineTest(
+    subject,
+    'empty keys, empty values and empty batches are fine, and so is deleting what is not there',
+    async (engine) => {
+      for (const options of [SYNC, NO_SYNC]) {
+        await engine.write([], options);
+        await engine.write([remove('missing'), remove('')], options);
+      }
+      expect(await contents(engine)).toEqual([]);
+      await engine.write([put('', ''), put('a', '')], NO_SYNC);
+      expect(await contents(engine)).toEqual(['""=""', '"a"=""']);
+    },
+  );
 
   engineTest(subject, 'readers can see a batch once it has completed', async (engine) => {
     for (let i = 0; i < 20; i++) {

@@ -16,7 +16,10 @@ class SharingBytes extends Uint8Array {
 const HOLDERS: readonly (readonly [name: string, hold: (text: string) => Uint8Array])[] = [
   ['an array of their own', bytesOf],
   ['a part of a larger buffer', (text) => bytesOf(`before ${text} after`).subarray(7, 7 + text.length)],
-  ['a subclass that shares what it slices', (text) => new SharingBytes(bytesOf(`before ${text} after`)).subarray(7, 7 + text.length)],
+  [
+    'a subclass that shares what it slices',
+    (text) => new SharingBytes(bytesOf(`before ${text} after`)).subarray(7, 7 + text.length),
+  ],
 ];
 
 function spoil(...pieces: readonly Uint8Array[]): void {

@@ -31,7 +31,9 @@ export function describeColumnFamilies<E extends Engine>(subject: EngineSubject<
       );
     }
     for (const cf of COLUMN_FAMILIES) {
-      const expected = BORDER_KEYS.map((key) => `${printBytes(key)}=${printBytes(toBytes(`${cf} ${printBytes(key)}`))}`);
+      const expected = BORDER_KEYS.map(
+        (key) => `${printBytes(key)}=${printBytes(toBytes(`${cf} ${printBytes(key)}`))}`,
+      );
       const everything = { start: BORDER_KEYS[0], end: new Uint8Array(MAX_KEY_BYTES + 1).fill(0xff) };
       await reading(engine, async (snapshot) => {
         expect(await scan(snapshot, cf)).toEqual(expected);

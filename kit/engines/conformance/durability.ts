@@ -11,21 +11,25 @@ export function describeDurability<E extends Engine>(subject: EngineSubject<E>):
 }
 
 function describeReopening<E extends Engine>(subject: EngineSubject<E>): void {
-  engineTest(subject, 'what was written is there after closing and reopening, in every column family', async (engine) => {
-    await engine.write(
-      COLUMN_FAMILIES.flatMap((cf) => [put('', cf, cf), put('b', cf, cf), put('c', cf, cf)]),
-      NO_SYNC,
-    );
-    await engine.write(
-      COLUMN_FAMILIES.map((cf) => remove('b', cf)),
-      NO_SYNC,
-    );
-    await engine.close();
-    const reopened = await subject.reopen!(engine);
-    await reopened.open();
-    for (const cf of COLUMN_FAMILIES) expect(await contents(reopened, cf)).toEqual([`""="${cf}"`, `"c"="${cf}"`]);
-    await reopened.close();
-  });
+  engineTest(
+    subject,
+    'what was written is there after closing and reopening, in every column family',
+    async (engine) => {
+      await engine.write(
+        COLUMN_FAMILIES.flatMap((cf) => [put('', cf, cf), put('b', cf, cf), put('c', cf, cf)]),
+        NO_SYNC,
+      );
+      await engine.write(
+        COLUMN_FAMILIES.map((cf) => remove('b', cf)),
+        NO_SYNC,
+      );
+      await engine.close();
+      const reopened = await subject.reopen!(engine);
+      await reopened.open();
+      for (const cf of COLUMN_FAMILIES) expect(await contents(reopened, cf)).toEqual([`""="${cf}"`, `"c"="${cf}"`]);
+      await reopened.close();
+    },
+  );
 
   engineTest(subject, 'writes that were in flight when close was called are there after reopening', async (engine) => {
     const writes = Array.from({ length: 20 }, (_, i) => engine.write([put(String(i), 'x')], { sync: i % 2 === 0 }));

@@ -60,7 +60,9 @@ export function refused(call: () => unknown): string {
   return 'not refused';
 }
 
-/** The code of the error with which a promise is rejected. A call that throws instead of rejecting is not caught here. */
+/**
+ * The code of the error with which a promise is rejected. A call that throws instead of rejecting is not caught here.
+ */
 export function rejected(promise: Promise<unknown>): Promise<string> {
   return promise.then(() => 'not refused', codeOf);
 }

@@ -5,7 +5,9 @@ export interface EngineSubject<E extends Engine = Engine> {
   /** A new engine on an empty disk, not opened yet. */
   make(): Promise<E>;
 
-  /** A new engine, not opened yet, on the disk of `engine`, which was closed. Left out where nothing outlives an engine. */
+  /**
+   * A new engine, not opened yet, on the disk of `engine`, which was closed. Left out where nothing outlives an engine.
+   */
   reopen?(engine: E): Promise<E>;
 
   /**

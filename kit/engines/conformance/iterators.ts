@@ -34,25 +34,34 @@ function shuffledKeys(): Uint8Array[] {
 }
 
 export function describeIterators<E extends Engine>(subject: EngineSubject<E>): void {
-  engineTest(subject, 'an iterator gives the keys from start, up to but without end, in both directions', async (engine) => {
-    // No range may return a key of another column family.
-    const others = ['lock', 'write', 'raft'].flatMap((cf) => ['', 'c', 'e', 'z'].map((key) => put(key, 'other', cf)));
-    await engine.write(
-      [...'fbd'].map((key) => put(key, 'x')),
-      NO_SYNC,
-    );
-    await engine.write(others, NO_SYNC);
-    await reading(engine, async (snapshot) => {
-      for (const [claim, range, keys] of RANGES) {
-        const expected = [...keys].map((key) => `"${key}"="x"`);
-        expect([claim, await scan(snapshot, 'default', range)]).toEqual([claim, expected]);
-        expect([claim, await scan(snapshot, 'default', { ...range, isDescending: true })]).toEqual([claim, expected.reverse()]);
-      }
-    });
-  });
+  engineTest(
+    subject,
+    'an iterator gives the keys from start, up to but without end, in both directions',
+    async (engine) => {
+      // No range may return a key of another column family.
+      const others = ['lock', 'write', 'raft'].flatMap((cf) => ['', 'c', 'e', 'z'].map((key) => put(key, 'other', cf)));
+      await engine.write(
+        [...'fbd'].map((key) => put(key, 'x')),
+        NO_SYNC,
+      );
+      await engine.write(others, NO_SYNC);
+      await reading(engine, async (snapshot) => {
+        for (const [claim, range, keys] of RANGES) {
+          const expected = [...keys].map((key) => `"${key}"="x"`);
+          expect([claim, await scan(snapshot, 'default', range)]).toEqual([claim, expected]);
+          expect([claim, await scan(snapshot, 'default', { ...range, isDescending: true })]).toEqual([
+            claim,
+            expected.reverse(),
+          ]);
+        }
+      });
+    },
+  );
 
   engineTest(subject, 'keys come in ascending order of unsigned bytes, a prefix first', async (engine) => {
-    const keys = [[], [0], [0, 0], [0, 255], [1], [127], [128], [128, 1], [255], [255, 255]].map((bytes) => Uint8Array.from(bytes));
+    const keys = [[], [0], [0, 0], [0, 255], [1], [127], [128], [128, 1], [255], [255, 255]].map((bytes) =>
+      Uint8Array.from(bytes),
+    );
     await engine.write(
       keys.toReversed().map((key) => put(key, key)),
       NO_SYNC,
@@ -72,7 +81,11 @@ export function describeIterators<E extends Engine>(subject: EngineSubject<E>): 
         const iterator = snapshot.iterator('default', range);
         while (await iterator.next());
         await engine.write([put('c', '3')], NO_SYNC);
-        expect([await iterator.next(), await iterator.next(), await iterator.next()]).toEqual([undefined, undefined, undefined]);
+        expect([await iterator.next(), await iterator.next(), await iterator.next()]).toEqual([
+          undefined,
+          undefined,
+          undefined,
+        ]);
       }
     });
   });

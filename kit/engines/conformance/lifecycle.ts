@@ -9,7 +9,10 @@ export function describeLifecycle<E extends Engine>(subject: EngineSubject<E>): 
   if (subject.openHandles) describeHandles(subject);
 
   newEngineTest(subject, 'nothing works before open has completed', async (engine) => {
-    const calls = async () => [await rejected(engine.write([put('a', '1')], NO_SYNC)), refused(() => engine.snapshot())];
+    const calls = async () => [
+      await rejected(engine.write([put('a', '1')], NO_SYNC)),
+      refused(() => engine.snapshot()),
+    ];
     expect(await calls()).toEqual(['NotStarted', 'NotStarted']);
     const opening = engine.open();
     const early = [rejected(engine.write([put('a', '1')], NO_SYNC)), refused(() => engine.snapshot())];
@@ -84,22 +87,32 @@ export function describeLifecycle<E extends Engine>(subject: EngineSubject<E>): 
     expect(await contents(engine)).toEqual(['"a"="1"']);
   });
 
-  engineTest(subject, 'a closed iterator refuses next, and leaves its snapshot and the other iterators alone', async (engine) => {
-    await engine.write([put('a', '1'), put('b', '2')], NO_SYNC);
-    const snapshot = engine.snapshot();
-    const [closed, ended, other] = [snapshot.iterator('default'), snapshot.iterator('lock'), snapshot.iterator('default')];
-    await closed.next();
-    closed.close();
-    expect([await ended.next(), ended.close()]).toEqual([undefined, undefined]);
-    expect([await rejected(closed.next()), await rejected(ended.next())]).toEqual(['ReaderClosed', 'ReaderClosed']);
-    expect(await other.next()).toEqual({ key: bytesOf('a'), value: bytesOf('1') });
-    expect(await snapshot.get('default', bytesOf('b'))).toEqual(bytesOf('2'));
-  });
+  engineTest(
+    subject,
+    'a closed iterator refuses next, and leaves its snapshot and the other iterators alone',
+    async (engine) => {
+      await engine.write([put('a', '1'), put('b', '2')], NO_SYNC);
+      const snapshot = engine.snapshot();
+      const [closed, ended, other] = [
+        snapshot.iterator('default'),
+        snapshot.iterator('lock'),
+        snapshot.iterator('default'),
+      ];
+      await closed.next();
+      closed.close();
+      expect([await ended.next(), ended.close()]).toEqual([undefined, undefined]);
+      expect([await rejected(closed.next()), await rejected(ended.next())]).toEqual(['ReaderClosed', 'ReaderClosed']);
+      expect(await other.next()).toEqual({ key: bytesOf('a'), value: bytesOf('1') });
+      expect(await snapshot.get('default', bytesOf('b'))).toEqual(bytesOf('2'));
+    },
+  );
 
   engineTest(subject, 'writes in flight complete before close does', async (engine) => {
     const order: string[] = [];
     const done = (what: string) => () => void order.push(what);
-    const writes = Array.from({ length: 20 }, (_, i) => engine.write([put(String(i), 'x')], { sync: i % 2 === 0 }).then(done('write')));
+    const writes = Array.from({ length: 20 }, (_, i) =>
+      engine.write([put(String(i), 'x')], { sync: i % 2 === 0 }).then(done('write')),
+    );
     await engine.close().then(done('close'));
     await Promise.all(writes);
     expect(order).toEqual([...Array<string>(20).fill('write'), 'close']);

@@ -26,7 +26,10 @@ class ModelEngine {
 
   scan(cf: string, { start, end, isDescending = false }: IteratorRange): string[] {
     const found = this.entries
-      .filter(([family, key]) => family === cf && !(start && compareBytes(key, start) < 0) && !(end && compareBytes(key, end) >= 0))
+      .filter(
+        ([family, key]) =>
+          family === cf && !(start && compareBytes(key, start) < 0) && !(end && compareBytes(key, end) >= 0),
+      )
       .toSorted((left, right) => compareBytes(left[1], right[1]))
       .map(([, key, value]) => `${printBytes(key)}=${printBytes(value)}`);
     return isDescending ? found.reverse() : found;
@@ -39,14 +42,23 @@ const families = fc.constantFrom(...COLUMN_FAMILIES);
 const changes = fc.oneof(
   {
     weight: 3,
-    arbitrary: fc.record({ type: fc.constant('put' as const), cf: families, key: keys, value: fc.uint8Array({ maxLength: 3 }) }),
+    arbitrary: fc.record({
+      type: fc.constant('put' as const),
+      cf: families,
+      key: keys,
+      value: fc.uint8Array({ maxLength: 3 }),
+    }),
   },
   { weight: 2, arbitrary: fc.record({ type: fc.constant('delete' as const), cf: families, key: keys }) },
 );
 const steps = fc.oneof(
   {
     weight: 3,
-    arbitrary: fc.record({ type: fc.constant('write' as const), batch: fc.array(changes, { maxLength: 8 }), sync: fc.boolean() }),
+    arbitrary: fc.record({
+      type: fc.constant('write' as const),
+      batch: fc.array(changes, { maxLength: 8 }),
+      sync: fc.boolean(),
+    }),
   },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('snapshot' as const) }) },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('close' as const), which: fc.nat() }) },
@@ -75,8 +87,10 @@ async function play(engine: Engine, history: readonly Step[]): Promise<void> {
       await engine.write(step.batch, { sync: step.sync });
       model = model.write(step.batch);
     } else if (step.type === 'snapshot') views.push({ snapshot: engine.snapshot(), model });
-    else if (step.type === 'get') expect(await view.snapshot.get(step.cf, step.key)).toEqual(view.model.get(step.cf, step.key));
-    else if (step.type === 'scan') expect(await scan(view.snapshot, step.cf, step.range)).toEqual(view.model.scan(step.cf, step.range));
+    else if (step.type === 'get')
+      expect(await view.snapshot.get(step.cf, step.key)).toEqual(view.model.get(step.cf, step.key));
+    else if (step.type === 'scan')
+      expect(await scan(view.snapshot, step.cf, step.range)).toEqual(view.model.scan(step.cf, step.range));
     else if (at > 0) views.splice(at, 1)[0]!.snapshot.close();
   }
   views.push({ snapshot: engine.snapshot(), model });

@@ -50,7 +50,10 @@ export function describeSnapshots<E extends Engine>(subject: EngineSubject<E>): 
     const iterator = snapshot.iterator('default');
     const first = await iterator.next();
 
-    await engine.write([...names.map((name) => put(name, 'new')), put('0500 between', 'new'), remove('0700'), put('9', 'new')], NO_SYNC);
+    await engine.write(
+      [...names.map((name) => put(name, 'new')), put('0500 between', 'new'), remove('0700'), put('9', 'new')],
+      NO_SYNC,
+    );
     expect(printBytes(first!.value)).toBe('"old"');
     expect(await drain(iterator)).toEqual(names.slice(1).map((name) => `"${name}"="old"`));
     // An iterator that is opened only now belongs to the same snapshot.

@@ -16,17 +16,24 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const check = (): Promise<number> => checkFiles(directory, readSynced(directory));
 
-/** Opens the database, writes `count` entries, and closes it. At the next start, LevelDB moves them from its log to a table. */
+/**
+ * Opens the database, writes `count` entries, and closes it. At the next start, LevelDB moves them from its log to a
+ * table.
+ */
 async function write(count: number, length: number, options = SYNC): Promise<void> {
   const engine = new LevelEngine({ directory });
   await engine.open();
-  for (let i = 0; i < count; i++) await engine.write([put(`key-${i}`, 'x'.repeat(length)), put(`${i}`, `${Math.sin(i)}`)], options);
+  for (let i = 0; i < count; i++)
+    await engine.write([put(`key-${i}`, 'x'.repeat(length)), put(`${i}`, `${Math.sin(i)}`)], options);
   await engine.close();
 }
 
 const files = (pattern: RegExp): string[] => readdirSync(directory).filter((name) => pattern.test(name));
 
-/** Calls `check` with each byte of a file changed in one bit, and returns the places at which it did not name the file as damaged. */
+/**
+ * Calls `check` with each byte of a file changed in one bit, and returns the places at which it did not name the file
+ * as damaged.
+ */
 async function unnoticed(name: string): Promise<number[]> {
   const bytes = readFileSync(join(directory, name));
   const places: number[] = [];
@@ -69,7 +76,10 @@ test.each([/^CURRENT/, /^MANIFEST/, /\.log$/, /\.ldb$/])('a missing file %s is n
 });
 
 describe('the end of a log that cannot be read', () => {
-  /** Syncs 9 writes, then writes one more, and changes the log. @param change gets the length of the log after the sync */
+  /**
+   * Syncs 9 writes, then writes one more, and changes the log.
+   * @param change gets the length of the log after the sync
+   */
   async function after(change: (bytes: Buffer, synced: number) => Buffer): Promise<number> {
     await write(4, 600);
     const engine = new LevelEngine({ directory });
@@ -103,13 +113,16 @@ describe('the end of a log that cannot be read', () => {
   });
 });
 
-test('a log of an earlier version, which recorded no synced writes, is accepted if it ends in the middle of a write', async () => {
-  await write(3, 10);
-  rmSync(join(directory, 'SYNCED'));
-  const [log] = files(/\.log$/).map((name) => join(directory, name));
-  writeFileSync(log!, readFileSync(log!).subarray(0, -1));
-  await expect(check()).resolves.toBe(4);
-});
+test(
+  'a log of an earlier version, which recorded no synced writes, is accepted if it ends in the ' + 'middle of a write',
+  async () => {
+    await write(3, 10);
+    rmSync(join(directory, 'SYNCED'));
+    const [log] = files(/\.log$/).map((name) => join(directory, name));
+    writeFileSync(log!, readFileSync(log!).subarray(0, -1));
+    await expect(check()).resolves.toBe(4);
+  },
+);
 
 test('tables that passed at the last start are not read again, unless somebody has changed them', async () => {
   await write(300, 2_000, NO_SYNC);

@@ -7,8 +7,9 @@ import { readLog, type UnreadableRest } from './log-file';
 import type { Manifest } from './manifest';
 
 /**
- * Checks every byte of a database that LevelDB would use, before LevelDB opens it; of tables that passed at the last start, only whether the files are the same. LevelDB itself, as classic-level opens it, skips damaged
- * records of its logs without an error, and returns the bytes of damaged tables as they are.
+ * Checks every byte of a database that LevelDB would use, before LevelDB opens it; of tables that passed at the last
+ * start, only whether the files are the same. LevelDB itself, as classic-level opens it, skips damaged records of its
+ * logs without an error, and returns the bytes of damaged tables as they are.
  *
  * @param synced the number of the last write that must be there, if it is known
  * @returns the number of the last write that is there; 0 if there is no database
@@ -19,7 +20,9 @@ export async function checkFiles(directory: string, synced: number | undefined):
 }
 
 class FilesCheck {
-  /** The first file whose end looks like an interrupted write. If something is missing in the end, this is the reason. */
+  /**
+   * The first file whose end looks like an interrupted write. If something is missing in the end, this is the reason.
+   */
   private suspicion: string | undefined;
 
   constructor(
@@ -72,13 +75,20 @@ class FilesCheck {
     if (rest === undefined) return;
     const damage = `${name} is damaged: ${rest.reason}`;
     // Only if it is known which writes were synced, it is certain that the last one was not.
-    if (rest.interruptedBy === undefined || (rest.interruptedBy === 'power' && this.synced === undefined)) throw new Damage(damage);
+    if (rest.interruptedBy === undefined || (rest.interruptedBy === 'power' && this.synced === undefined))
+      throw new Damage(damage);
     this.suspicion ??= damage;
   }
 }
 
-/** The numbers of the writes in a record of a log. It begins with the first number (8 bytes) and how many there are (4 bytes). */
+/**
+ * The numbers of the writes in a record of a log. It begins with the first number (8 bytes) and how many there are (4
+ * bytes).
+ */
 function writesIn(record: Uint8Array): { readonly first: number; readonly count: number } {
   if (record.length < 12) throw new Damage('a record of a log is too short');
-  return { first: uint32LittleEndian(record, 0) + 2 ** 32 * uint32LittleEndian(record, 4), count: uint32LittleEndian(record, 8) };
+  return {
+    first: uint32LittleEndian(record, 0) + 2 ** 32 * uint32LittleEndian(record, 4),
+    count: uint32LittleEndian(record, 8),
+  };
 }

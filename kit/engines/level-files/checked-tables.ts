@@ -8,8 +8,9 @@ const NAME = 'CHECKED';
 const CLOSE_NS = 1_000_000_000n;
 
 /**
- * Tables that were checked at an earlier start. LevelDB never changes a table. So only new ones, and those that somebody has changed since, are checked again
- * before a start; `patrolTables` checks all of them while the database is open.
+ * Tables that were checked at an earlier start. LevelDB never changes a table. So only new ones, and those that
+ * somebody has changed since, are checked again before a start; `patrolTables` checks all of them while the database is
+ * open.
  */
 export class CheckedTables {
   private readonly before: ReadonlySet<string>;

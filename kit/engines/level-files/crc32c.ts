@@ -2,7 +2,10 @@
 
 const POLYNOMIAL = 0x82f63b78;
 
-/** `TABLES[n][byte]` is the checksum of `byte` followed by `n` zero bytes, so that eight bytes need eight look-ups and no loop. */
+/**
+ * `TABLES[n][byte]` is the checksum of `byte` followed by `n` zero bytes, so that eight bytes need eight look-ups and
+ * no loop.
+ */
 const TABLES = makeTables();
 
 function makeTables(): readonly Int32Array[] {
@@ -37,7 +40,9 @@ export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number
   return ~crc >>> 0;
 }
 
-/** LevelDB stores checksums rotated and with this constant added, because some of its data contain checksums themselves. */
+/**
+ * LevelDB stores checksums rotated and with this constant added, because some of its data contain checksums themselves.
+ */
 const MASK_DELTA = 0xa282ead8;
 
 /** Whether the masked checksum that LevelDB stored as `stored` is that of `bytes` from `start` to `end`. */

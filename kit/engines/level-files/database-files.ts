@@ -16,7 +16,11 @@ export function fileName(number: number, ending: 'log' | 'ldb' | 'sst'): string 
 }
 
 /** Reads a file of a database. @throws Damage that names the file, also if `parse` throws one */
-export async function readDatabaseFile<Result>(directory: string, name: string, parse: (bytes: Uint8Array) => Result): Promise<Result> {
+export async function readDatabaseFile<Result>(
+  directory: string,
+  name: string,
+  parse: (bytes: Uint8Array) => Result,
+): Promise<Result> {
   try {
     return parse(await readFile(join(directory, name)));
   } catch (error) {
@@ -46,14 +50,17 @@ export async function currentManifest(directory: string): Promise<ManifestFile |
     if (manifest === undefined) throw new Damage('it names no manifest');
     return manifest;
   });
-  if (!existsSync(join(directory, name))) throw new MissingFile(`${name} is missing, or ${CURRENT} is damaged, which names it`);
+  if (!existsSync(join(directory, name)))
+    throw new MissingFile(`${name} is missing, or ${CURRENT} is damaged, which names it`);
   return readDatabaseFile(directory, name, (bytes) => {
     const { records, rest } = readLog(bytes);
     return { name, rest, ...readManifest(records) };
   });
 }
 
-/** The file of the table with this number. LevelDB reads tables of its first versions, too, which have another ending. */
+/**
+ * The file of the table with this number. LevelDB reads tables of its first versions, too, which have another ending.
+ */
 export function tableName(directory: string, number: number): string {
   const old = fileName(number, 'sst');
   return existsSync(join(directory, old)) ? old : fileName(number, 'ldb');

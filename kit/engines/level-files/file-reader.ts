@@ -3,7 +3,10 @@ export class Damage extends Error {
   override readonly name = 'Damage';
 }
 
-/** Reads the numbers and byte strings in which LevelDB encodes its own data. Every method throws `Damage` at the end of the bytes. */
+/**
+ * Reads the numbers and byte strings in which LevelDB encodes its own data. Every method throws `Damage` at the end of
+ * the bytes.
+ */
 export class FieldReader {
   constructor(
     private readonly bytes: Uint8Array,

@@ -5,11 +5,17 @@ import { DATA_FORMAT, formatProblem } from '#kit/data-format';
 
 import { Damage } from './file-reader';
 
-/** The file beside LevelDB's own that names the version of the data. LevelDB ignores files with other names than its own. */
+/**
+ * The file beside LevelDB's own that names the version of the data. LevelDB ignores files with other names than its
+ * own.
+ */
 const NAME = 'FORMAT';
 const TEXT = /^TypeKV data format (\d+)\r?\n$/;
 
-/** Checks the version of the data in a directory. The first releases recorded none, and theirs is 1. @throws Damage if the version is unknown */
+/**
+ * Checks the version of the data in a directory. The first releases recorded none, and theirs is 1.
+ * @throws Damage if the version is unknown
+ */
 export function checkFormat(directory: string): void {
   const text = read(join(directory, NAME));
   if (text === undefined) return;

@@ -4,8 +4,9 @@ import { uint32LittleEndian } from './file-reader';
 /**
  * The records of a file in LevelDB's log format: its logs, and its manifest.
  *
- * The file is a sequence of blocks of 32 KiB. A record is split into fragments, so that none crosses a block. A fragment is a masked checksum
- * (4 bytes), a length (2 bytes), a type (1 byte) and data. The end of a block that is too short for a fragment is filled with zeros.
+ * The file is a sequence of blocks of 32 KiB. A record is split into fragments, so that none crosses a block. A
+ * fragment is a masked checksum (4 bytes), a length (2 bytes), a type (1 byte) and data. The end of a block that is too
+ * short for a fragment is filled with zeros.
  */
 export interface LogContent {
   /** The records before `rest`, in order. */
@@ -18,8 +19,9 @@ export interface UnreadableRest {
   /** `at byte 4711, the checksum of a record does not match` */
   readonly reason: string;
   /**
-   * How a write that was interrupted would explain it. `process`: the file ends in the middle of a record, or only zeros follow. `power`: a
-   * part of the last record is zeros, as after a power failure that came before the disk had written it. `undefined`: the file was damaged.
+   * How a write that was interrupted would explain it. `process`: the file ends in the middle of a record, or only
+   * zeros follow. `power`: a part of the last record is zeros, as after a power failure that came before the disk had
+   * written it. `undefined`: the file was damaged.
    */
   readonly interruptedBy: 'process' | 'power' | undefined;
 }
@@ -52,7 +54,8 @@ export function readLog(bytes: Uint8Array): LogContent {
     if (typeof fragment === 'string') return { records, rest: explainRest(bytes, at, fragment) };
     const { type, data, end } = fragment;
     const begins = type === FragmentType.Complete || type === FragmentType.First;
-    if (begins !== (begun.length === 0)) return { records, rest: explainRest(bytes, at, 'a part of a record is missing') };
+    if (begins !== (begun.length === 0))
+      return { records, rest: explainRest(bytes, at, 'a part of a record is missing') };
     begun.push(data);
     if (type === FragmentType.Complete || type === FragmentType.Last) {
       records.push(join(begun));
@@ -72,7 +75,8 @@ function fragmentAt(bytes: Uint8Array, at: number): Fragment | string {
   const end = start + (bytes[at + 4]! | (bytes[at + 5]! << 8));
   if (end > at + BLOCK_BYTES - (at % BLOCK_BYTES)) return 'the length of a record is wrong';
   if (end > bytes.length) return CUT_OFF;
-  if (!matchesMasked(uint32LittleEndian(bytes, at), bytes, at + 6, end)) return 'the checksum of a record does not match';
+  if (!matchesMasked(uint32LittleEndian(bytes, at), bytes, at + 6, end))
+    return 'the checksum of a record does not match';
   return { type: bytes[at + 6]!, data: bytes.subarray(start, end), end: blockPadding(bytes, end) };
 }
 
@@ -90,8 +94,8 @@ function explainRest(bytes: Uint8Array, at: number, what: string): UnreadableRes
 }
 
 /**
- * Whether a record begins in a later block. LevelDB would apply it, although a record before it is lost. A writer that was interrupted leaves
- * only parts of one record.
+ * Whether a record begins in a later block. LevelDB would apply it, although a record before it is lost. A writer that
+ * was interrupted leaves only parts of one record.
  */
 function hasRecordAfter(bytes: Uint8Array, at: number): boolean {
   for (let block = at - (at % BLOCK_BYTES) + BLOCK_BYTES; block < bytes.length; block += BLOCK_BYTES) {

@@ -32,7 +32,10 @@ export function readManifest(records: readonly Uint8Array[]): Manifest {
   return manifest;
 }
 
-function applyField(fields: FieldReader, manifest: { logNumber: number; lastSequence: number; tables: Map<number, number> }): void {
+function applyField(
+  fields: FieldReader,
+  manifest: { logNumber: number; lastSequence: number; tables: Map<number, number> },
+): void {
   const tag: Tag = fields.varint();
   switch (tag) {
     case Tag.Comparator:

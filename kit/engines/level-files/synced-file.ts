@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { crc32c } from './crc32c';
 
 /**
- * The file beside LevelDB's own with the number of the last write that was synced. With it, a missing end of LevelDB's log is noticed: from the
- * log alone, it looks like a write that was interrupted.
+ * The file beside LevelDB's own with the number of the last write that was synced. With it, a missing end of LevelDB's
+ * log is noticed: from the log alone, it looks like a write that was interrupted.
  *
- * The file is not synced itself, so that it costs nothing. It survives the death of the process. After a power failure it can have an older
- * number, never a later one.
+ * The file is not synced itself, so that it costs nothing. It survives the death of the process. After a power failure
+ * it can have an older number, never a later one.
  */
 const NAME = 'SYNCED';
 const DIGITS = 16;

@@ -4,9 +4,9 @@ import { matchesMasked } from './crc32c';
 import { Damage, FieldReader, uint32LittleEndian } from './file-reader';
 
 /**
- * A table of LevelDB is a sequence of blocks, then a footer. Each block is followed by its compression (1 byte) and its masked checksum (4 bytes).
- * First come the blocks with entries, then the filter, the list of filters, and the index, which lists the blocks with entries. The footer
- * has the places of the list of filters and of the index.
+ * A table of LevelDB is a sequence of blocks, then a footer. Each block is followed by its compression (1 byte) and its
+ * masked checksum (4 bytes). First come the blocks with entries, then the filter, the list of filters, and the index,
+ * which lists the blocks with entries. The footer has the places of the list of filters and of the index.
  */
 const TRAILER_BYTES = 5;
 const FOOTER_BYTES = 48;
@@ -57,8 +57,9 @@ function block(bytes: Uint8Array, place: Place): Uint8Array {
 }
 
 /**
- * The places that a block lists as the values of its entries. An entry is: how many bytes of its key are those of the key before, how many
- * follow, the length of the value; then these bytes and the value. After the entries comes a list of offsets (4 bytes each) with its length.
+ * The places that a block lists as the values of its entries. An entry is: how many bytes of its key are those of the
+ * key before, how many follow, the length of the value; then these bytes and the value. After the entries comes a list
+ * of offsets (4 bytes each) with its length.
  */
 function placesIn(content: Uint8Array): Place[] {
   const offsets = uint32LittleEndian(content, content.length - 4);

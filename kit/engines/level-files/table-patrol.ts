@@ -7,12 +7,16 @@ import { Damage } from './file-reader';
 const PAUSE_MS = 1_000;
 
 /**
- * Checks the tables of an open database again and again, one per second. LevelDB does not notice that a table has changed on the disk, and returns
- * the changed bytes.
+ * Checks the tables of an open database again and again, one per second. LevelDB does not notice that a table has
+ * changed on the disk, and returns the changed bytes.
  *
  * @param found called with the first damage. Then the patrol ends
  */
-export async function patrolTables(directory: string, signal: AbortSignal, found: (damage: Damage) => void): Promise<void> {
+export async function patrolTables(
+  directory: string,
+  signal: AbortSignal,
+  found: (damage: Damage) => void,
+): Promise<void> {
   // Without `ref`, the patrol alone does not keep the process running.
   const pause = (): Promise<void> => sleep(PAUSE_MS, undefined, { ref: false, signal });
   try {
@@ -29,7 +33,9 @@ export async function patrolTables(directory: string, signal: AbortSignal, found
   }
 }
 
-/** LevelDB deletes a table after it has merged it into others, and a process can have too many open files for a moment. */
+/**
+ * LevelDB deletes a table after it has merged it into others, and a process can have too many open files for a moment.
+ */
 function unlessDamage(error: unknown): undefined {
   if (error instanceof Damage && !(error instanceof MissingFile)) throw error;
 }

@@ -1,7 +1,10 @@
 import { bytesOf } from '#kit/bytes';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 
-/** Defaults: region 1 of all keys, with epoch 1/1, term 1, size 10, and peers on stores 1 to 3, of which the first one leads. */
+/**
+ * Defaults: region 1 of all keys, with epoch 1/1, term 1, size 10, and peers on stores 1 to 3, of which the first one
+ * leads.
+ */
 export interface SampleOptions {
   readonly id?: number;
   /** The range as text: `['b', 'd']`. Empty: no bound. */
@@ -18,7 +21,16 @@ export interface SampleOptions {
 
 /** A heartbeat of a region. For tests. */
 export function sampleInfo(options: SampleOptions = {}): RegionInfo {
-  const { id = 1, range = ['', ''], version = 1, confVer = 1, term = 1, size = 10, stores = [1, 2, 3], pending = [] } = options;
+  const {
+    id = 1,
+    range = ['', ''],
+    version = 1,
+    confVer = 1,
+    term = 1,
+    size = 10,
+    stores = [1, 2, 3],
+    pending = [],
+  } = options;
   const peers = stores.map((storeId) => ({ id: id * 100 + storeId, storeId }));
   return {
     region: { id, startKey: bytesOf(range[0]), endKey: bytesOf(range[1]), regionEpoch: { version, confVer }, peers },

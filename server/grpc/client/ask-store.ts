@@ -19,14 +19,17 @@ export async function askStore<Request, Response>(
   try {
     if (!(await becomesReady(client, timeoutMs))) {
       const problem =
-        (await connectionProblem(address, security, timeoutMs)) ?? 'its connections may be encrypted: see --ca and --token-file';
+        (await connectionProblem(address, security, timeoutMs)) ??
+        'its connections may be encrypted: see --ca and --token-file';
       throw new Unavailable(`no connection to the store at ${address}: ${problem}`);
     }
     return await new Promise<Response>((resolve, reject) => {
       const answer = (error: ServiceError | null, response?: Response): void =>
         error === null
           ? resolve(response!)
-          : reject(new Unavailable(`the store at ${address} refuses the request: ${error.details || status[error.code]}`));
+          : reject(
+              new Unavailable(`the store at ${address} refuses the request: ${error.details || status[error.code]}`),
+            );
       client.makeUnaryRequest(
         path,
         requestSerialize,

@@ -1,4 +1,7 @@
-/** Goal: requests that share a stream do not disturb each other. Method: a store with handlers of this test, on a real socket. */
+/**
+ * Goal: requests that share a stream do not disturb each other. Method: a store with handlers of this test, on a real
+ * socket.
+ */
 import { Server } from '@grpc/grpc-js';
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
@@ -45,7 +48,9 @@ test('each of many requests gets its own answer, in whatever order the store ans
   });
   const keys = Array.from({ length: 5_000 }, (_, i) => String(i));
   const answers = await Promise.all(keys.map(get));
-  const wrong = answers.filter((answer, i) => answer.kind !== 'answered' || !equals(answer.response.value, `value of ${i}`));
+  const wrong = answers.filter(
+    (answer, i) => answer.kind !== 'answered' || !equals(answer.response.value, `value of ${i}`),
+  );
   expect(wrong).toEqual([]);
 });
 
@@ -65,12 +70,17 @@ test('a request that fails, or is never answered, leaves the others alone', asyn
 test('an answer of several megabytes arrives whole, between small ones', async () => {
   await serve((key) => Promise.resolve(key.repeat(key === 'x' ? 3_000_000 : 1)));
   const answers = await Promise.all(['a', 'x', 'b'].map(get));
-  expect(answers.map((answer) => answer.kind === 'answered' && answer.response.value.length)).toEqual([1, 3_000_000, 1]);
+  expect(answers.map((answer) => answer.kind === 'answered' && answer.response.value.length)).toEqual([
+    1, 3_000_000, 1,
+  ]);
 });
 
 test('a store of an earlier release, which has no such stream, gets each request alone', async () => {
   const grpc = new Server();
-  const { commands: _, ...methods } = clientMethods({ rawPut, rawGet: () => Promise.resolve(RawGetResponse.create({ notFound: true })) });
+  const { commands: _, ...methods } = clientMethods({
+    rawPut,
+    rawGet: () => Promise.resolve(RawGetResponse.create({ notFound: true })),
+  });
   const { commands: __, ...service } = STORE_SERVICE;
   grpc.addService(service, methods as never);
   server = await runServer(grpc, '127.0.0.1:0', () => shutDown(grpc, 100));

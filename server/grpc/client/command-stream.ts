@@ -17,8 +17,8 @@ interface Waiting {
 }
 
 /**
- * One long stream to a store, which carries many requests in each message. Alone, a request costs several times as much processor time, in the client and
- * in the store.
+ * One long stream to a store, which carries many requests in each message. Alone, a request costs several times as much
+ * processor time, in the client and in the store.
  */
 export class CommandStream {
   /** The stream has ended: open another one. */
@@ -31,10 +31,17 @@ export class CommandStream {
   /** @param isUnknown called if the store is of an earlier release, which has no such stream */
   constructor(client: TinyKvClient, isUnknown: () => void) {
     const { path, responseDeserialize } = TinyKvService.commands;
-    this.call = client.makeBidiStreamRequest<Uint8Array, AnswerBatch>(path, asBuffer, responseDeserialize, new Metadata(), {});
+    this.call = client.makeBidiStreamRequest<Uint8Array, AnswerBatch>(
+      path,
+      asBuffer,
+      responseDeserialize,
+      new Metadata(),
+      {},
+    );
     this.writer = new BatchWriter(this.call);
     this.call.on('data', ({ answers }: AnswerBatch) => {
-      for (const { id, status: code, details, response } of answers) this.end(id, code === 0 ? { response } : { error: { code, details } });
+      for (const { id, status: code, details, response } of answers)
+        this.end(id, code === 0 ? { response } : { error: { code, details } });
     });
     this.call.on('error', (error: ServiceError) => {
       if (error.code === status.UNIMPLEMENTED) isUnknown();
@@ -47,7 +54,10 @@ export class CommandStream {
   send(method: string, request: Uint8Array, timeoutMs: number): Promise<Outcome<Uint8Array, CallError>> {
     const id = ++this.lastId;
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.end(id, { error: { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' } }), timeoutMs);
+      const timer = setTimeout(
+        () => this.end(id, { error: { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' } }),
+        timeoutMs,
+      );
       this.waiting.set(id, { resolve, timer });
       this.writer.add(CommandBatch.encode({ commands: [{ id, method, request }] }).finish());
     });

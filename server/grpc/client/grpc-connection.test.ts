@@ -44,7 +44,10 @@ afterEach(async () => {
 
 test('an answer is answered', async () => {
   await serveConnected(() => Promise.resolve(RawPutResponse.create()));
-  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual({ kind: 'answered', response: RawPutResponse.create() });
+  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual({
+    kind: 'answered',
+    response: RawPutResponse.create(),
+  });
   expect(failures).toEqual([]);
 });
 
@@ -119,27 +122,35 @@ test('a store whose code is not written yet is RequestRefused, with the words of
   });
 });
 
-test('an entry that fits into no message between stores is refused in words, and does not get to the handler', async () => {
-  await serveConnected(() => Promise.reject(new Error('it got through')));
-  const large = RawPutRequest.create({ key: bytesOf('key'), value: new Uint8Array(MAX_MESSAGE_BYTES - 2) });
-  const { response } = (await connection.call(1, 'rawPut', large, HOUR)) as { response: RawPutResponse };
-  expect(response.error).toBe(
-    `InvalidArgument: the key and the value have ${MAX_MESSAGE_BYTES + 1} bytes together; the maximum is ${MAX_MESSAGE_BYTES}`,
-  );
-});
+test(
+  'an entry that fits into no message between stores is refused in words, and does not get ' + 'to the handler',
+  async () => {
+    await serveConnected(() => Promise.reject(new Error('it got through')));
+    const large = RawPutRequest.create({ key: bytesOf('key'), value: new Uint8Array(MAX_MESSAGE_BYTES - 2) });
+    const { response } = (await connection.call(1, 'rawPut', large, HOUR)) as { response: RawPutResponse };
+    expect(response.error).toBe(
+      `InvalidArgument: the key and the value have ${MAX_MESSAGE_BYTES + 1} bytes together; ` +
+        `the maximum is ${MAX_MESSAGE_BYTES}`,
+    );
+  },
+);
 
 test('a request that is too large for the connection is refused with the limit, and not sent', async () => {
   await serveConnected(() => Promise.reject(new Error('it got through')));
   const large = RawPutRequest.create({ key: bytesOf('key'), value: new Uint8Array(MAX_STORE_MESSAGE_BYTES) });
   await expect(connection.call(1, 'rawPut', large, HOUR)).rejects.toMatchObject({
     name: 'RequestRefused',
-    message: expect.stringMatching(new RegExp(`the request has \\d+ bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}$`)) as string,
+    message: expect.stringMatching(
+      new RegExp(`the request has \\d+ bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}$`),
+    ) as string,
   });
   expect(failures).toEqual([]);
 });
 
 test('a response that is too large is ResponseTooLarge, not a read without an answer', async () => {
   const kvs = [{ error: undefined, key: bytesOf('key'), value: new Uint8Array(MAX_STORE_MESSAGE_BYTES) }];
-  await serveConnected(() => Promise.reject(new Error('not called')), { rawScan: () => Promise.resolve(RawScanResponse.create({ kvs })) });
+  await serveConnected(() => Promise.reject(new Error('not called')), {
+    rawScan: () => Promise.resolve(RawScanResponse.create({ kvs })),
+  });
   await expect(connection.call(1, 'rawScan', RawScanRequest.create(), HOUR)).rejects.toBeInstanceOf(ResponseTooLarge);
 });

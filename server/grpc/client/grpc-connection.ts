@@ -40,7 +40,8 @@ class KnownStore {
     if (this.commands === undefined || this.commands.isOver)
       this.commands = new CommandStream(this.client, () => (this.takesCommands = false));
     const outcome = await this.commands.send(method, request, timeoutMs);
-    if ('response' in outcome) return { response: STORE_SERVICE[method]!.responseDeserialize(asBuffer(outcome.response)) };
+    if ('response' in outcome)
+      return { response: STORE_SERVICE[method]!.responseDeserialize(asBuffer(outcome.response)) };
     return this.takesCommands ? outcome : this.sendAlone(method, request, timeoutMs);
   }
 
@@ -49,17 +50,33 @@ class KnownStore {
     this.client.close();
   }
 
-  private sendAlone(method: keyof StoreMethods, request: Buffer, timeoutMs: number): Promise<Outcome<object, CallError>> {
+  private sendAlone(
+    method: keyof StoreMethods,
+    request: Buffer,
+    timeoutMs: number,
+  ): Promise<Outcome<object, CallError>> {
     const { path, responseDeserialize } = STORE_SERVICE[method]!;
     const options = { deadline: Date.now() + timeoutMs };
     return new Promise((resolve) => {
-      const answer = (error: CallError | null, response?: object): void => resolve(error ? { error } : { response: response! });
-      this.client.makeUnaryRequest(path, (bytes: Buffer) => bytes, responseDeserialize, request, new Metadata(), options, answer);
+      const answer = (error: CallError | null, response?: object): void =>
+        resolve(error ? { error } : { response: response! });
+      this.client.makeUnaryRequest(
+        path,
+        (bytes: Buffer) => bytes,
+        responseDeserialize,
+        request,
+        new Metadata(),
+        options,
+        answer,
+      );
     });
   }
 }
 
-/** The timeout for connecting, in milliseconds. A store that takes longer is paused or down: the client tries another one. */
+/**
+ * The timeout for connecting, in milliseconds. A store that takes longer is paused or down: the client tries another
+ * one.
+ */
 const CONNECT_TIMEOUT_MS = 1_000;
 
 /** The request has the same outcome on every store, and no effect. */
@@ -68,8 +85,8 @@ const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTIC
 /**
  * A client's connections to stores over gRPC: one per store, opened at its first call.
  *
- * A call is `refused` only if the connection failed, so nothing was sent. After the request was sent, any failure (a timeout, a
- * lost connection, a store that stops) makes it `unknown`.
+ * A call is `refused` only if the connection failed, so nothing was sent. After the request was sent, any failure (a
+ * timeout, a lost connection, a store that stops) makes it `unknown`.
  */
 export class GrpcConnection implements StoreConnection {
   private readonly clients = new Map<number, KnownStore>();
@@ -93,7 +110,8 @@ export class GrpcConnection implements StoreConnection {
   }
 
   /**
-   * @throws RequestRefused if the request is invalid or too large, or the store's code for it is not implemented; nothing was changed
+   * @throws RequestRefused if the request is invalid or too large, or the store's code for it is not implemented;
+   *   nothing was changed
    * @throws ResponseTooLarge
    */
   async call<Method extends keyof StoreMethods>(
@@ -116,7 +134,9 @@ export class GrpcConnection implements StoreConnection {
     if (outcome.error.code === status.UNIMPLEMENTED) throw new NotOffered(outcome.error.details);
     if (REFUSALS.includes(outcome.error.code)) throw new RequestRefused(refusalOf(outcome.error, known.address));
     if (STORE_METHODS[method].isRepeatable && isTooLarge(outcome.error))
-      throw new ResponseTooLarge(`InvalidArgument: the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes: request less at once`);
+      throw new ResponseTooLarge(
+        `InvalidArgument: the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes: request less at once`,
+      );
     this.failed({ storeId, address, reason: reasonOf(outcome.error) });
     return { kind: 'unknown' };
   }
@@ -149,11 +169,16 @@ export class GrpcConnection implements StoreConnection {
   }
 }
 
-/** @throws RequestRefused if the message is too large: gRPC would refuse to send it, with the status of a request that a store has received */
+/**
+ * @throws RequestRefused if the message is too large: gRPC would refuse to send it, with the status of a request that a
+ *   store has received
+ */
 function encode<Method extends keyof StoreMethods>(method: Method, request: StoreMethods[Method]['request']): Buffer {
   const message = STORE_SERVICE[method]!.requestSerialize(request);
   if (message.length <= MAX_STORE_MESSAGE_BYTES) return message;
-  throw new RequestRefused(`InvalidArgument: the request has ${message.length} bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}`);
+  throw new RequestRefused(
+    `InvalidArgument: the request has ${message.length} bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}`,
+  );
 }
 
 /** The status alone does not say it: a connection that is used up has it, too. */

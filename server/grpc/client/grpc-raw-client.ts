@@ -27,8 +27,8 @@ export interface RawRange {
 const DEFAULT_TIMEOUT_MS = 10_000;
 
 /**
- * A client for raw requests to one server. A call rejects with `RequestError` if the response has an error, and with grpc-js's
- * `ServiceError`, which has a `code`, if there is no response.
+ * A client for raw requests to one server. A call rejects with `RequestError` if the response has an error, and with
+ * grpc-js's `ServiceError`, which has a `code`, if there is no response.
  */
 export class GrpcRawClient {
   private readonly client: TinyKvClient;
@@ -70,9 +70,13 @@ export class GrpcRawClient {
     this.client.close();
   }
 
-  private async call<Response extends RawResponse>(send: (...rest: CallArguments<Response>) => void): Promise<Response> {
+  private async call<Response extends RawResponse>(
+    send: (...rest: CallArguments<Response>) => void,
+  ): Promise<Response> {
     const response = await new Promise<Response>((resolve, reject) => {
-      send(new Metadata(), { deadline: Date.now() + this.timeoutMs }, (error, answer) => (error ? reject(error) : resolve(answer)));
+      send(new Metadata(), { deadline: Date.now() + this.timeoutMs }, (error, answer) =>
+        error ? reject(error) : resolve(answer),
+      );
     });
     if (response.regionError !== undefined) throw new RequestError(response.regionError.message, response.regionError);
     if (response.error !== '') throw new RequestError(response.error);
@@ -86,7 +90,11 @@ interface RawResponse {
   readonly error: string;
 }
 
-type CallArguments<Response> = [Metadata, Partial<CallOptions>, (error: ServiceError | null, response: Response) => void];
+type CallArguments<Response> = [
+  Metadata,
+  Partial<CallOptions>,
+  (error: ServiceError | null, response: Response) => void,
+];
 
 /** The response to a request has an error. The message is that of the response. */
 export class RequestError extends Error {

@@ -11,8 +11,8 @@ import type { StoreAddress } from '#server/grpc/store-address';
 
 export interface SchedulerConnectionOptions extends Omit<SchedulerSearchOptions, 'answered'> {
   /**
-   * Asks the scheduler for all stores, tombstones included. Called now and then after an answer: any store can become the scheduler, also one that
-   * was added later. Default: the stores never change.
+   * Asks the scheduler for all stores, tombstones included. Called now and then after an answer: any store can become
+   * the scheduler, also one that was added later. Default: the stores never change.
    */
   readonly stores?: () => Promise<readonly Store[]>;
   /** Of the cluster, if its connections are encrypted. */
@@ -41,7 +41,10 @@ export class SchedulerConnection {
   private readonly timer: NodeJS.Timeout | undefined;
 
   /** @param addresses of the stores, by their ids: `host:port`. At least one */
-  constructor(addresses: ReadonlyMap<number, string>, { stores, security, ...options }: SchedulerConnectionOptions = {}) {
+  constructor(
+    addresses: ReadonlyMap<number, string>,
+    { stores, security, ...options }: SchedulerConnectionOptions = {},
+  ) {
     this.security = security;
     this.stores = stores;
     const members = [...addresses].map(([storeId, address]) => new Member(storeId, address, security));
@@ -104,7 +107,9 @@ class Member {
   async call(method: string, request: object, timeoutMs: number): Promise<object> {
     if (!(await becomesReady(this.client, Math.min(timeoutMs, CONNECT_TIMEOUT_MS))))
       throw new Unavailable(`the scheduler at ${this.address} cannot be reached`);
-    return SCHEDULER_SERVICE[method]!.requestStream ? this.onStream(method, request, timeoutMs) : this.alone(method, request, timeoutMs);
+    return SCHEDULER_SERVICE[method]!.requestStream
+      ? this.onStream(method, request, timeoutMs)
+      : this.alone(method, request, timeoutMs);
   }
 
   close(): void {
@@ -132,7 +137,8 @@ class Member {
 
   private onStream(method: string, request: object, timeoutMs: number): Promise<object> {
     let stream = this.streams.get(method);
-    if (stream === undefined || stream.isOver) this.streams.set(method, (stream = new RequestStream(this.client, method, this.address)));
+    if (stream === undefined || stream.isOver)
+      this.streams.set(method, (stream = new RequestStream(this.client, method, this.address)));
     return stream.call(request, timeoutMs);
   }
 }
@@ -163,7 +169,10 @@ class RequestStream {
       .on('end', () => this.end('the stream ended'));
   }
 
-  /** If there is no answer in time, the stream ends, and with it all of its calls: their answers could not be told apart later. */
+  /**
+   * If there is no answer in time, the stream ends, and with it all of its calls: their answers could not be told apart
+   * later.
+   */
   async call(request: object, timeoutMs: number): Promise<object> {
     const timer = setTimeout(() => this.end('no answer in time'), timeoutMs);
     try {

@@ -21,7 +21,10 @@ class Receiver {
   private server: RunningServer | undefined;
 
   async start(listen = '127.0.0.1:0'): Promise<string> {
-    this.server = await startStoreServer({ listen, handlers: { calls, receive: (messages) => this.receive(messages) } });
+    this.server = await startStoreServer({
+      listen,
+      handlers: { calls, receive: (messages) => this.receive(messages) },
+    });
     return this.server.address;
   }
 
@@ -57,7 +60,11 @@ afterEach(async () => {
 
 function raftMessage(fields: Partial<Message>, storeId = 2): RaftMessage {
   const toPeer = { id: storeId, storeId };
-  return RaftMessage.create({ regionId: 1, toPeer, message: Message.create({ msgType: MessageType.MsgAppend, ...fields }) });
+  return RaftMessage.create({
+    regionId: 1,
+    toPeer,
+    message: Message.create({ msgType: MessageType.MsgAppend, ...fields }),
+  });
 }
 
 function snapshotMessage(storeId = 2): RaftMessage {
@@ -97,7 +104,8 @@ test('messages arrive, in the order in which they were sent', async () => {
 
 test('messages that are sent together arrive in few network messages, and a large one alone', async () => {
   const large = { entryType: 0, term: 1, index: 1, data: new Uint8Array(2 * 1024 * 1024) };
-  for (let index = 1; index <= 1000; index++) transport.send(raftMessage({ index, entries: index === 500 ? [large] : [] }));
+  for (let index = 1; index <= 1000; index++)
+    transport.send(raftMessage({ index, entries: index === 500 ? [large] : [] }));
   await receiver.until(1000);
   expect(receiver.received.map(({ index }) => index)).toEqual(Array.from({ length: 1000 }, (_, i) => i + 1));
   expect(receiver.batches).toEqual([499, 1, 500]);
@@ -117,14 +125,17 @@ test('a heartbeat does not wait for the large entries that were sent before it',
   expect(receiver.received.map(({ msgType }) => msgType)).toEqual([MsgHeartbeat, MsgHeartbeat, MsgAppend]);
 });
 
-test('an append with a large entry that is repeated before it has left is sent once; later it is sent again', async () => {
-  for (let i = 0; i < 3; i++) transport.send(raftMessage({ entries: [LARGE] }));
-  transport.send(raftMessage({ index: 1 }));
-  await receiver.until(2);
-  expect(receiver.received.map(({ entries }) => entries.length)).toEqual([1, 0]);
-  transport.send(raftMessage({ entries: [LARGE] }));
-  await receiver.until(3);
-});
+test(
+  'an append with a large entry that is repeated before it has left is sent once; ' + 'later it is sent again',
+  async () => {
+    for (let i = 0; i < 3; i++) transport.send(raftMessage({ entries: [LARGE] }));
+    transport.send(raftMessage({ index: 1 }));
+    await receiver.until(2);
+    expect(receiver.received.map(({ entries }) => entries.length)).toEqual([1, 0]);
+    transport.send(raftMessage({ entries: [LARGE] }));
+    await receiver.until(3);
+  },
+);
 
 test('a message is taken as it is when it is sent', async () => {
   // The first ones fill the stream, so that the last one waits in the queue.
@@ -163,12 +174,16 @@ test('messages that do not fit into the queue are dropped, and the sender contin
   expect(receiver.received.length).toBeLessThan(1.5 * MAX_QUEUED_MESSAGES);
 });
 
-test('a message to a store that nobody knows is dropped; one to nobody is InvalidArgument, one after the end is Stopped', () => {
-  transport.send(raftMessage({}, 9));
-  expect(() => transport.send(RaftMessage.create({}))).toThrow(expect.objectContaining({ code: 'InvalidArgument' }));
-  transport.close();
-  expect(() => transport.send(raftMessage({}))).toThrow(expect.objectContaining({ code: 'Stopped' }));
-});
+test(
+  'a message to a store that nobody knows is dropped; ' +
+    'one to nobody is InvalidArgument, one after the end is Stopped',
+  () => {
+    transport.send(raftMessage({}, 9));
+    expect(() => transport.send(RaftMessage.create({}))).toThrow(expect.objectContaining({ code: 'InvalidArgument' }));
+    transport.close();
+    expect(() => transport.send(raftMessage({}))).toThrow(expect.objectContaining({ code: 'Stopped' }));
+  },
+);
 
 test('a snapshot arrives whole, however many pieces it has', async () => {
   const pieces = Array.from({ length: 20 }, (_, i) => new Uint8Array(MAX_SNAPSHOT_CHUNK_BYTES - i).fill(i));
@@ -177,7 +192,10 @@ test('a snapshot arrives whole, however many pieces it has', async () => {
   expect(chunks.isReturned).toBe(true);
   expect(receiver.received).toHaveLength(1);
   const { snapshot, msgType } = receiver.received[0]!;
-  expect([msgType, snapshot!.metadata]).toEqual([MessageType.MsgSnapshot, { index: 7, term: 2, confState: { nodes: [1, 2] } }]);
+  expect([msgType, snapshot!.metadata]).toEqual([
+    MessageType.MsgSnapshot,
+    { index: 7, term: 2, confState: { nodes: [1, 2] } },
+  ]);
   expect(Buffer.compare(snapshot!.data, concatBytes(...pieces))).toBe(0);
 });
 
@@ -192,11 +210,16 @@ test('of a snapshot whose sender fails half-way, the receiver sees nothing', asy
   expect(receiver.received.map(({ msgType }) => msgType)).toEqual([MessageType.MsgAppend]);
 });
 
-test('a snapshot whose connection is cut half-way is Unavailable to the sender, and nothing to the receiver', async () => {
-  const chunks = new Pieces([bytesOf('one'), bytesOf('two'), bytesOf('three')], (i) => (i === 2 ? receiver.stop() : undefined));
-  await expect(transport.sendSnapshot(snapshotMessage(), chunks)).rejects.toMatchObject({ name: 'Unavailable' });
-  expect([chunks.isReturned, receiver.received]).toEqual([true, []]);
-});
+test(
+  'a snapshot whose connection is cut half-way is Unavailable to the sender, and nothing to ' + 'the receiver',
+  async () => {
+    const chunks = new Pieces([bytesOf('one'), bytesOf('two'), bytesOf('three')], (i) =>
+      i === 2 ? receiver.stop() : undefined,
+    );
+    await expect(transport.sendSnapshot(snapshotMessage(), chunks)).rejects.toMatchObject({ name: 'Unavailable' });
+    expect([chunks.isReturned, receiver.received]).toEqual([true, []]);
+  },
+);
 
 test.each([
   ['down', 2],
@@ -220,9 +243,15 @@ test('a store can answer one that it has never heard of, without asking anybody 
   const answering = new GrpcTransport(new Map(), () => Promise.reject(new Error('the scheduler is down')));
   const other = await startStoreServer({
     listen: '127.0.0.1:0',
-    handlers: { calls, hear: (sender) => answering.hear(sender), receive: () => answering.send(raftMessage({ index: 9 }, 5)) },
+    handlers: {
+      calls,
+      hear: (sender) => answering.hear(sender),
+      receive: () => answering.send(raftMessage({ index: 9 }, 5)),
+    },
   });
-  const asking = new GrpcTransport(new Map([[2, other.address]]), undefined, { sender: { storeId: 5, address: ownAddress } });
+  const asking = new GrpcTransport(new Map([[2, other.address]]), undefined, {
+    sender: { storeId: 5, address: ownAddress },
+  });
   asking.send(raftMessage({ index: 8 }));
   await own.until(1);
   expect(own.received).toMatchObject([{ index: 9 }]);

@@ -16,13 +16,19 @@ export interface TransportOptions {
   readonly security?: Security | undefined;
   /** This store, for stores that do not know it yet. */
   readonly sender?: StoreAddress;
-  /** Called when a stream to a store has ended, or cannot begin. Without a reason, that store has ended it, because it stops. */
+  /**
+   * Called when a stream to a store has ended, or cannot begin. Without a reason, that store has ended it, because it
+   * stops.
+   */
   readonly lost?: (address: string, reason: string | undefined) => void;
   /** Called when the connection for heartbeats has ended: usually the process of that store has. */
   readonly disconnected?: (storeId: number) => void;
 }
 
-/** The transport between stores over gRPC: two connections per store, each with one long stream of Raft messages, and one stream per snapshot. */
+/**
+ * The transport between stores over gRPC: two connections per store, each with one long stream of Raft messages, and
+ * one stream per snapshot.
+ */
 export class GrpcTransport implements Transport {
   private readonly links = new Map<number, Link>();
   private readonly addresses: AddressBook;
@@ -54,7 +60,10 @@ export class GrpcTransport implements Transport {
     throw new Unavailable(`cannot send the snapshot: the address of store ${message.toPeer!.storeId} is not known`);
   }
 
-  /** A store has called this one, and said its address. With it, a vote can be answered while nobody else can be asked for the address. */
+  /**
+   * A store has called this one, and said its address. With it, a vote can be answered while nobody else can be asked
+   * for the address.
+   */
   hear({ storeId, address }: StoreAddress): void {
     this.addresses.hear(storeId, address);
   }
@@ -90,9 +99,9 @@ const LIVENESS_MESSAGES: readonly (MessageType | undefined)[] = [
 ];
 
 /**
- * The connections to one store. Heartbeats and votes have a connection of their own. Behind an entry of many megabytes they would arrive too late:
- * the followers would elect another leader, and the entry would never be replicated. A stream of its own is not enough: HTTP/2 may send the streams
- * of a connection one after the other.
+ * The connections to one store. Heartbeats and votes have a connection of their own. Behind an entry of many megabytes
+ * they would arrive too late: the followers would elect another leader, and the entry would never be replicated. A
+ * stream of its own is not enough: HTTP/2 may send the streams of a connection one after the other.
  */
 class Link {
   readonly client: TinyKvClient;
@@ -100,7 +109,11 @@ class Link {
   private readonly liveness: RaftStream;
   private readonly others: RaftStream;
 
-  constructor(address: string, { security, sender, lost = () => undefined }: TransportOptions, disconnected: () => void) {
+  constructor(
+    address: string,
+    { security, sender, lost = () => undefined }: TransportOptions,
+    disconnected: () => void,
+  ) {
     this.client = openChannel(address, security);
     this.livenessClient = openChannel(address, security);
     this.liveness = new RaftStream(this.livenessClient, sender, (reason) => {

@@ -7,25 +7,31 @@ import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
 import { MAX_BATCH_BYTES, takeBatch } from '#server/grpc/take-batch';
 
 /**
- * The limits of the queue to one store, in bytes and in messages: enough for the appends of several round trips. Older messages
- * are of little use to Raft, which sends them again.
+ * The limits of the queue to one store, in bytes and in messages: enough for the appends of several round trips. Older
+ * messages are of little use to Raft, which sends them again.
  */
 const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 export const MAX_QUEUED_MESSAGES = 4_096;
 
-/** The pause after a stream broke, in milliseconds, so that a store that accepts connections but no streams is not asked constantly. */
+/**
+ * The pause after a stream broke, in milliseconds, so that a store that accepts connections but no streams is not asked
+ * constantly.
+ */
 const REOPEN_DELAY_MS = 100;
 
 /**
- * The stream of Raft messages to one store. The first message opens it; if it breaks, the first message after a pause opens it
- * again. `send` never waits: it drops messages while the store is down or the queue is full.
+ * The stream of Raft messages to one store. The first message opens it; if it breaks, the first message after a pause
+ * opens it again. `send` never waits: it drops messages while the store is down or the queue is full.
  *
- * The messages that are sent without waiting in between leave as one batch, because gRPC takes about as long for a large message as for a
- * small one. So do the messages that have waited for a full stream.
+ * The messages that are sent without waiting in between leave as one batch, because gRPC takes about as long for a
+ * large message as for a small one. So do the messages that have waited for a full stream.
  */
 export class RaftStream {
   private call: ClientWritableStream<Uint8Array> | undefined;
-  /** The messages that have not left yet, each encoded as a batch. Batches that are joined are the encoding of one batch. */
+  /**
+   * The messages that have not left yet, each encoded as a batch. Batches that are joined are the encoding of one
+   * batch.
+   */
   private queue: Uint8Array[] = [];
   private queuedBytes = 0;
   private isBlocked = false;
@@ -104,8 +110,9 @@ export class RaftStream {
 }
 
 /**
- * Identifies an append whose entry is larger than a batch; undefined for all other messages. Raft sends an append again if its answer takes
- * long, because it may be lost. One that still waits here is not, and each copy would take as long again.
+ * Identifies an append whose entry is larger than a batch; undefined for all other messages. Raft sends an append again
+ * if its answer takes long, because it may be lost. One that still waits here is not, and each copy would take as long
+ * again.
  */
 function nameOfLarge({ regionId, message }: RaftMessage): string | undefined {
   const [entry] = message?.entries ?? [];

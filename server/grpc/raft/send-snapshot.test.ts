@@ -10,7 +10,10 @@ async function* chunks(): AsyncGenerator<Uint8Array> {
   yield new Uint8Array(100_000);
 }
 
-/** Each message of the stream has a timeout. With messages of whole chunks, a slow network would never get a snapshot through. */
+/**
+ * Each message of the stream has a timeout. With messages of whole chunks, a slow network would never get a snapshot
+ * through.
+ */
 test('a snapshot is sent in messages of at most 64 KiB, and the last one has no data', async () => {
   const sizes: number[] = [];
   const snapshot = (done: (error: null) => void): unknown =>
@@ -18,7 +21,10 @@ test('a snapshot is sent in messages of at most 64 KiB, and the last one has no 
       write: ({ data }: SnapshotChunk) => sizes.push(data.length) > 0,
       end: () => done(null),
     });
-  const client = { snapshot, getChannel: () => ({ getConnectivityState: () => connectivityState.READY }) } as unknown as TinyKvClient;
+  const client = {
+    snapshot,
+    getChannel: () => ({ getConnectivityState: () => connectivityState.READY }),
+  } as unknown as TinyKvClient;
   await sendSnapshot(client, RaftMessage.create({}), chunks());
   expect(Math.max(...sizes)).toBe(64 * 1024);
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(2 ** 20 + 100_000);

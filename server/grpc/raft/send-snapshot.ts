@@ -11,14 +11,21 @@ import { becomesReady } from '#server/grpc/open-channel';
 const CONNECT_TIMEOUT_MS = 1_000;
 /** The maximum size of one message of the stream, in bytes. */
 const PIECE_BYTES = 64 * 1024;
-/** The timeout for one message of the stream, and for the response, in milliseconds. A slow network needs more for a chunk of the snapshot. */
+/**
+ * The timeout for one message of the stream, and for the response, in milliseconds. A slow network needs more for a
+ * chunk of the snapshot.
+ */
 const PIECE_TIMEOUT_MS = 10_000;
 
 /**
- * Sends a snapshot on its own stream: the message, the chunks, and a chunk without data as the end mark. A stream that broke has
- * no end mark. See `Transport.sendSnapshot`.
+ * Sends a snapshot on its own stream: the message, the chunks, and a chunk without data as the end mark. A stream that
+ * broke has no end mark. See `Transport.sendSnapshot`.
  */
-export async function sendSnapshot(client: TinyKvClient, message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+export async function sendSnapshot(
+  client: TinyKvClient,
+  message: RaftMessage,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<void> {
   let transfer: Transfer | undefined;
   try {
     // Inside the loop, so that the iterator is returned even if the store is down.
@@ -43,7 +50,8 @@ class Transfer {
   private isFinished = false;
 
   static async begin(client: TinyKvClient, message: RaftMessage): Promise<Transfer> {
-    if (!(await becomesReady(client, CONNECT_TIMEOUT_MS))) throw new Unavailable('cannot send the snapshot: the store is down');
+    if (!(await becomesReady(client, CONNECT_TIMEOUT_MS)))
+      throw new Unavailable('cannot send the snapshot: the store is down');
     const transfer = new Transfer(client);
     await transfer.write({ message, data: EMPTY_BYTES });
     return transfer;
@@ -90,5 +98,8 @@ class Transfer {
 
 function checkSize(chunk: Uint8Array): void {
   if (chunk.length > 0 && chunk.length <= MAX_SNAPSHOT_CHUNK_BYTES) return;
-  throw new TypeKVError('InvalidArgument', `a snapshot chunk has ${chunk.length} bytes; it must have 1 to ${MAX_SNAPSHOT_CHUNK_BYTES}`);
+  throw new TypeKVError(
+    'InvalidArgument',
+    `a snapshot chunk has ${chunk.length} bytes; it must have 1 to ${MAX_SNAPSHOT_CHUNK_BYTES}`,
+  );
 }

@@ -1,4 +1,7 @@
-/** The `.proto` files of our services in the form that reflection sends. Loaded with the first such request: most servers never get one. */
+/**
+ * The `.proto` files of our services in the form that reflection sends. Loaded with the first such request: most
+ * servers never get one.
+ */
 import { createFileRegistry, type DescFile, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { DESCRIPTORS } from '#cluster/services/gen/descriptors';
@@ -15,7 +18,8 @@ export function fileNamed(name: string): Uint8Array[] | undefined {
 export function fileDeclaring(symbol: string): Uint8Array[] | undefined {
   const declared = registry.get(symbol) ?? registry.getService(symbol.slice(0, symbol.lastIndexOf('.')));
   const isDeclared =
-    declared?.typeName === symbol || (declared?.kind === 'service' && declared.methods.some(({ name }) => symbol.endsWith(`.${name}`)));
+    declared?.typeName === symbol ||
+    (declared?.kind === 'service' && declared.methods.some(({ name }) => symbol.endsWith(`.${name}`)));
   return isDeclared ? withImports(declared!.file) : undefined;
 }
 

@@ -18,7 +18,8 @@ export class ServerHealth {
   addTo(server: Server): void {
     const check: handleUnaryCall<HealthCheckRequest, HealthCheckResponse> = ({ request }, callback) => {
       const current = this.statusOf(request);
-      if (current === undefined) callback({ code: status.NOT_FOUND, details: `this server has no service ${request.service}` });
+      if (current === undefined)
+        callback({ code: status.NOT_FOUND, details: `this server has no service ${request.service}` });
       else callback(null, HealthCheckResponse.create({ status: current }));
     };
     const watch: handleServerStreamingCall<HealthCheckRequest, HealthCheckResponse> = (call) => {

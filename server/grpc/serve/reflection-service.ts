@@ -1,5 +1,9 @@
 import { type handleBidiStreamingCall, type Server, type ServiceDefinition, status } from '@grpc/grpc-js';
-import { type ServerReflectionRequest, ServerReflectionResponse, ServerReflectionService } from '#cluster/services/gen/reflection';
+import {
+  type ServerReflectionRequest,
+  ServerReflectionResponse,
+  ServerReflectionService,
+} from '#cluster/services/gen/reflection';
 import type * as FileDescriptors from './file-descriptors';
 
 /**
@@ -15,15 +19,22 @@ export function addReflection(server: Server, services: readonly string[]): void
   server.addService(definition, { serverReflectionInfo });
   // Older clients only know the service by this name. Its messages are the same.
   const path = ServerReflectionService.serverReflectionInfo.path.replace('.v1.', '.v1alpha.');
-  server.addService({ serverReflectionInfo: { ...definition['serverReflectionInfo']!, path } }, { serverReflectionInfo });
+  server.addService(
+    { serverReflectionInfo: { ...definition['serverReflectionInfo']!, path } },
+    { serverReflectionInfo },
+  );
 }
 
 function answer(request: ServerReflectionRequest, services: readonly string[]): ServerReflectionResponse {
   const of = { validHost: request.host, originalRequest: request };
   if (request.listServices !== undefined)
-    return ServerReflectionResponse.create({ ...of, listServicesResponse: { service: services.map((name) => ({ name })) } });
+    return ServerReflectionResponse.create({
+      ...of,
+      listServicesResponse: { service: services.map((name) => ({ name })) },
+    });
   const files = filesFor(request);
-  if (files !== undefined) return ServerReflectionResponse.create({ ...of, fileDescriptorResponse: { fileDescriptorProto: files } });
+  if (files !== undefined)
+    return ServerReflectionResponse.create({ ...of, fileDescriptorResponse: { fileDescriptorProto: files } });
   return ServerReflectionResponse.create({
     ...of,
     errorResponse: { errorCode: status.NOT_FOUND, errorMessage: 'this server does not have it' },

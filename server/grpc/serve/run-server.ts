@@ -1,13 +1,19 @@
 import { ServerCredentials, type Server } from '@grpc/grpc-js';
-import { formatListenAddress, type ListenAddress, ListenError, parseListenAddress, tryToListen } from '#server/grpc/listen-address';
+import {
+  formatListenAddress,
+  type ListenAddress,
+  ListenError,
+  parseListenAddress,
+  tryToListen,
+} from '#server/grpc/listen-address';
 
 export interface RunningServer {
   /** The address on which the server listens, as `host:port`, with the actual port. */
   readonly address: string;
 
   /**
-   * Accepts no more calls, waits for the calls in flight for a limited time, cancels the rest, and frees the port. A second
-   * call has no effect. The owner of the handlers must stop them afterwards.
+   * Accepts no more calls, waits for the calls in flight for a limited time, cancels the rest, and frees the port. A
+   * second call has no effect. The owner of the handlers must stop them afterwards.
    */
   stop(): Promise<void>;
 }
@@ -48,7 +54,9 @@ async function bind(server: Server, address: ListenAddress, credentials: ServerC
   });
 }
 
-/** Accepts no more calls, waits up to `graceMs` milliseconds for those in flight, cancels the rest, and frees the port. */
+/**
+ * Accepts no more calls, waits up to `graceMs` milliseconds for those in flight, cancels the rest, and frees the port.
+ */
 export function shutDown(server: Server, graceMs: number): Promise<void> {
   return new Promise((resolve) => {
     const grace = setTimeout(() => server.forceShutdown(), graceMs);

@@ -16,7 +16,10 @@ type Answer = AnswerBatch['answers'][number];
  * @param calls missing methods are UNIMPLEMENTED
  * @returns a function that ends the stream after the requests in progress, but at the latest after `graceMs`
  */
-export function serveCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>, calls: Partial<StoreCalls>): (graceMs: number) => void {
+export function serveCommands(
+  call: ServerDuplexStream<CommandBatch, Uint8Array>,
+  calls: Partial<StoreCalls>,
+): (graceMs: number) => void {
   const writer = new BatchWriter(call);
   let unanswered = 0;
   let isEnding = false;
@@ -43,7 +46,8 @@ export function serveCommands(call: ServerDuplexStream<CommandBatch, Uint8Array>
   call.on('error', () => undefined);
   return (graceMs) => {
     end();
-    // If the server only destroyed the connection, the client would not notice it until its next ping, and the server would wait for that.
+    // If the server only destroyed the connection, the client would not notice it until its next ping, and the server
+    // would wait for that.
     setTimeout(() => call.end(), graceMs).unref();
   };
 }

@@ -37,7 +37,9 @@ test('a taken port is a ListenError that names the address and says what to do; 
 
 test('an address that the machine does not have is a ListenError', async () => {
   const listen = jest.spyOn(NetServer.prototype, 'listen').mockImplementation(function (this: NetServer) {
-    process.nextTick(() => this.emit('error', Object.assign(new Error('listen EADDRNOTAVAIL'), { code: 'EADDRNOTAVAIL' })));
+    process.nextTick(() =>
+      this.emit('error', Object.assign(new Error('listen EADDRNOTAVAIL'), { code: 'EADDRNOTAVAIL' })),
+    );
     return this;
   });
   const start = startServer({ listen: '127.0.0.1:0', handlers: empty });
@@ -98,7 +100,8 @@ test('a call that never ends does not keep the server from stopping', async () =
 
 test('a call that takes too long is given up by the client', async () => {
   // The answer comes before the default timeout, so a client that ignores its own timeout gets it.
-  const rawGet = () => new Promise<RawGetResponse>((resolve) => setTimeout(resolve, 1_000, RawGetResponse.create()).unref());
+  const rawGet = () =>
+    new Promise<RawGetResponse>((resolve) => setTimeout(resolve, 1_000, RawGetResponse.create()).unref());
   const server = await startServer({ listen: '127.0.0.1:0', handlers: { ...empty, rawGet } });
   const client = new GrpcRawClient(server.address, 50);
   await expect(client.get({ key })).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });

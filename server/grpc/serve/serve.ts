@@ -64,7 +64,10 @@ export async function startStoreServer({
   const service = new StoreService(handlers);
   service.addTo(server);
   if (inspect !== undefined) addInspection(server, inspect);
-  const health = describe(server, [STORE_SERVICE_NAME, ...(handlers.scheduler === undefined ? [] : [SCHEDULER_SERVICE_NAME])]);
+  const health = describe(server, [
+    STORE_SERVICE_NAME,
+    ...(handlers.scheduler === undefined ? [] : [SCHEDULER_SERVICE_NAME]),
+  ]);
   const stop = (): Promise<void> => {
     health.stop();
     service.stop(STORE_STOP_GRACE_MS);

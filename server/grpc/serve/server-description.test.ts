@@ -1,7 +1,14 @@
-/** Goal: generic gRPC tools can look at a server. Method: the requests that such tools send, to a server of raw requests. */
+/**
+ * Goal: generic gRPC tools can look at a server. Method: the requests that such tools send, to a server of raw
+ * requests.
+ */
 import { credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { HealthCheckResponse_ServingStatus as Status, HealthClient } from '#cluster/services/gen/health';
-import { ServerReflectionClient, type ServerReflectionRequest, type ServerReflectionResponse } from '#cluster/services/gen/reflection';
+import {
+  ServerReflectionClient,
+  type ServerReflectionRequest,
+  type ServerReflectionResponse,
+} from '#cluster/services/gen/reflection';
 import type { RawCalls } from '#cluster/services/store-methods';
 import type { RunningServer } from './run-server';
 import { startServer } from './serve';
@@ -25,7 +32,9 @@ test('a server is healthy until it stops, and says so to clients that watch', as
     const seen: Status[] = [];
     const watching = client.watch({ service: '' });
     const ended = new Promise((resolve) => watching.on('end', resolve));
-    await new Promise<void>((resolve) => watching.on('data', (response: { status: Status }) => (seen.push(response.status), resolve())));
+    await new Promise<void>((resolve) =>
+      watching.on('data', (response: { status: Status }) => (seen.push(response.status), resolve())),
+    );
     await Promise.all([server.stop(), ended]);
     expect(seen).toEqual([Status.SERVING, Status.NOT_SERVING]);
   } finally {

@@ -23,7 +23,10 @@ import { senderIn, type StoreAddress } from '#server/grpc/store-address';
 export interface StoreHandlers {
   /** Handles requests of clients. */
   readonly calls: Partial<StoreCalls> & Pick<StoreCalls, 'rawPut'>;
-  /** Receives the messages of other stores, those of one network message together; a snapshot alone, with all its data. Must not throw. */
+  /**
+   * Receives the messages of other stores, those of one network message together; a snapshot alone, with all its data.
+   * Must not throw.
+   */
   readonly receive: (messages: readonly RaftMessage[]) => void;
   /** Another store begins to send messages, and says its address. */
   readonly hear?: (sender: StoreAddress) => void;
@@ -60,12 +63,16 @@ export class StoreService {
         this.takeMessages(call, done, (message) => [message]),
       batchRaft: (call: ServerReadableStream<BatchRaftMessage, Done>, done: sendUnaryData<Done>) =>
         this.takeMessages(call, done, ({ messages }) => messages),
-      snapshot: (call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>) => this.takeSnapshot(call, done),
+      snapshot: (call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>) =>
+        this.takeSnapshot(call, done),
     });
     if (this.handlers.scheduler !== undefined) addSchedulerService(server, this.handlers.scheduler);
   }
 
-  /** Ends the streams, so that the server can shut down. Requests in flight have `graceMs` milliseconds for their answers. */
+  /**
+   * Ends the streams, so that the server can shut down. Requests in flight have `graceMs` milliseconds for their
+   * answers.
+   */
   stop(graceMs: number): void {
     for (const end of [...this.open]) end(graceMs);
   }
@@ -97,7 +104,8 @@ export class StoreService {
     onceEnded(call, (answer) => {
       if (!answer) return snapshot.discard();
       const message = snapshot.finish();
-      if (message === undefined) return done({ code: status.ABORTED, details: 'the stream ended before the snapshot was complete' });
+      if (message === undefined)
+        return done({ code: status.ABORTED, details: 'the stream ended before the snapshot was complete' });
       this.handlers.receive([message]);
       done(null, Done.create());
     });
@@ -118,7 +126,10 @@ function onceEnded<Message>(call: ServerReadableStream<Message, Done>, ended: (a
   return over(true);
 }
 
-/** The refusal of a put that would not fit into a message to another store. After replication has begun, it would be too late to refuse. */
+/**
+ * The refusal of a put that would not fit into a message to another store. After replication has begun, it would be too
+ * late to refuse.
+ */
 function refusalOfSize({ key, value }: RawPutRequest): RawPutResponse | undefined {
   const bytes = key.length + value.length;
   if (bytes <= MAX_MESSAGE_BYTES) return undefined;
@@ -129,7 +140,9 @@ function refusalOfSize({ key, value }: RawPutRequest): RawPutResponse | undefine
   return RawPutResponse.create({ error: errorText(error) });
 }
 
-/** Assembles a snapshot from its chunks: first the message, then the data, then a chunk without data as the end mark. */
+/**
+ * Assembles a snapshot from its chunks: first the message, then the data, then a chunk without data as the end mark.
+ */
 class IncomingSnapshot {
   private message: RaftMessage | undefined;
   private readonly data: Uint8Array[] = [];

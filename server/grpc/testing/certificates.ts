@@ -19,7 +19,17 @@ export class TestAuthority {
   issue(names: string, days = 1): { readonly cert: string; readonly key: string } {
     const name = `${names.replace(/\W/g, '-')}${days}`;
     writeFileSync(join(this.folder, 'extensions'), `basicConstraints=critical,CA:FALSE\nsubjectAltName=${names}\n`);
-    this.openssl('req', '-new', ...NEW_KEY, '-subj', '/CN=test store', '-keyout', `${name}-key.pem`, '-out', 'request.pem');
+    this.openssl(
+      'req',
+      '-new',
+      ...NEW_KEY,
+      '-subj',
+      '/CN=test store',
+      '-keyout',
+      `${name}-key.pem`,
+      '-out',
+      'request.pem',
+    );
     const signed = ['-CA', 'ca.pem', '-CAkey', 'ca-key.pem', '-days', String(days), '-extfile', 'extensions'];
     this.openssl('x509', '-req', '-in', 'request.pem', ...signed, '-out', `${name}.pem`);
     return { cert: join(this.folder, `${name}.pem`), key: join(this.folder, `${name}-key.pem`) };

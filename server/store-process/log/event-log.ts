@@ -35,7 +35,8 @@ export class EventLog {
     // The port differs with each connection.
     const from = caller.replace(/:\d+$/, '');
     const skipped = this.seldom.due(`refused ${reason} ${from}`);
-    if (skipped !== undefined) this.log.write('warn', 'call refused', { from, reason, ...(skipped > 0 && { repeated: skipped }) });
+    if (skipped !== undefined)
+      this.log.write('warn', 'call refused', { from, reason, ...(skipped > 0 && { repeated: skipped }) });
   }
 
   /** The stream of messages to another store has ended. */
@@ -63,7 +64,11 @@ export class EventLog {
     const snapshot = messages.length === 1 ? messages[0]!.message?.snapshot : undefined;
     if (snapshot === undefined) return;
     const { regionId, fromPeer } = messages[0]!;
-    this.log.write('info', 'snapshot received', { region: regionId, from: fromPeer?.storeId, bytes: snapshot.data.length });
+    this.log.write('info', 'snapshot received', {
+      region: regionId,
+      from: fromPeer?.storeId,
+      bytes: snapshot.data.length,
+    });
   }
 
   /** The same transport, which notes its snapshots. */
@@ -74,7 +79,11 @@ export class EventLog {
     };
   }
 
-  private async sendSnapshot(transport: Transport, message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  private async sendSnapshot(
+    transport: Transport,
+    message: RaftMessage,
+    chunks: AsyncIterable<Uint8Array>,
+  ): Promise<void> {
     const fields = { region: message.regionId, to: message.toPeer?.storeId };
     const start = performance.now();
     this.log.write('debug', 'snapshot begins', fields);

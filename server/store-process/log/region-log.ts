@@ -9,7 +9,9 @@ interface Known {
   readonly region: Region;
 }
 
-/** Notes the elections, splits and moves of the regions on a store. It is called for every message, so it must be cheap. */
+/**
+ * Notes the elections, splits and moves of the regions on a store. It is called for every message, so it must be cheap.
+ */
 export class RegionLog implements StoreObserver {
   private readonly known = new Map<number, Known>();
 
@@ -21,7 +23,8 @@ export class RegionLog implements StoreObserver {
     const last = this.known.get(regionId);
     if (last !== undefined && last.role === role && last.term === term && last.region === region) return;
     this.known.set(regionId, { role, term, region });
-    if (last?.role !== role || (role !== 'follower' && last.term !== term)) this.roleChanged(regionId, role, last?.role, term);
+    if (last?.role !== role || (role !== 'follower' && last.term !== term))
+      this.roleChanged(regionId, role, last?.role, term);
     if (last !== undefined && last.region !== region) this.regionChanged(last.region, region);
   }
 
@@ -45,6 +48,7 @@ export class RegionLog implements StoreObserver {
       this.log.write('info', 'replica received', { region: region.id, range: printRange(region), stores });
     else if (versionOf(last) !== versionOf(region))
       this.log.write('info', 'region was split', { region: region.id, range: printRange(region) });
-    else if (confVerOf(last) !== confVerOf(region)) this.log.write('info', 'replicas changed', { region: region.id, stores });
+    else if (confVerOf(last) !== confVerOf(region))
+      this.log.write('info', 'replicas changed', { region: region.id, stores });
   }
 }

@@ -15,9 +15,16 @@ const logOf = (format: LogFormat, level: LogLevel = 'info', bytesMax?: number): 
 const lines = (): string[] => readFileSync(file, 'utf8').split('\n').slice(0, -1);
 
 test('an event is one line for people, with its time, level and fields', () => {
-  logOf('text').write('warn', 'snapshot failed', { region: 7, reason: 'no answer in time', bytes: undefined, stores: [1, 2] });
+  logOf('text').write('warn', 'snapshot failed', {
+    region: 7,
+    reason: 'no answer in time',
+    bytes: undefined,
+    stores: [1, 2],
+  });
   expect(lines()).toEqual([
-    expect.stringMatching(/^\d{4}-\S+Z warn {2}snapshot failed store=1 region=7 reason="no answer in time" stores=1,2$/),
+    expect.stringMatching(
+      /^\d{4}-\S+Z warn {2}snapshot failed store=1 region=7 reason="no answer in time" stores=1,2$/,
+    ),
   ]);
 });
 
@@ -39,17 +46,21 @@ test('events below the level are left out', () => {
   expect(lines().map((line) => line.split(' ')[1])).toEqual(['error', 'warn']);
 });
 
-test.each(['text', 'json'] as const)('as %s, the text of a user is no new line and no command for the terminal', (format) => {
-  logOf(format).write('info', 'replica received', { range: '"a\x1b[2J\u009b"\nerror forged' });
-  expect(lines()).toHaveLength(1);
-  expect(lines()[0]).not.toMatch(/\p{Cc}/u);
-});
+test.each(['text', 'json'] as const)(
+  'as %s, the text of a user is no new line and no command for the terminal',
+  (format) => {
+    logOf(format).write('info', 'replica received', { range: '"a\x1b[2J\u009b"\nerror forged' });
+    expect(lines()).toHaveLength(1);
+    expect(lines()[0]).not.toMatch(/\p{Cc}/u);
+  },
+);
 
 test('a log and the one before it stay below their size; only the user can read them', () => {
   const log = logOf('text', 'info', 1_000);
   for (let i = 0; i < 100; i++) log.write('info', 'event', { i });
   expect(lines().at(-1)).toMatch(/i=99$/);
-  for (const name of [file, `${file}.1`]) expect(statSync(name)).toMatchObject({ size: expect.any(Number), mode: 0o100600 });
+  for (const name of [file, `${file}.1`])
+    expect(statSync(name)).toMatchObject({ size: expect.any(Number), mode: 0o100600 });
   expect(Math.max(statSync(file).size, statSync(`${file}.1`).size)).toBeLessThanOrEqual(1_000);
   expect(existsSync(`${file}.2`)).toBe(false);
   logOf('text', 'info', 1_000).write('info', 'after a restart');

@@ -77,7 +77,9 @@ function jsonLine(content: object): string {
 
 /** A text with spaces is in quotes, and a line break in it is `\n`: one event has one line. */
 function textLine(time: string, level: LogLevel, event: string, fields: LogFields): string {
-  const pairs = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${valueText(value)}`]));
+  const pairs = Object.entries(fields).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}=${valueText(value)}`],
+  );
   return [time, level.padEnd(5), event, ...pairs].join(' ');
 }
 

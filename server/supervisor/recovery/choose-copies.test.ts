@@ -25,7 +25,9 @@ function sources(copies: readonly RegionCopy[]): string[] {
     const found = pieces.filter(({ range }) => contains(range, bytesOf(key)));
     const isLost = lost.some((range) => contains(range, bytesOf(key)));
     expect(found.length + Number(isLost)).toBe(1);
-    return found[0] === undefined ? '-' : `${found[0].copy.region.id}@${found[0].copy.storeId}${found[0].isWhole ? '' : '?'}`;
+    return found[0] === undefined
+      ? '-'
+      : `${found[0].copy.region.id}@${found[0].copy.storeId}${found[0].isWhole ? '' : '?'}`;
   });
 }
 

@@ -21,8 +21,8 @@ export interface Choice {
 }
 
 /**
- * Chooses the copy for each key: of each region, the one with the most up-to-date log; where regions overlap, the one with the higher version. Such regions
- * are an old one and another that was split off it later.
+ * Chooses the copy for each key: of each region, the one with the most up-to-date log; where regions overlap, the one
+ * with the higher version. Such regions are an old one and another that was split off it later.
  */
 export function chooseCopies(copies: readonly RegionCopy[]): Choice {
   const best = new Map<number, RegionCopy>();
@@ -44,7 +44,9 @@ export function chooseCopies(copies: readonly RegionCopy[]): Choice {
 }
 
 function hasMajority({ region }: RegionCopy, copies: readonly RegionCopy[]): boolean {
-  const stores = new Set(copies.filter((copy) => copy.region.id === region.id && copy.lastIndex > 0).map(({ storeId }) => storeId));
+  const stores = new Set(
+    copies.filter((copy) => copy.region.id === region.id && copy.lastIndex > 0).map(({ storeId }) => storeId),
+  );
   return region.peers.filter(({ storeId }) => stores.has(storeId)).length * 2 > region.peers.length;
 }
 

@@ -34,15 +34,18 @@ async function entriesOf(storeId: number): Promise<string[]> {
 
 const EXPECTED = [1, 2, 4, 5, 6, 7, 9].map((i) => `key-${i} ${i === 2 ? 'changed' : `value-${i}`}`);
 
-test.each([1, 2, 3])('store %i alone is enough; the new cluster has one new store, and no old id is used again', async (survivor) => {
-  for (const storeId of [1, 2, 3]) if (storeId !== survivor) lose(storeId);
-  const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
-  // One of them is in the column family `lock`.
-  expect([storeId, entries, unreadable.size, lost, incomplete.length]).toEqual([4, EXPECTED.length + 1, 2, [], 1]);
-  expect(await entriesOf(4)).toEqual(EXPECTED);
-  const { addresses, removed } = readClusterFile(directory)!;
-  expect([[...addresses.keys()], [...removed!]]).toEqual([[4], [1, 2, 3]]);
-});
+test.each([1, 2, 3])(
+  'store %i alone is enough; the new cluster has one new store, and no old id is used again',
+  async (survivor) => {
+    for (const storeId of [1, 2, 3]) if (storeId !== survivor) lose(storeId);
+    const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
+    // One of them is in the column family `lock`.
+    expect([storeId, entries, unreadable.size, lost, incomplete.length]).toEqual([4, EXPECTED.length + 1, 2, [], 1]);
+    expect(await entriesOf(4)).toEqual(EXPECTED);
+    const { addresses, removed } = readClusterFile(directory)!;
+    expect([[...addresses.keys()], [...removed!]]).toEqual([[4], [1, 2, 3]]);
+  },
+);
 
 test('a store without data is lost, also if a start of the cluster has created its files again', async () => {
   for (const storeId of [2, 3]) {

@@ -37,8 +37,8 @@ const SKIPPED_IDS = 1_000_000;
 const SKIPPED_TIMESTAMPS_MS = 10_000;
 
 /**
- * Makes a cluster of one new store from what the disks of a stopped cluster still contain. It is for a cluster that has lost the majority of its stores.
- * The old folders stay.
+ * Makes a cluster of one new store from what the disks of a stopped cluster still contain. It is for a cluster that has
+ * lost the majority of its stores. The old folders stay.
  * @throws ClusterError if there is no such cluster, or if it has a majority and needs no recovery
  */
 export async function recoverCluster(directory: string): Promise<Recovery> {
@@ -48,11 +48,14 @@ export async function recoverCluster(directory: string): Promise<Recovery> {
   const members = await openDisks(directory, 'scheduler', known);
   try {
     const { pieces, lost } = chooseCopies(disks.copies);
-    if (pieces.length === 0) throw new ClusterError(`no store in ${directory} can be read: ${[...disks.unreadable.values()].join('; ')}`);
-    const isRunnable = disks.engines.size * 2 > known.addresses.size && lost.length === 0 && pieces.every(({ isWhole }) => isWhole);
+    if (pieces.length === 0)
+      throw new ClusterError(`no store in ${directory} can be read: ${[...disks.unreadable.values()].join('; ')}`);
+    const isRunnable =
+      disks.engines.size * 2 > known.addresses.size && lost.length === 0 && pieces.every(({ isWhole }) => isWhole);
     if (isRunnable && (known.scheduler === undefined || hasScheduler(members.copies)))
       throw new ClusterError(
-        `the cluster in ${directory} needs no recovery, because a majority is there. Start it, and replace the lost stores: npx typekv cluster replace-store`,
+        `the cluster in ${directory} needs no recovery, because a majority is there. ` +
+          'Start it, and replace the lost stores: npx typekv cluster replace-store',
       );
     const storeId = Math.max(...known.addresses.keys(), ...(known.removed ?? [])) + 1;
     const entries = await writeStore(directory, storeId, pieces, disks.engines);
@@ -134,7 +137,13 @@ async function writeStore(
 ): Promise<number> {
   const version = Math.max(...pieces.map(({ copy }) => versionOf(copy.region))) + 1;
   const peers = [{ id: storeId, storeId }];
-  const region = { id: 1, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, regionEpoch: { confVer: version, version }, peers };
+  const region = {
+    id: 1,
+    startKey: EMPTY_BYTES,
+    endKey: EMPTY_BYTES,
+    regionEpoch: { confVer: version, version },
+    peers,
+  };
   const target = await newDisk(join(directory, `store-${storeId}`), storeId, region);
   try {
     for (const { range, copy } of pieces) {
@@ -184,7 +193,12 @@ async function countEntries(engine: Engine): Promise<number> {
 }
 
 /** A new scheduler, which allocates no id and no timestamp again. */
-async function writeScheduler(directory: string, storeId: number, copies: readonly RegionCopy[], latestMs: number): Promise<void> {
+async function writeScheduler(
+  directory: string,
+  storeId: number,
+  copies: readonly RegionCopy[],
+  latestMs: number,
+): Promise<void> {
   const engine = await newDisk(join(directory, `scheduler-${storeId}`), storeId, groupRegion([storeId]));
   try {
     const disk = new SchedulerDisk(engine);
@@ -197,7 +211,10 @@ async function writeScheduler(directory: string, storeId: number, copies: readon
   }
 }
 
-function recoveredFile({ addresses, removed = new Set(), scheduler, network }: ClusterFile, storeId: number): ClusterFile {
+function recoveredFile(
+  { addresses, removed = new Set(), scheduler, network }: ClusterFile,
+  storeId: number,
+): ClusterFile {
   const [address] = addresses.values();
   const ids = new Set([storeId]);
   return {
@@ -206,6 +223,8 @@ function recoveredFile({ addresses, removed = new Set(), scheduler, network }: C
     removed: new Set([...removed, ...addresses.keys()]),
     scheduler: { replicas: addresses.size, ...scheduler, founders: [storeId], initialized: ids },
     // The stores of other machines belong to the old cluster.
-    ...(network && { network: { ...network, listen: new Map([[storeId, [...network.listen.values()][0]!]]), others: new Map() } }),
+    ...(network && {
+      network: { ...network, listen: new Map([[storeId, [...network.listen.values()][0]!]]), others: new Map() },
+    }),
   };
 }

@@ -19,11 +19,16 @@ export interface RegionCopy {
 }
 
 /**
- * The copies that a peer's disk and log contain: its region, and those that were split off by entries of the log that are not applied yet.
+ * The copies that a peer's disk and log contain: its region, and those that were split off by entries of the log that
+ * are not applied yet.
  *
- * All entries of the log are applied, also those that may not have been committed: nobody can tell any more, and each of them was requested.
+ * All entries of the log are applied, also those that may not have been committed: nobody can tell any more, and each
+ * of them was requested.
  */
-export function copiesOf(storeId: number, { region: applied, raftState, applyState, storage }: LoadedPeer): RegionCopy[] {
+export function copiesOf(
+  storeId: number,
+  { region: applied, raftState, applyState, storage }: LoadedPeer,
+): RegionCopy[] {
   let region = applied;
   const writes: WriteOperation[] = [];
   const splitOff: RegionCopy[] = [];
@@ -79,7 +84,10 @@ function writesOf(region: Region, { requests }: RaftCmdRequest): WriteOperation[
   return writes.every(({ key }) => contains(rangeOf(region), key)) ? writes : [];
 }
 
-/** Of two copies of a region, the one whose log is more up-to-date, as in an election: it has every entry that the other one knew to be committed. */
+/**
+ * Of two copies of a region, the one whose log is more up-to-date, as in an election: it has every entry that the other
+ * one knew to be committed.
+ */
 export function isNewer(copy: RegionCopy, other: RegionCopy): boolean {
   return (copy.lastTerm - other.lastTerm || copy.lastIndex - other.lastIndex) > 0;
 }

@@ -5,7 +5,12 @@ import { System } from '#server/system/system';
 import type { SystemCalls } from '#server/system/system-calls';
 
 /** A machine without programs and files. */
-export const NO_CALLS: SystemCalls = { run: () => undefined, read: () => undefined, list: () => undefined, kill: () => undefined };
+export const NO_CALLS: SystemCalls = {
+  run: () => undefined,
+  read: () => undefined,
+  list: () => undefined,
+  kill: () => undefined,
+};
 
 export const WINDOWS = new System('win32', NO_CALLS);
 

@@ -50,7 +50,13 @@ function changing(type: Expression['type'], evaluate: Expression['evaluate']): E
 }
 
 const FUNCTIONS: ReadonlyMap<string, SqlFunction> = new Map(
-  Object.entries({ ...FLOW_FUNCTIONS, ...SESSION_FUNCTIONS, ...TEXT_FUNCTIONS, ...NUMBER_FUNCTIONS, ...DATE_FUNCTIONS }),
+  Object.entries({
+    ...FLOW_FUNCTIONS,
+    ...SESSION_FUNCTIONS,
+    ...TEXT_FUNCTIONS,
+    ...NUMBER_FUNCTIONS,
+    ...DATE_FUNCTIONS,
+  }),
 );
 
 /** @throws SqlError 1235 if this server does not have the function, 1582 for a wrong number of arguments */

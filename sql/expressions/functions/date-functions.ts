@@ -62,7 +62,10 @@ const scaleOfArgument = (operand: Expression | undefined): number =>
   operand === undefined ? 0 : Number(toInteger(operand.evaluate([]) ?? 0n));
 const present = now(scaleOfArgument, formatDateTime, DATETIME);
 const today = now(() => 0, formatDate, DATE);
-const timeOfDay = now(scaleOfArgument, (date, scale) => formatDateTime(date, scale).slice(11), { kind: 'time', scale: 0 });
+const timeOfDay = now(scaleOfArgument, (date, scale) => formatDateTime(date, scale).slice(11), {
+  kind: 'time',
+  scale: 0,
+});
 
 /** `DATE_ADD(date, INTERVAL amount unit)`: the type depends on the unit, because a date has no hours. */
 function dateStep(sign: 1 | -1): SqlFunction {
@@ -85,7 +88,9 @@ function dateStep(sign: 1 | -1): SqlFunction {
         const found = addInterval(parsed, toText(by!, amount!.type), name, sign);
         if (found === undefined) return null;
         const isDate = type.kind === 'date' || (type.kind === 'text' && !hasTime && !toText(from!).includes(':'));
-        return isDate ? formatDate(found) : formatDateTime(found, type.kind === 'datetime' ? type.scale! : found.microsecond > 0 ? 6 : 0);
+        return isDate
+          ? formatDate(found)
+          : formatDateTime(found, type.kind === 'datetime' ? type.scale! : found.microsecond > 0 ? 6 : 0);
       });
     },
   };
@@ -121,8 +126,14 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   CURTIME: timeOfDay,
   CURRENT_TIME: timeOfDay,
   DATE: { count: [1, 1], call: ([operand]) => convertedTo(DATE, operand!) },
-  TIME: { count: [1, 1], call: ([operand]) => convertedTo({ kind: 'time', scale: operand!.type.scale ?? 0 }, operand!) },
-  TIMESTAMP: { count: [1, 1], call: ([operand]) => convertedTo({ kind: 'datetime', scale: operand!.type.scale ?? 0 }, operand!) },
+  TIME: {
+    count: [1, 1],
+    call: ([operand]) => convertedTo({ kind: 'time', scale: operand!.type.scale ?? 0 }, operand!),
+  },
+  TIMESTAMP: {
+    count: [1, 1],
+    call: ([operand]) => convertedTo({ kind: 'datetime', scale: operand!.type.scale ?? 0 }, operand!),
+  },
   YEAR: part(({ year }) => year),
   QUARTER: part(({ month }) => Math.ceil(month / 3)),
   MONTH: part(({ month }) => month),
@@ -158,7 +169,10 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   }),
   DATE_ADD: dateStep(1),
   DATE_SUB: dateStep(-1),
-  TIMESTAMPADD: { count: [3, 3], call: ([unit, amount, date], session) => dateStep(1).call([date!, amount!, unit!], session) },
+  TIMESTAMPADD: {
+    count: [3, 3],
+    call: ([unit, amount, date], session) => dateStep(1).call([date!, amount!, unit!], session),
+  },
   TIMESTAMPDIFF: strict(['text', 'text', 'text'], INTEGER, (unit, from, to) => {
     const [first, second] = [parseDateTime(from), parseDateTime(to)];
     return first === undefined || second === undefined ? null : unitsBetween(first, second, unit);

@@ -24,7 +24,9 @@ interface Parameters {
   readonly value: Exclude<Value, null>;
 }
 
-const CONVERSIONS: { readonly [Kind in keyof Parameters]: (value: Exclude<Value, null>, type: SqlType) => Parameters[Kind] } = {
+const CONVERSIONS: {
+  readonly [Kind in keyof Parameters]: (value: Exclude<Value, null>, type: SqlType) => Parameters[Kind];
+} = {
   text: toText,
   count: (value, type) => Number(toInteger(value, type)),
   double: toDouble,
@@ -51,7 +53,10 @@ export function strict<const Names extends Kinds>(
     count,
     call(operands) {
       const converted = operands.map((operand, i) => {
-        const convert = CONVERSIONS[kinds[Math.min(i, kinds.length - 1)]!] as (value: Exclude<Value, null>, type: SqlType) => unknown;
+        const convert = CONVERSIONS[kinds[Math.min(i, kinds.length - 1)]!] as (
+          value: Exclude<Value, null>,
+          type: SqlType,
+        ) => unknown;
         return (row: readonly Value[]) => {
           const value = operand.evaluate(row);
           return value === null ? null : convert(value, operand.type);

@@ -1,13 +1,22 @@
 import { unsupported } from '#kit/sql/errors';
 import { type DateTime, daysInMonth, fromMilliseconds, toMilliseconds } from '#sql/values/dates';
 
-const UNIT_MS: Readonly<Record<string, number>> = { SECOND: 1_000, MINUTE: 60_000, HOUR: 3_600_000, DAY: 86_400_000, WEEK: 7 * 86_400_000 };
+const UNIT_MS: Readonly<Record<string, number>> = {
+  SECOND: 1_000,
+  MINUTE: 60_000,
+  HOUR: 3_600_000,
+  DAY: 86_400_000,
+  WEEK: 7 * 86_400_000,
+};
 const UNIT_MONTHS: Readonly<Record<string, number>> = { MONTH: 1, QUARTER: 3, YEAR: 12 };
 
 /** @returns `undefined` if the result is after the year 9999, or before 0 */
 export function addInterval(date: DateTime, amount: string, unit: string, sign: 1 | -1): DateTime | undefined {
   const count = (Number.parseFloat(amount) || 0) * sign;
-  const found = UNIT_MONTHS[unit] === undefined ? addTime(date, count, unit) : addMonths(date, Math.round(count) * UNIT_MONTHS[unit]);
+  const found =
+    UNIT_MONTHS[unit] === undefined
+      ? addTime(date, count, unit)
+      : addMonths(date, Math.round(count) * UNIT_MONTHS[unit]);
   return found.year >= 0 && found.year <= 9999 ? found : undefined;
 }
 
@@ -34,7 +43,8 @@ function addMonths(date: DateTime, months: number): DateTime {
 export function unitsBetween(from: DateTime, to: DateTime, unit: string): bigint {
   const ms = UNIT_MS[unit];
   const difference = toMilliseconds(to) - toMilliseconds(from);
-  if (unit === 'MICROSECOND') return BigInt(difference) * 1_000n + BigInt((to.microsecond % 1_000) - (from.microsecond % 1_000));
+  if (unit === 'MICROSECOND')
+    return BigInt(difference) * 1_000n + BigInt((to.microsecond % 1_000) - (from.microsecond % 1_000));
   if (ms !== undefined) return BigInt(Math.trunc(difference / ms));
   const perUnit = UNIT_MONTHS[unit];
   if (perUnit === undefined) throw unsupported(`the unit ${unit} of an interval`);

@@ -15,7 +15,10 @@ function ofDouble(compute: (value: number) => number): SqlFunction {
 }
 
 /** A function of one number whose result has the type of the number. */
-function rounding(ofDecimal: (value: ReturnType<typeof toDecimal>) => bigint, ofNumber: (value: number) => number): SqlFunction {
+function rounding(
+  ofDecimal: (value: ReturnType<typeof toDecimal>) => bigint,
+  ofNumber: (value: number) => number,
+): SqlFunction {
   return {
     count: [1, 1],
     call([operand]) {
@@ -24,7 +27,9 @@ function rounding(ofDecimal: (value: ReturnType<typeof toDecimal>) => bigint, of
       return derived(result, [operand!], (row) => {
         const value = operand!.evaluate(row);
         if (value === null) return null;
-        return type.kind === 'double' ? ofNumber(toDouble(value, operand!.type)) : ofDecimal(toDecimal(value, operand!.type));
+        return type.kind === 'double'
+          ? ofNumber(toDouble(value, operand!.type))
+          : ofDecimal(toDecimal(value, operand!.type));
       });
     },
   };
@@ -38,7 +43,10 @@ function toDigits(method: 'round' | 'truncate', ofNumber: (value: number) => num
       const from = numericType(operand!.type);
       const operands = digits === undefined ? [operand!] : [operand!, digits];
       const constantDigits = digits?.isConstant ? Number(toInteger(digits.evaluate([]) ?? 0n)) : 0;
-      const scale = digits === undefined || digits.isConstant ? Math.max(0, Math.min(constantDigits, from.scale ?? 0)) : (from.scale ?? 0);
+      const scale =
+        digits === undefined || digits.isConstant
+          ? Math.max(0, Math.min(constantDigits, from.scale ?? 0))
+          : (from.scale ?? 0);
       const isFixed = digits === undefined || digits.isConstant;
       const shown: SqlType = isFixed ? { ...DOUBLE, scale: Math.max(0, constantDigits) } : DOUBLE;
       const type: SqlType = from.kind === 'decimal' ? decimalType(scale) : from.kind === 'double' ? shown : from;
@@ -55,7 +63,11 @@ function toDigits(method: 'round' | 'truncate', ofNumber: (value: number) => num
   };
 }
 
-function toPowerOfTen(value: ReturnType<typeof toDecimal>, zeros: number, method: 'round' | 'truncate'): ReturnType<typeof toDecimal> {
+function toPowerOfTen(
+  value: ReturnType<typeof toDecimal>,
+  zeros: number,
+  method: 'round' | 'truncate',
+): ReturnType<typeof toDecimal> {
   const factor = 10n ** BigInt(zeros);
   const shifted = toDecimal(value.unscaled).divide(toDecimal(factor * 10n ** BigInt(value.scale)), 20);
   return toDecimal(shifted[method](0).unscaled * factor);
@@ -82,7 +94,9 @@ function extreme(sign: number): SqlFunction {
       const [order, converted] = [orderOf(type), operands.map((operand) => convertedTo(type, operand))];
       return derived(type, converted, (row) => {
         const values: Value[] = converted.map(({ evaluate }) => evaluate(row));
-        return values.includes(null) ? null : values.reduce((found, value) => (order(value, found) * sign > 0 ? value : found));
+        return values.includes(null)
+          ? null
+          : values.reduce((found, value) => (order(value, found) * sign > 0 ? value : found));
       });
     },
   };

@@ -41,7 +41,8 @@ function padded(text: string, length: number, filling: string, isLeft: boolean):
 function trimmed(text: string, side: string, removed = ' '): string {
   if (removed === '') return text;
   let [start, end] = [0, text.length];
-  if (side !== 'TRAILING') while (end - start >= removed.length && text.startsWith(removed, start)) start += removed.length;
+  if (side !== 'TRAILING')
+    while (end - start >= removed.length && text.startsWith(removed, start)) start += removed.length;
   if (side !== 'LEADING') while (end - start >= removed.length && text.endsWith(removed, end)) end -= removed.length;
   return text.slice(start, Math.max(start, end));
 }
@@ -77,7 +78,9 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
         const values = operands.map(({ evaluate }) => evaluate(row));
         if (values.includes(null)) return null;
         const isBinary = operands.some(({ type }) => type.kind === 'binary');
-        const texts = values.map((value, i) => (isBinary ? toBinary(value!, operands[i]!.type) : toText(value!, operands[i]!.type)));
+        const texts = values.map((value, i) =>
+          isBinary ? toBinary(value!, operands[i]!.type) : toText(value!, operands[i]!.type),
+        );
         return isBinary ? new Uint8Array(Buffer.concat(texts as Uint8Array[])) : texts.join('');
       }),
   },
@@ -98,18 +101,34 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   TRIM: strict(['text', 'text', 'text'], TEXT, trimmed, [2, 3]),
   LTRIM: strict(['text'], TEXT, (text) => trimmed(text, 'LEADING')),
   RTRIM: strict(['text'], TEXT, (text) => trimmed(text, 'TRAILING')),
-  REPLACE: strict(['text', 'text', 'text'], TEXT, (text, from, to) => (from === '' ? text : text.replaceAll(from, () => to))),
+  REPLACE: strict(['text', 'text', 'text'], TEXT, (text, from, to) =>
+    from === '' ? text : text.replaceAll(from, () => to),
+  ),
   REVERSE: strict(['text'], TEXT, (text) => [...text].reverse().join('')),
-  REPEAT: strict(['text', 'count'], TEXT, (text, count) => (text.length * count > LENGTH_MAX ? null : text.repeat(Math.max(0, count)))),
+  REPEAT: strict(['text', 'count'], TEXT, (text, count) =>
+    text.length * count > LENGTH_MAX ? null : text.repeat(Math.max(0, count)),
+  ),
   SPACE: strict(['count'], TEXT, (count) => (count > LENGTH_MAX ? null : ' '.repeat(Math.max(0, count)))),
-  LPAD: strict(['text', 'count', 'text'], TEXT, (text, count, filling = ' ') => padded(text, count, filling, true), [2, 3]),
-  RPAD: strict(['text', 'count', 'text'], TEXT, (text, count, filling = ' ') => padded(text, count, filling, false), [2, 3]),
+  LPAD: strict(
+    ['text', 'count', 'text'],
+    TEXT,
+    (text, count, filling = ' ') => padded(text, count, filling, true),
+    [2, 3],
+  ),
+  RPAD: strict(
+    ['text', 'count', 'text'],
+    TEXT,
+    (text, count, filling = ' ') => padded(text, count, filling, false),
+    [2, 3],
+  ),
   LOCATE: strict(['text', 'text', 'count'], INTEGER, locate, [2, 3]),
   INSTR: strict(['text', 'text'], INTEGER, (text, part) => locate(part, text)),
   ASCII: strict(['text'], INTEGER, (text) => BigInt(bytesOf(text)[0] ?? 0)),
   STRCMP: strict(['text', 'text'], INTEGER, (left, right) => BigInt(Math.sign(compareText(left, right)))),
   SUBSTRING_INDEX: strict(['text', 'text', 'count'], TEXT, substringIndex),
-  FIND_IN_SET: strict(['text', 'text'], INTEGER, (text, list) => (list === '' ? 0n : BigInt(list.split(',').indexOf(text) + 1))),
+  FIND_IN_SET: strict(['text', 'text'], INTEGER, (text, list) =>
+    list === '' ? 0n : BigInt(list.split(',').indexOf(text) + 1),
+  ),
   HEX: strict(['value'], TEXT, (value) =>
     (typeof value === 'string' || value instanceof Uint8Array
       ? toHex(toBinary(value))
@@ -123,7 +142,11 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   MD5: hash('md5'),
   SHA: hash('sha1'),
   SHA1: hash('sha1'),
-  QUOTE: strict(['text'], TEXT, (text) => `'${text.replace(/[\\']/g, '\\$&').replaceAll('\0', '\\0').replaceAll('\x1a', '\\Z')}'`),
+  QUOTE: strict(
+    ['text'],
+    TEXT,
+    (text) => `'${text.replace(/[\\']/g, '\\$&').replaceAll('\0', '\\0').replaceAll('\x1a', '\\Z')}'`,
+  ),
   FIELD: {
     count: [2, Infinity],
     call: (operands) =>

@@ -80,7 +80,12 @@ export class RandomExpressions {
 
   /** Any value, and whether it is exact: sums of doubles depend on their order. */
   value(depth: number): string {
-    return this.random.of([() => this.number(depth), () => this.text(depth), () => this.simple(DATES), () => this.condition(depth)])();
+    return this.random.of([
+      () => this.number(depth),
+      () => this.text(depth),
+      () => this.simple(DATES),
+      () => this.condition(depth),
+    ])();
   }
 
   condition(depth: number): string {
@@ -96,7 +101,9 @@ export class RandomExpressions {
       () => `${this.simple(['integer'])} ${random.of(['', 'NOT '])}IN (${list('integer')})`,
       () => `${this.simple(['text'])} ${random.of(['', 'NOT '])}IN (${list('text')})`,
       () => `${this.simple(['integer'])} BETWEEN ${random.below(5)} AND ${5 + random.below(9)}`,
-      () => `${this.simple(['text'])} ${random.of(['', 'NOT '])}LIKE '${random.of(['a%', '%b', '_', '%', 'a\\_%', '%a%'])}'`,
+      () =>
+        `${this.simple(['text'])} ${random.of(['', 'NOT '])}LIKE ` +
+        `'${random.of(['a%', '%b', '_', '%', 'a\\_%', '%a%'])}'`,
     ];
     if (depth === 0) return random.of(simple)();
     const a = (): string => this.condition(depth - 1);
@@ -119,7 +126,8 @@ export class RandomExpressions {
       () => `${outer} ${random.of(['', 'NOT '])}IN (SELECT ${inner.name} FROM ${name} WHERE id < ${random.below(20)})`,
       () => `${random.of(['', 'NOT '])}EXISTS (SELECT 1 FROM ${name} s WHERE s.${inner.name} = ${outer})`,
       () =>
-        `${outer} ${random.of(['<', '=', '>'])} (SELECT ${random.of(['MAX', 'MIN', 'COUNT'])}(s.${inner.name}) FROM ${name} s WHERE s.id <> ${outer})`,
+        `${outer} ${random.of(['<', '=', '>'])} (SELECT ${random.of(['MAX', 'MIN', 'COUNT'])}(s.${inner.name}) ` +
+        `FROM ${name} s WHERE s.id <> ${outer})`,
     ])();
   }
 }

@@ -18,18 +18,24 @@ function union(random: Random, tables: readonly RandomTable[]): string {
 
 function select(random: Random, tables: readonly RandomTable[]): string {
   const sources = random.list(1, random.once(3) ? 3 : 1, (i) => ({ table: random.of(tables), alias: `t${i}` }));
-  const columns: NamedColumn[] = sources.flatMap(({ table, alias }) => table.columns.map((column) => ({ ...column, source: alias })));
+  const columns: NamedColumn[] = sources.flatMap(({ table, alias }) =>
+    table.columns.map((column) => ({ ...column, source: alias })),
+  );
   const expressions = new RandomExpressions(random, columns, tables);
   const from = sources.map(({ table, alias }, i) => {
     if (i === 0) return `${table.name} ${alias}`;
     const left = `${random.of(sources.slice(0, i)).alias}.${random.of(['id', ...integersOf(table)])}`;
-    const known = new Set(columns.filter(({ source }) => source !== alias).map(({ source, name }) => `${source}.${name}`));
+    const known = new Set(
+      columns.filter(({ source }) => source !== alias).map(({ source, name }) => `${source}.${name}`),
+    );
     const on = known.has(left) ? `${left} = ${alias}.${random.of(integersOf(table))}` : `t0.id = ${alias}.id`;
     const more = random.once(4) ? ` AND ${alias}.id ${random.of(['<', '>'])} ${random.below(15)}` : '';
     return `${random.of(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN'])} ${table.name} ${alias} ON ${on}${more}`;
   });
   const where = random.once(4) ? '' : ` WHERE ${expressions.condition(2)}`;
-  return random.once(3) ? grouped(random, expressions, from.join(' '), where) : plain(random, expressions, sources, from.join(' '), where);
+  return random.once(3)
+    ? grouped(random, expressions, from.join(' '), where)
+    : plain(random, expressions, sources, from.join(' '), where);
 }
 
 function integersOf({ columns }: RandomTable): string[] {
@@ -53,7 +59,10 @@ function plain(
     isDistinct || random.once(2)
       ? ''
       : ` ORDER BY ${random.once(2) ? '' : `${expressions.simple(['integer', 'text', 'date'])}${direction}, `}${ids}`;
-  const limit = order !== '' && random.once(2) ? ` LIMIT ${random.below(10)}${random.once(3) ? ` OFFSET ${random.below(5)}` : ''}` : '';
+  const limit =
+    order !== '' && random.once(2)
+      ? ` LIMIT ${random.below(10)}${random.once(3) ? ` OFFSET ${random.below(5)}` : ''}`
+      : '';
   return `SELECT ${isDistinct ? 'DISTINCT ' : ''}${output} FROM ${from}${where}${order}${limit}`;
 }
 
@@ -67,6 +76,10 @@ function grouped(random: Random, expressions: RandomExpressions, from: string, w
     return `${random.once(5) ? 'COUNT(*)' : `${name}(${random.once(6) ? 'DISTINCT ' : ''}${argument})`} AS a${i}`;
   });
   const groupBy = keys.length > 0 ? ` GROUP BY ${keys.join(', ')}` : '';
-  const having = keys.length > 0 && random.once(3) ? ` HAVING COUNT(*) ${random.of(['>', '<', '='])} ${random.below(4)}` : '';
-  return `SELECT ${[...keys.map((key, i) => `${key} AS k${i}`), ...aggregates].join(', ')} FROM ${from}${where}${groupBy}${having}`;
+  const having =
+    keys.length > 0 && random.once(3) ? ` HAVING COUNT(*) ${random.of(['>', '<', '='])} ${random.below(4)}` : '';
+  return (
+    `SELECT ${[...keys.map((key, i) => `${key} AS k${i}`), ...aggregates].join(', ')} FROM ` +
+    `${from}${where}${groupBy}${having}`
+  );
 }

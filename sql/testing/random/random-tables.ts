@@ -57,10 +57,13 @@ export function randomTable(random: Random, name: string): RandomTable {
   const definitions = columns.map((column) => `${column.name} ${column.type}${column.isNullable ? '' : ' NOT NULL'}`);
   const indexed = columns.filter(({ type }) => type !== 'TEXT' && random.once(2));
   const indexes = indexed.map(
-    ({ name: column }, i) => `KEY i${i} (${[column, ...(random.once(3) ? [indexed[0]!.name] : [])].filter(isFirst).join(', ')})`,
+    ({ name: column }, i) =>
+      `KEY i${i} (${[column, ...(random.once(3) ? [indexed[0]!.name] : [])].filter(isFirst).join(', ')})`,
   );
   const rows = random.list(0, 25, (i) => {
-    const values = columns.map((column) => (column.isNullable && random.once(5) ? 'NULL' : literal(random, column.kind)));
+    const values = columns.map((column) =>
+      column.isNullable && random.once(5) ? 'NULL' : literal(random, column.kind),
+    );
     return `(${[i + 1, ...values].join(', ')})`;
   });
   return {

@@ -10,7 +10,9 @@ test.each(readRecorded())('random queries of seed $seed give the same rows as Ma
   for (const { sql, rows, error } of queries) {
     const found = await session.rows(sql).catch((reason: unknown) => reason as SqlError);
     const isSame =
-      found instanceof SqlError ? found.code === error : rows !== undefined && haveSameRows(found, rows, sql.includes('ORDER BY'));
+      found instanceof SqlError
+        ? found.code === error
+        : rows !== undefined && haveSameRows(found, rows, sql.includes('ORDER BY'));
     expect({ sql, isSame, found: isSame ? undefined : found }).toEqual({ sql, isSame: true, found: undefined });
   }
 });

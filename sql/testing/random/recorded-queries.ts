@@ -51,7 +51,8 @@ export async function record(port: number): Promise<void> {
   client.close();
   writeFileSync(
     FILE,
-    `[\n${recorded.map(({ seed, queries }) => `{"seed":${seed},"queries":[\n${queries.map((query) => JSON.stringify(query)).join(',\n')}\n]}`).join(',\n')}\n]\n`,
+    `[\n${recorded.map(({ seed, queries }) => `{"seed":${seed},"queries":[\n` + `${queries.map((query) => JSON.stringify(query)).join(',\n')}\n]}`).join(',\n')}\n` +
+      ']\n',
   );
 }
 

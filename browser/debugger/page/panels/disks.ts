@@ -20,9 +20,13 @@ export function diskPanel(stores: readonly StoreState[], before: readonly StoreS
       element('ul', { class: 'records' }, ...records.map((record) => item(record, old)));
     return [
       element('h2', {}, actor),
-      ...onlyInMemory.map((text) => element('p', { class: 'happened bad' }, `${text[0]!.toUpperCase()}${text.slice(1)}.`)),
+      ...onlyInMemory.map((text) =>
+        element('p', { class: 'happened bad' }, `${text[0]!.toUpperCase()}${text.slice(1)}.`),
+      ),
       ...(inDoubt.length === 0 ? [] : [list(inDoubt)]),
-      ...(inDoubt.length + onlyInMemory.length === 0 ? [element('p', { class: 'muted' }, 'A crash would lose nothing.')] : []),
+      ...(inDoubt.length + onlyInMemory.length === 0
+        ? [element('p', { class: 'muted' }, 'A crash would lose nothing.')]
+        : []),
       element('details', { open: '' }, element('summary', {}, `${durable.length} durable records`), list(durable)),
     ];
   });

@@ -39,7 +39,9 @@ function line(peers: readonly PeerState[], borders: readonly string[]): HTMLElem
 
 function versions(keys: readonly KeyState[]): HTMLElement {
   const items = keys.map(({ key, lock, versions: all }) => {
-    const lines = all.map(({ timestamp, text }) => element('div', {}, element('span', { class: 'time' }, timestamp), ` ${text}`));
+    const lines = all.map(({ timestamp, text }) =>
+      element('div', {}, element('span', { class: 'time' }, timestamp), ` ${text}`),
+    );
     const locked = lock === undefined ? undefined : element('span', { class: 'tag' }, `locked: ${lock}`);
     return element('li', {}, element('strong', {}, key), ' ', locked, ...lines);
   });

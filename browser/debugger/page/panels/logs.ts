@@ -8,7 +8,9 @@ const ENTRIES_MAX = 200;
 
 /** The logs of all peers of a region, one below the other: the same index is in the same column. */
 export function logPanel(stores: readonly StoreState[], before: readonly StoreState[]): readonly HTMLElement[] {
-  const regions = [...new Set(stores.flatMap(({ peers }) => peers.map(({ region }) => region)))].sort((left, right) => left - right);
+  const regions = [...new Set(stores.flatMap(({ peers }) => peers.map(({ region }) => region)))].sort(
+    (left, right) => left - right,
+  );
   if (regions.length === 0) return [element('p', {}, 'No store has a log now.')];
   return [
     ...regions.flatMap((region) => [
@@ -21,7 +23,8 @@ export function logPanel(stores: readonly StoreState[], before: readonly StoreSt
     element(
       'p',
       { class: 'muted' },
-      'The colour is the term. Dashed: not committed. Dotted: not on the disk, lost in a crash. Marked: changed by this step.',
+      'The colour is the term. Dashed: not committed. Dotted: not on the disk, lost in a crash. Marked: ' +
+        'changed by this step.',
     ),
   ];
 }
@@ -29,7 +32,9 @@ export function logPanel(stores: readonly StoreState[], before: readonly StoreSt
 function logsOf(region: number, stores: readonly { store: StoreState; old: StoreState | undefined }[]): HTMLElement {
   const logs = stores.flatMap(({ store, old }) => {
     const log = store.peers.find((peer) => peer.region === region)?.log;
-    return log === undefined ? [] : [{ actor: store.actor, log, old: old?.peers.find((peer) => peer.region === region)?.log }];
+    return log === undefined
+      ? []
+      : [{ actor: store.actor, log, old: old?.peers.find((peer) => peer.region === region)?.log }];
   });
   if (logs.every(({ log }) => log.length === 0)) return element('p', {}, 'The logs are empty.');
   const last = Math.max(0, ...logs.map(({ log }) => log.at(-1)?.index ?? 0));
@@ -40,10 +45,12 @@ function logsOf(region: number, stores: readonly { store: StoreState; old: Store
     node.style.gridArea = `${row} / ${column}`;
     return node;
   };
-  for (let index = first; index <= last; index++) grid.append(place(element('span', { class: 'muted' }, `${index}`), 1, index - first + 2));
+  for (let index = first; index <= last; index++)
+    grid.append(place(element('span', { class: 'muted' }, `${index}`), 1, index - first + 2));
   logs.forEach(({ actor, log, old }, row) => {
     grid.append(place(element('span', { class: 'name' }, actor), row + 2, 1));
-    for (const entry of log.filter(({ index }) => index >= first)) grid.append(place(box(entry, old), row + 2, entry.index - first + 2));
+    for (const entry of log.filter(({ index }) => index >= first))
+      grid.append(place(box(entry, old), row + 2, entry.index - first + 2));
   });
   // The newest entries are the interesting ones.
   requestAnimationFrame(() => (grid.scrollLeft = grid.scrollWidth));
@@ -54,8 +61,14 @@ function box(entry: LogEntry, old: readonly LogEntry[] | undefined): HTMLElement
   const { index, term, text, isCommitted, isDurable } = entry;
   const was = old?.find((one) => one.index === index);
   const isChanged =
-    old !== undefined && (was?.term !== term || was.isCommitted !== isCommitted || was.isDurable !== isDurable || was.text !== text);
+    old !== undefined &&
+    (was?.term !== term || was.isCommitted !== isCommitted || was.isDurable !== isDurable || was.text !== text);
   const state = !isDurable ? ' volatile' : isCommitted ? '' : ' open';
-  const title = `${index}, term ${term}: ${text}${isCommitted ? ', committed' : ''}${isDurable ? '' : ', not on the disk'}`;
-  return element('span', { class: `entry term-${term % COLORS}${state}${isChanged ? ' changed' : ''}`, title }, text === '' ? '–' : text);
+  const title =
+    `${index}, term ${term}: ` + `${text}${isCommitted ? ', committed' : ''}${isDurable ? '' : ', not on the disk'}`;
+  return element(
+    'span',
+    { class: `entry term-${term % COLORS}${state}${isChanged ? ' changed' : ''}`, title },
+    text === '' ? '–' : text,
+  );
 }

@@ -25,8 +25,17 @@ export interface StatesShown {
 const COLUMNS = ['term', 'vote', 'commit', 'applied'];
 
 /** What the last step did, and the state of each store with the differences marked. */
-export function statePanel({ recent, stores, before, end, lines, causes, session }: StatesShown): readonly HTMLElement[] {
-  const failing = end === undefined || end.verdict === 'pass' ? undefined : recent.run.report.events[recent.lastStep[0]!]?.actor;
+export function statePanel({
+  recent,
+  stores,
+  before,
+  end,
+  lines,
+  causes,
+  session,
+}: StatesShown): readonly HTMLElement[] {
+  const failing =
+    end === undefined || end.verdict === 'pass' ? undefined : recent.run.report.events[recent.lastStep[0]!]?.actor;
   const rows = stores.flatMap((store) => {
     const old = before.find(({ actor }) => actor === store.actor);
     return store.peers.length === 0 || store.condition === 'down'
@@ -42,7 +51,11 @@ export function statePanel({ recent, stores, before, end, lines, causes, session
       ? []
       : [
           element('h2', {}, 'Probable cause'),
-          element('ol', { class: 'marks' }, ...causes.map((cause) => markItem(session, cause, cause.step === session.step))),
+          element(
+            'ol',
+            { class: 'marks' },
+            ...causes.map((cause) => markItem(session, cause, cause.step === session.step)),
+          ),
         ]),
     element('h2', {}, 'Stores after this step'),
     element('table', {}, element('thead', {}, head), element('tbody', {}, ...rows)),
@@ -72,7 +85,9 @@ function lineOf({ actor, kind, data }: StepEvent, lines: readonly ActingLine[]):
     if (kind === 'send') return message === data['message'];
     if (acting !== actor) return false;
     if (kind === 'attempt') return (message ?? write ?? reader) === undefined;
-    return kind === 'write' ? write === data['number'] : kind === 'reader' && data['by'] === '' && reader === data['reader'];
+    return kind === 'write'
+      ? write === data['number']
+      : kind === 'reader' && data['by'] === '' && reader === data['reader'];
   });
   return found && element('code', {}, ` ${found.line}`);
 }
@@ -83,7 +98,8 @@ function row(store: StoreState, peer: PeerState | undefined, old: StoreState | u
   const role = isRunning ? String(peer?.fields['role'] ?? 'up') : store.condition;
   const color = isRunning ? colorOfRole(role) : 'down';
   const region = peer === undefined || peer.region === 0 || store.peers.length < 2 ? '' : `r${peer.region} `;
-  const isNew = old !== undefined && (old.condition !== store.condition || oldPeer?.fields['role'] !== peer?.fields['role']);
+  const isNew =
+    old !== undefined && (old.condition !== store.condition || oldPeer?.fields['role'] !== peer?.fields['role']);
   const badge = element('span', { class: `role role-${color}` }, region + role);
   return element(
     'tr',
@@ -95,14 +111,22 @@ function row(store: StoreState, peer: PeerState | undefined, old: StoreState | u
 }
 
 /** The other fields of the peers. They are open if one of them has changed, or if the run ends at this store. */
-function internals({ actor, peers }: StoreState, before: readonly StoreState[], isFailing: boolean): readonly HTMLElement[] {
+function internals(
+  { actor, peers }: StoreState,
+  before: readonly StoreState[],
+  isFailing: boolean,
+): readonly HTMLElement[] {
   const old = before.find((one) => one.actor === actor);
   return peers.flatMap((peer) => {
     const oldFields = old?.peers.find(({ region }) => region === peer.region)?.fields;
-    const names = Object.keys(peer.fields).filter((name) => name !== 'role' && !COLUMNS.includes(name) && peer.fields[name] !== '');
+    const names = Object.keys(peer.fields).filter(
+      (name) => name !== 'role' && !COLUMNS.includes(name) && peer.fields[name] !== '',
+    );
     if (names.length === 0) return [];
     const isChanged = oldFields !== undefined && names.some((name) => oldFields[name] !== peer.fields[name]);
-    const rows = names.map((name) => element('tr', {}, element('td', {}, name), element('td', {}, change(oldFields, peer.fields, name))));
+    const rows = names.map((name) =>
+      element('tr', {}, element('td', {}, name), element('td', {}, change(oldFields, peer.fields, name))),
+    );
     const title = `Internal state of ${actor}${peers.length > 1 ? `, region ${peer.region}` : ''}`;
     return [
       element(

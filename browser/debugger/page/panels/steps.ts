@@ -23,8 +23,10 @@ export function stepPanel(session: Session, marks: readonly Mark[]): readonly HT
       'div',
       { class: 'branches' },
       ...branches.map((one) =>
-        button(`${one.name}${one.end === undefined ? '' : `: ${one.end.verdict}`}`, { 'aria-current': `${one === branch}` }, () =>
-          session.switchTo(one),
+        button(
+          `${one.name}${one.end === undefined ? '' : `: ${one.end.verdict}`}`,
+          { 'aria-current': `${one === branch}` },
+          () => session.switchTo(one),
         ),
       ),
     ),
@@ -36,7 +38,9 @@ export function stepPanel(session: Session, marks: readonly Mark[]): readonly HT
           'ol',
           { class: 'marks' },
           ...branch.decisions.map((decision) => {
-            const made = button('', { 'aria-current': `${decision.step === step}` }, () => session.go(() => decision.step));
+            const made = button('', { 'aria-current': `${decision.step === step}` }, () =>
+              session.go(() => decision.step),
+            );
             made.append(
               element('span', { class: 'time' }, `${decision.step}`),
               element('span', {}, decision.do),
@@ -52,7 +56,10 @@ export function stepPanel(session: Session, marks: readonly Mark[]): readonly HT
 function comparison({ branch, branches, step }: Session): readonly HTMLElement[] {
   const other = branches.find(({ name }) => name === branch.from) ?? branches.find((one) => one !== branch);
   if (other === undefined) return [];
-  const differences = differencesOf({ trace: branch.trace, step }, { trace: other.trace, step: Math.min(step, other.steps) });
+  const differences = differencesOf(
+    { trace: branch.trace, step },
+    { trace: other.trace, step: Math.min(step, other.steps) },
+  );
   const title = element('h2', {}, `Compared with “${other.name}” at step ${Math.min(step, other.steps)}`);
   if (differences.length === 0) return [title, element('p', { class: 'muted' }, 'The states of all stores are equal.')];
   const heads = ['', 'here', 'there', 'since'].map((name) => element('th', { scope: 'col' }, name));
@@ -61,7 +68,10 @@ function comparison({ branch, branches, step }: Session): readonly HTMLElement[]
     .map(({ owner, field, here, there, since }) =>
       element('tr', {}, ...[`${owner}: ${field}`, here, there, `step ${since}`].map((text) => element('td', {}, text))),
     );
-  return [title, element('table', {}, element('thead', {}, element('tr', {}, ...heads)), element('tbody', {}, ...rows))];
+  return [
+    title,
+    element('table', {}, element('thead', {}, element('tr', {}, ...heads)), element('tbody', {}, ...rows)),
+  ];
 }
 
 function objectOf(decision: Decision): string {

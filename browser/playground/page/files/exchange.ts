@@ -9,7 +9,9 @@ import { inCheckout, solutionFiles } from './solution-paths';
 /** Lets the user save files as an archive, which can be unpacked in a project. */
 export function downloadZip(files: Files): void {
   const entries = Object.entries(inCheckout(files)).map(([path, text]) => [path, strToU8(text)] as const);
-  const archive = new Blob([zipSync(Object.fromEntries(entries)) as Uint8Array<ArrayBuffer>], { type: 'application/zip' });
+  const archive = new Blob([zipSync(Object.fromEntries(entries)) as Uint8Array<ArrayBuffer>], {
+    type: 'application/zip',
+  });
   const link = document.createElement('a');
   link.href = URL.createObjectURL(archive);
   link.download = 'typekv-labs.zip';
@@ -25,7 +27,9 @@ export async function readZip(archive: File): Promise<Files> {
 /** The solution in a folder that the user has selected. */
 export async function readFolder(selected: readonly File[]): Promise<Files> {
   const files = solutionFiles(new Map(selected.map((file) => [file.webkitRelativePath, file])));
-  const contents = await Promise.all([...files].map(async ([path, file]) => [path, new Uint8Array(await file.arrayBuffer())] as const));
+  const contents = await Promise.all(
+    [...files].map(async ([path, file]) => [path, new Uint8Array(await file.arrayBuffer())] as const),
+  );
   return decoded(new Map(contents));
 }
 
@@ -54,7 +58,8 @@ export async function pickFolder(): Promise<Destination> {
         const file = await (await fileAt(path, { create: false })).getFile();
         return decodeText(new Uint8Array(await file.arrayBuffer()));
       } catch (error) {
-        if (error instanceof NotText) throw new Error(`labs/${path} cannot be read: ${error.message}.`, { cause: error });
+        if (error instanceof NotText)
+          throw new Error(`labs/${path} cannot be read: ${error.message}.`, { cause: error });
         if ((error as Error).name === 'NotFoundError') return undefined;
         throw error;
       }

@@ -1,8 +1,10 @@
 /**
- * The versions of one file, ordered by version vectors (Parker et al., Detection of Mutual Inconsistency in Distributed Systems, 1983).
+ * The versions of one file, ordered by version vectors (Parker et al., Detection of Mutual Inconsistency in Distributed
+ * Systems, 1983).
  *
- * Tabs share the storage of the browser, but a tab sees the writes of another one only later. So a tab cannot know that it writes over the
- * newest text. The vector of a version says which edits it includes. Two versions are concurrent if neither includes the other.
+ * Tabs share the storage of the browser, but a tab sees the writes of another one only later. So a tab cannot know that
+ * it writes over the newest text. The vector of a version says which edits it includes. Two versions are concurrent if
+ * neither includes the other.
  */
 export interface Version {
   /** `null` if the file is a stub again. Then it follows the stubs of the site. */
@@ -20,13 +22,16 @@ export function includes(later: Version, earlier: Version): boolean {
 
 /** The versions that no other one includes, the newest first. If there are several, they are concurrent. */
 export function latestVersions(versions: readonly Version[]): readonly Version[] {
-  const latest = versions.filter((version) => !versions.some((other) => includes(other, version) && !includes(version, other)));
+  const latest = versions.filter(
+    (version) => !versions.some((other) => includes(other, version) && !includes(version, other)),
+  );
   return latest.sort((left, right) => right.writtenAtMs - left.writtenAtMs);
 }
 
 /** The vector of an edit in `tab` that replaces all of `parents`. */
 export function vectorAfter(parents: readonly Version[], tab: string): Version['vector'] {
   const vector: Record<string, number> = {};
-  for (const [id, edits] of parents.flatMap((parent) => Object.entries(parent.vector))) vector[id] = Math.max(vector[id] ?? 0, edits);
+  for (const [id, edits] of parents.flatMap((parent) => Object.entries(parent.vector)))
+    vector[id] = Math.max(vector[id] ?? 0, edits);
   return { ...vector, [tab]: (vector[tab] ?? 0) + 1 };
 }

@@ -9,7 +9,10 @@ const NOTHING_EDITED = 'You have not edited a file yet, so there is nothing to s
 
 export interface FilesMenuOptions {
   readonly stubs: Files;
-  /** The files that differ from their stubs. Only these are exported: a stub would replace the code that a project has in its place. */
+  /**
+   * The files that differ from their stubs. Only these are exported: a stub would replace the code that a project has
+   * in its place.
+   */
   readonly edited: () => Files;
   /** Replaces the text of a file. */
   readonly replace: (path: string, text: string) => void;
@@ -33,7 +36,8 @@ export function filesMenu({ stubs, edited, replace, say }: FilesMenuOptions): HT
 
   const open = async (read: Promise<Files>): Promise<string> => {
     const opened = await read;
-    if (Object.keys(opened).length === 0) return 'No files of a part were found there. Select labs/, or an archive of it.';
+    if (Object.keys(opened).length === 0)
+      return 'No files of a part were found there. Select labs/, or an archive of it.';
     const copied = await replaceFiles(opened, stubs, {
       where: 'in the playground',
       read: async (path) => edited()[path],
@@ -61,14 +65,19 @@ export function filesMenu({ stubs, edited, replace, say }: FilesMenuOptions): HT
     const paths = Object.keys(edited());
     if (paths.length === 0) return NOTHING_EDITED;
     downloadZip(edited());
-    const replaces = 'If you unpack it in your project, it replaces these files there. Compare first if you have edited them there, too.';
+    const replaces =
+      'If you unpack it in your project, it replaces these files there. ' +
+      'Compare first if you have edited them there, too.';
     return `The archive has only what you edited: ${listed(paths)}. ${replaces}`;
   };
   const save = async (): Promise<string> => {
     if (Object.keys(edited()).length === 0) return NOTHING_EDITED;
     const folder = await pickFolder();
     const copied = await replaceFiles(edited(), stubs, folder);
-    return `Saved in labs/: ${quantity(copied.written.length, 'file')}.${notReplaced(copied)} You can run npx typekv grade there.`;
+    return (
+      `Saved in labs/: ${quantity(copied.written.length, 'file')}.${notReplaced(copied)} You can run npx typekv ` +
+      'grade there.'
+    );
   };
   menu.addEventListener('keydown', ({ key }) => {
     if (key === 'Escape') menu.open = false;

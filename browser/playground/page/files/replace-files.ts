@@ -24,7 +24,8 @@ export interface Copied {
  */
 export async function replaceFiles(files: Files, stubs: Files, destination: Destination): Promise<Copied> {
   const paths = Object.keys(files).filter((path) => files[path] !== stubs[path]);
-  const isWritten = (path: string, text: string | undefined): boolean => ![undefined, stubs[path], files[path]].includes(text);
+  const isWritten = (path: string, text: string | undefined): boolean =>
+    ![undefined, stubs[path], files[path]].includes(text);
   const texts = await Promise.all(paths.map((path) => destination.read(path)));
   const endangered = paths.filter((path, i) => isWritten(path, texts[i]));
   const selected = endangered.length === 0 ? [] : await askWhichToReplace(endangered, destination.where);
@@ -48,7 +49,11 @@ async function askWhichToReplace(paths: readonly string[], where: string): Promi
     'dialog',
     { 'aria-labelledby': 'question' },
     element('h2', { id: 'question' }, 'Replace written code?'),
-    element('p', {}, `These files have other code ${where}. Select the files that you want to replace. The others stay as they are.`),
+    element(
+      'p',
+      {},
+      `These files have other code ${where}. Select the files that you want to replace. The others stay as they are.`,
+    ),
     ...paths.map((path, i) => element('label', {}, boxes[i], ` labs/${path}`)),
     button('Continue', { class: 'main' }, () => dialog.close('continue')),
     button('Cancel', {}, () => dialog.close()),

@@ -1,4 +1,7 @@
-/** Goal: no order of edits and messages between tabs loses a line. Method: tabs with delayed copies of one storage, in all short orders. */
+/**
+ * Goal: no order of edits and messages between tabs loses a line. Method: tabs with delayed copies of one storage, in
+ * all short orders.
+ */
 import { SavedFiles } from './saved-files';
 import { VersionStorage } from './version-storage';
 
@@ -20,7 +23,8 @@ function storageOf(items: Items, send: (write: Write) => void = () => undefined)
   }) as Storage;
 }
 
-const open = (tab: string, storage: Storage): SavedFiles => new SavedFiles({ [PATH]: 'stub' }, new VersionStorage(storage, tab));
+const open = (tab: string, storage: Storage): SavedFiles =>
+  new SavedFiles({ [PATH]: 'stub' }, new VersionStorage(storage, tab));
 
 test('after any five edits and deliveries in two tabs, a third tab has each line', () => {
   for (let order = 0; order < 4 ** 5; order++) {
@@ -50,7 +54,8 @@ test('after any five edits and deliveries in two tabs, a third tab has each line
     const later = open('later', storageOf(disk));
     later.merge(PATH);
     const missing = lines.filter((line) => !later.read(PATH).includes(line));
-    if (missing.length + later.conflicts.length > 0) throw new Error(`Order ${order} gives this text:\n${later.read(PATH)}`);
+    if (missing.length + later.conflicts.length > 0)
+      throw new Error(`Order ${order} gives this text:\n${later.read(PATH)}`);
   }
 });
 

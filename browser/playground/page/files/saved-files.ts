@@ -3,7 +3,10 @@ import { type Version, includes, latestVersions, vectorAfter } from './file-vers
 import { mergeTexts } from './merge-texts';
 import type { VersionStorage } from './version-storage';
 
-/** The texts of a solution in one tab: those that the student has edited, which the browser keeps, and the stubs of the site for the others. */
+/**
+ * The texts of a solution in one tab: those that the student has edited, which the browser keeps, and the stubs of the
+ * site for the others.
+ */
 export class SavedFiles {
   /** The version of each file that this tab shows. A file that was never edited has none. */
   private readonly shown = new Map<string, Version>();
@@ -93,7 +96,9 @@ export class SavedFiles {
     if (shown === undefined) return;
     if (stored.some((version) => includes(version, shown))) this.unsaved.delete(path);
     else this.unsaved.add(path);
-    const others = stored.filter((version) => !includes(shown, version) && this.textOf(path, version) !== this.read(path));
+    const others = stored.filter(
+      (version) => !includes(shown, version) && this.textOf(path, version) !== this.read(path),
+    );
     if (others.length === 0) this.concurrent.delete(path);
     else this.concurrent.set(path, others);
   }

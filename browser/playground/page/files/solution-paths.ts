@@ -3,7 +3,8 @@ import { PART_FOLDERS } from '#kit/parts';
 import type { Files } from '../../program/interface';
 
 /**
- * The files of the parts in a folder or an archive, which can be `labs/`, a folder around it, or a whole checkout of TypeKV.
+ * The files of the parts in a folder or an archive, which can be `labs/`, a folder around it, or a whole checkout of
+ * TypeKV.
  *
  * @param files path → content, with any folders before that of the part
  * @returns `lab1/raw-api.ts` → content

@@ -11,7 +11,9 @@ export interface StorageState {
   readonly conflicts: readonly string[];
 }
 
-/** What the student must know in order to lose no code. It has a place of its own, so that no other message replaces it. */
+/**
+ * What the student must know in order to lose no code. It has a place of its own, so that no other message replaces it.
+ */
 export class StorageWarnings {
   private shown = '';
 
@@ -28,7 +30,8 @@ export class StorageWarnings {
   }
 
   private conflict(path: string): HTMLElement {
-    const text = `Two tabs have changed labs/${path} at the same time. You see, grade and export only one of the versions. `;
+    const text =
+      `Two tabs have changed labs/${path} at the same time. ` + 'You see, grade and export only one of the versions. ';
     return element(
       'p',
       {},
@@ -39,6 +42,9 @@ export class StorageWarnings {
 }
 
 function notSaved({ isAvailable, complete }: StorageState): readonly HTMLElement[] {
-  if (!isAvailable) return [element('p', {}, `Not saved: this browser does not let the page save anything. ${DOWNLOAD}`)];
-  return complete ? [] : [element('p', {}, `Not saved: the storage of this browser is full, or was cleared. ${DOWNLOAD}`)];
+  if (!isAvailable)
+    return [element('p', {}, `Not saved: this browser does not let the page save anything. ${DOWNLOAD}`)];
+  return complete
+    ? []
+    : [element('p', {}, `Not saved: the storage of this browser is full, or was cleared. ${DOWNLOAD}`)];
 }

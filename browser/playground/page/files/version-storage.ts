@@ -2,10 +2,16 @@ import { type Version, includes } from './file-versions';
 
 /** The key of a version is this prefix, the path, `@`, and a name that no other version has. The value is JSON. */
 const PREFIX = 'typekv-playground-version/';
-/** Release 0.1.0 has one key per file: this prefix and the path. The value is the text. These keys are read, and never changed. */
+/**
+ * Release 0.1.0 has one key per file: this prefix and the path. The value is the text. These keys are read, and never
+ * changed.
+ */
 const PLAIN_PREFIX = 'typekv-playground/';
 
-/** Keeps versions of files in the storage of the browser. Each version has its own key, so no tab can overwrite the text of another. */
+/**
+ * Keeps versions of files in the storage of the browser. Each version has its own key, so no tab can overwrite the text
+ * of another.
+ */
 export class VersionStorage {
   private writes = 0;
 
@@ -33,7 +39,9 @@ export class VersionStorage {
 
   /** Adds a version, and then removes those that it includes. If the storage is full, nothing changes. */
   add(path: string, version: Version): void {
-    const replaced = [...this.entriesOf(path)].filter(([key, stored]) => key.startsWith(PREFIX) && includes(version, stored));
+    const replaced = [...this.entriesOf(path)].filter(
+      ([key, stored]) => key.startsWith(PREFIX) && includes(version, stored),
+    );
     try {
       this.storage?.setItem(`${PREFIX}${path}@${this.tab}.${++this.writes}`, JSON.stringify(version));
     } catch {
@@ -48,7 +56,9 @@ export class VersionStorage {
       keys.flatMap((key) => {
         // Another tab may have removed the key since it was listed.
         const value = this.storage!.getItem(key);
-        return value === null ? [] : [[key, key.startsWith(PREFIX) ? (JSON.parse(value) as Version) : plainVersion(value)] as const];
+        return value === null
+          ? []
+          : [[key, key.startsWith(PREFIX) ? (JSON.parse(value) as Version) : plainVersion(value)] as const];
       }),
     );
   }
@@ -64,7 +74,10 @@ export function pathOf(key: string): string | undefined {
   return key.startsWith(PLAIN_PREFIX) ? key.slice(PLAIN_PREFIX.length) : undefined;
 }
 
-/** A plain text has no vector, so a hash of it takes the place of a tab. If a page of release 0.1.0 changes it, it is a concurrent version. */
+/**
+ * A plain text has no vector, so a hash of it takes the place of a tab. If a page of release 0.1.0 changes it, it is a
+ * concurrent version.
+ */
 function plainVersion(text: string): Version {
   let hash = 0;
   for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) | 0;

@@ -28,9 +28,12 @@ export class Connection {
   /** @throws Error whose message says what to do */
   private async send<Result>(method: string, path: string): Promise<Result> {
     const response = await fetch(path, { method, headers: { authorization: `Bearer ${this.token}` } }).catch(() => {
-      throw new Error('The cluster does not answer. After a restart, it has a new address: npx typekv cluster open prints it.');
+      throw new Error(
+        'The cluster does not answer. After a restart, it has a new address: npx typekv cluster open prints it.',
+      );
     });
-    if (response.status === 401) throw new Error('This address is not complete. npx typekv cluster open prints the whole address.');
+    if (response.status === 401)
+      throw new Error('This address is not complete. npx typekv cluster open prints the whole address.');
     const result = (await response.json()) as Result & { readonly error?: string };
     if (!response.ok) throw new Error(result.error);
     return result;

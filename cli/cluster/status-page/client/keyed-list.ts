@@ -4,7 +4,9 @@ export interface ItemView<Item> {
   show(item: Item): void;
 }
 
-/** The children of an element, one for each item. An item keeps its element, so that the focus and the selection stay. */
+/**
+ * The children of an element, one for each item. An item keeps its element, so that the focus and the selection stay.
+ */
 export class KeyedList<Item> {
   private readonly views = new Map<number, ItemView<Item>>();
 

@@ -57,7 +57,11 @@ class StatusPage {
     const { regions } = state.cluster;
     const leaderless = regions.filter(({ leader }) => leader === null).length;
     if (leaderless === 0) showHealth(`${quantity(regions.length, 'region')}, each with a leader`, true);
-    else showHealth(`${leaderless} of ${quantity(regions.length, 'region')} without a leader: requests for their keys wait`, false);
+    else
+      showHealth(
+        `${leaderless} of ${quantity(regions.length, 'region')} without a leader: requests for their keys wait`,
+        false,
+      );
   }
 
   private async change(storeId: number, action: string): Promise<void> {

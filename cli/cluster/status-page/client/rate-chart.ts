@@ -21,14 +21,21 @@ export class RateChart {
     this.svg.setAttribute('viewBox', `0 0 ${WIDTH} ${HEIGHT}`);
     this.svg.setAttribute('preserveAspectRatio', 'none');
     this.svg.setAttribute('aria-hidden', 'true');
-    byId('rates').append(this.svg, this.most, element('p', { class: 'from' }, '2 minutes ago'), element('p', { class: 'to' }, 'now'));
+    byId('rates').append(
+      this.svg,
+      this.most,
+      element('p', { class: 'from' }, '2 minutes ago'),
+      element('p', { class: 'to' }, 'now'),
+    );
   }
 
   show(latest: Rates, activities: readonly Activity[]): void {
     this.rates = [...this.rates.filter((rates) => rates !== latest && latest.at - rates.at <= SHOWN_MS), latest];
     const most = roundUp(Math.max(10, ...this.rates.map(({ requests }) => requests)));
     const x = (at: number): number => WIDTH * (1 - (latest.at - at) / SHOWN_MS);
-    const points = this.rates.map(({ at, requests }) => `${x(at)},${HEIGHT - (requests / most) * (HEIGHT - TOP)}`).join(' ');
+    const points = this.rates
+      .map(({ at, requests }) => `${x(at)},${HEIGHT - (requests / most) * (HEIGHT - TOP)}`)
+      .join(' ');
     const marks = activities.filter(({ kind, at }) => MARKED.includes(kind) && latest.at - at <= SHOWN_MS);
     this.svg.replaceChildren(
       shape('polygon', { class: 'area', points: `${x(this.rates[0]!.at)},${HEIGHT} ${points} ${WIDTH},${HEIGHT}` }),

@@ -7,7 +7,10 @@ import { quantity } from '#kit/quantity';
 const MAX_KEY_BYTES = 60;
 
 export function keyRange({ startKey, endKey }: RegionStatus): string {
-  return `from ${startKey === '' ? 'the first' : shownKey(startKey)} to ${endKey === '' ? 'the last' : shownKey(endKey)}`;
+  return (
+    `from ${startKey === '' ? 'the first' : shownKey(startKey)} to ` +
+    `${endKey === '' ? 'the last' : shownKey(endKey)}`
+  );
 }
 
 /** The selected region in a sentence or two. @param silent the stores that do not answer now */
@@ -20,7 +23,11 @@ export function describeRegion(region: RegionStatus, silent: ReadonlySet<number>
       const entries = lag.find(({ storeId }) => storeId === store)?.entries ?? 0;
       const notes = [
         ...(learners.includes(store) ? ['learner'] : []),
-        ...(pending.includes(store) ? ['receives its data'] : entries > 0 ? [`${quantity(entries, 'entry', 'entries')} behind`] : []),
+        ...(pending.includes(store)
+          ? ['receives its data']
+          : entries > 0
+            ? [`${quantity(entries, 'entry', 'entries')} behind`]
+            : []),
       ];
       return notes.length === 0 ? `store ${store}` : `store ${store} (${notes.join(', ')})`;
     });
@@ -31,7 +38,9 @@ export function describeRegion(region: RegionStatus, silent: ReadonlySet<number>
     bytes === null ? '. ' : `, ${Math.ceil(bytes / 1024).toLocaleString('en')} KiB. `,
     leader === null ? `No leader since term ${term}. ` : `Store ${leader} leads it in term ${term}. `,
     `${leader === null ? 'Replicas' : 'Followers'}: ${followers.join(', ') || 'none'}.`,
-    joint === null ? '' : ` Joint configuration: from stores ${joint.old.join(', ')} to stores ${joint.new.join(', ')}.`,
+    joint === null
+      ? ''
+      : ` Joint configuration: from stores ${joint.old.join(', ')} to stores ${joint.new.join(', ')}.`,
   ];
 }
 

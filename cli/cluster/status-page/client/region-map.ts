@@ -27,7 +27,9 @@ export class RegionMap {
   show({ cluster, processes }: PageState): void {
     const present = cluster.stores.filter(({ state }) => state !== 'tombstone');
     this.stores = present.map(({ id }) => id);
-    this.silent = new Set(present.filter(({ id, process }) => process === null || processes[id]?.answers !== true).map(({ id }) => id));
+    this.silent = new Set(
+      present.filter(({ id, process }) => process === null || processes[id]?.answers !== true).map(({ id }) => id),
+    );
     this.regions = cluster.regions;
     if (!this.regions.some(({ id }) => id === this.selected)) this.selected = this.regions[0]?.id;
     const names = ['Regions', ...this.stores.map((id) => `Store ${id}`)];

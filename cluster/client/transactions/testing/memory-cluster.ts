@@ -40,8 +40,14 @@ export class MemoryCluster implements StoreConnection {
     hasScheduler: boolean,
     storage?: TransactionServiceOptions,
   ) {
-    this.service = callsWithChanges(store.asStore(), hasScheduler ? { timestamp: () => this.storeTimestamp() } : undefined, storage);
-    this.oracle = new TimestampOracle(new DurableBound<number>(0, async () => undefined), 1_000, () => this.clock.now());
+    this.service = callsWithChanges(
+      store.asStore(),
+      hasScheduler ? { timestamp: () => this.storeTimestamp() } : undefined,
+      storage,
+    );
+    this.oracle = new TimestampOracle(new DurableBound<number>(0, async () => undefined), 1_000, () =>
+      this.clock.now(),
+    );
   }
 
   /**
@@ -49,7 +55,11 @@ export class MemoryCluster implements StoreConnection {
    * @param hasScheduler whether the store can get timestamps
    * @param storage see `transactionCalls`
    */
-  static async started(bounds: readonly string[] = [], hasScheduler = true, storage?: TransactionServiceOptions): Promise<MemoryCluster> {
+  static async started(
+    bounds: readonly string[] = [],
+    hasScheduler = true,
+    storage?: TransactionServiceOptions,
+  ): Promise<MemoryCluster> {
     return new MemoryCluster(await MemoryStore.started(bounds), hasScheduler, storage);
   }
 
@@ -96,7 +106,9 @@ export class MemoryCluster implements StoreConnection {
     if (handle === undefined) throw new NotOffered(`there is no method ${method}`);
     try {
       const response = copy(codecs.response, await handle(copy(codecs.request, request)));
-      return fault === 'answer lost' ? await never : { kind: 'answered', response: response as StoreMethods[Method]['response'] };
+      return fault === 'answer lost'
+        ? await never
+        : { kind: 'answered', response: response as StoreMethods[Method]['response'] };
     } catch (error) {
       if (error instanceof Unavailable) return { kind: 'unknown' };
       throw error;

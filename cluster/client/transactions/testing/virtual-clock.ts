@@ -39,7 +39,10 @@ export class VirtualClock implements Pick<Runtime, 'now' | 'sleep' | 'random' | 
   }
 
   private next(): void {
-    const next = this.timers.reduce((first, timer) => (timer.atMs < first.atMs ? timer : first), this.timers[0] ?? fail());
+    const next = this.timers.reduce(
+      (first, timer) => (timer.atMs < first.atMs ? timer : first),
+      this.timers[0] ?? fail(),
+    );
     this.timers = this.timers.filter((timer) => timer !== next);
     this.nowMs = Math.max(this.nowMs, next.atMs);
     next.callback();

@@ -1,4 +1,7 @@
-/** A test cannot operate the browser's dialog that selects a folder. The page's own folder has the same interface, and takes its place. */
+/**
+ * A test cannot operate the browser's dialog that selects a folder. The page's own folder has the same interface, and
+ * takes its place.
+ */
 import type { Page } from 'playwright-core';
 
 type Files = Readonly<Record<string, string>>;

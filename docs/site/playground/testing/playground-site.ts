@@ -15,7 +15,10 @@ import { playgroundPage } from '../playground-page';
 
 /** The reference solution of lab1, by the names of its files. */
 export const SOLUTION: Readonly<Record<string, string>> = Object.fromEntries(
-  ['standalone-storage.ts', 'raw-api.ts'].map((name) => [name, decodeText(readFileSync(join(PROJECT_ROOT, 'reference', 'lab1', name)))]),
+  ['standalone-storage.ts', 'raw-api.ts'].map((name) => [
+    name,
+    decodeText(readFileSync(join(PROJECT_ROOT, 'reference', 'lab1', name))),
+  ]),
 );
 
 /** The title of a test of lab1 that has 3 points. */
@@ -30,7 +33,10 @@ const WAIT_MS_MAX = 120_000;
 export interface TabOptions {
   /** Open the page by an address and not from disk. Only then it has a folder of its own. Default: false. */
   readonly isServed?: boolean;
-  /** Names of scripts of the playground that the page does not get, such as `grader.js`. They take time to load. Default: none. */
+  /**
+   * Names of scripts of the playground that the page does not get, such as `grader.js`. They take time to load.
+   * Default: none.
+   */
   readonly without?: readonly string[];
   /** A script that runs before those of the page. Default: none. */
   readonly prepare?: string;
@@ -50,7 +56,10 @@ export class PlaygroundSite {
     const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
     writeSite(home, new Map([['playground.html', playgroundPage([])], ...siteAssets([]), ...assets]));
     // A small window is drawn in less time.
-    const browser = await chromium.launchPersistentContext(join(home, 'profile'), { ...CHROMIUM, viewport: { width: 900, height: 400 } });
+    const browser = await chromium.launchPersistentContext(join(home, 'profile'), {
+      ...CHROMIUM,
+      viewport: { width: 900, height: 400 },
+    });
     browser.setDefaultTimeout(WAIT_MS_MAX);
     // Each worker of the grader takes time to start.
     await browser.addInitScript("Object.defineProperty(Navigator.prototype, 'hardwareConcurrency', { value: 1 })");

@@ -22,7 +22,9 @@ export async function rawGet(storage: Storage, request: RawGetRequest): Promise<
 }
 
 export async function rawPut(storage: Storage, request: RawPutRequest): Promise<RawPutResponse> {
-  return outcomeOf(() => storage.write([{ type: 'put', cf: familyOf(request), key: request.key, value: request.value }]));
+  return outcomeOf(() =>
+    storage.write([{ type: 'put', cf: familyOf(request), key: request.key, value: request.value }]),
+  );
 }
 
 export async function rawDelete(storage: Storage, request: RawDeleteRequest): Promise<RawDeleteResponse> {

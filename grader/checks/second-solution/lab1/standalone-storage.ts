@@ -22,7 +22,8 @@ export class StandaloneStorage implements Storage {
 
   async write(batch: WriteBatch): Promise<void> {
     const long = batch.find(({ key }) => key.length > MAX_KEY_BYTES);
-    if (long) throw new TypeKVError('KeyTooLarge', `a key of ${long.key.length} bytes exceeds the limit of ${MAX_KEY_BYTES}`);
+    if (long)
+      throw new TypeKVError('KeyTooLarge', `a key of ${long.key.length} bytes exceeds the limit of ${MAX_KEY_BYTES}`);
     await this.#engine.write(netEffect(batch), { sync: true });
   }
 
@@ -31,7 +32,8 @@ export class StandaloneStorage implements Storage {
   }
 }
 
-// Choice: only "the last one wins" is required, so the engine gets one operation per key, and the keys in reverse order.
+// Choice: only "the last one wins" is required, so the engine gets one operation per key, and the keys in reverse
+// order.
 function netEffect(batch: WriteBatch): WriteBatch {
   const last = new Map<string, WriteOperation>();
   for (const operation of batch) last.set(`${toHex(operation.key)}/${operation.cf}`, operation);

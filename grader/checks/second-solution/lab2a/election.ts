@@ -60,7 +60,13 @@ export function becomeLeader(state: RaftState): void {
   enter(state, 'leader', state.term, id);
   // Choice: the page says only that the leader counts itself. Its own `active` is never set.
   for (const member of state.members) {
-    state.progress.set(member, { match: member === id ? last : 0, next: last + 1, probing: member !== id, inflight: [], active: false });
+    state.progress.set(member, {
+      match: member === id ? last : 0,
+      next: last + 1,
+      probing: member !== id,
+      inflight: [],
+      active: false,
+    });
   }
 }
 

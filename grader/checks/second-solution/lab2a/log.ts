@@ -41,7 +41,12 @@ export function append(log: LogState, entries: readonly Entry[]): void {
   log.entries = log.entries.concat(entries);
 }
 
-export function maybeAppend(log: LogState, previousIndex: number, previousTerm: number, entries: readonly Entry[]): number | undefined {
+export function maybeAppend(
+  log: LogState,
+  previousIndex: number,
+  previousTerm: number,
+  entries: readonly Entry[],
+): number | undefined {
   if (previousIndex >= log.snapshotIndex && termAt(log, previousIndex) !== previousTerm) return undefined;
   const firstNew = entries.find(({ index, term }) => index > log.snapshotIndex && termAt(log, index) !== term);
   if (firstNew) {

@@ -8,8 +8,10 @@ import { append, commitTo, entriesFrom, findConflictByTerm, lastIndex, maybeAppe
 
 export function propose(state: RaftState, data: Uint8Array, entryType?: EntryType): { index: number; term: number } {
   const { config, role, leader, transferTarget } = state;
-  if (role !== 'leader') throw new TypeKVError('NotLeader', `node ${config.id} does not lead; the leader is ${leader || 'unknown'}`);
-  if (transferTarget !== 0) throw new TypeKVError('NotLeader', `node ${config.id} is handing over to node ${transferTarget}`);
+  if (role !== 'leader')
+    throw new TypeKVError('NotLeader', `node ${config.id} does not lead; the leader is ${leader || 'unknown'}`);
+  if (transferTarget !== 0)
+    throw new TypeKVError('NotLeader', `node ${config.id} is handing over to node ${transferTarget}`);
   return { index: appendOwn(state, data, entryType), term: state.term };
 }
 
@@ -68,7 +70,9 @@ export function handleAppend(state: RaftState, message: Message): void {
   const matched = maybeAppend(log, message.index, message.logTerm, message.entries);
   if (matched === undefined) {
     const { index, term } = findConflictByTerm(log, message.index, message.logTerm);
-    state.messages.push(makeMessage(MessageType.MsgAppendResponse, message.from, { reject: true, index, logTerm: term }));
+    state.messages.push(
+      makeMessage(MessageType.MsgAppendResponse, message.from, { reject: true, index, logTerm: term }),
+    );
     return;
   }
   commitTo(log, Math.min(message.commit, matched));
@@ -104,7 +108,8 @@ function handleAcceptance(state: RaftState, { from, index }: Message, progress: 
   if (log.committed > committedBefore) announceCommit(state);
 }
 
-// Choice: the tests "leave room" for a separate message with the commit index. Followers that have the whole log get one.
+// Choice: the tests "leave room" for a separate message with the commit index. Followers that have the whole log get
+// one.
 function announceCommit(state: RaftState): void {
   for (const [to, progress] of followers(state)) {
     if (progress.match === lastIndex(state.log) && progress.inflight.length === 0) sendAppend(state, to, progress);

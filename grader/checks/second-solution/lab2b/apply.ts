@@ -60,7 +60,11 @@ function execute(peer: StorePeer, entry: Entry, batch: WriteOperation[]): Outcom
   return { response: success(entry.term, responses), isRead: responses.some(({ snap }) => snap !== undefined) };
 }
 
-function executeRequest(peer: StorePeer, { cmdType, put, delete: removal }: Request, batch: WriteOperation[]): Response {
+function executeRequest(
+  peer: StorePeer,
+  { cmdType, put, delete: removal }: Request,
+  batch: WriteOperation[],
+): Response {
   if (put) {
     batch.push({ type: 'put', cf: put.cf, key: put.key, value: put.value });
     return { cmdType, put: {} };

@@ -17,6 +17,7 @@ export function persistReady(peer: StorePeer, ready: Ready, batch: WriteOperatio
   // Choice: a batch is atomic, so its order is free. The state comes first, then the log from its end backwards.
   const record = putRaftState(regionId, peer.raftState);
   if (!equalBytes(record.value, putRaftState(regionId, before).value)) batch.push(record);
-  for (let index = before.lastIndex; index > peer.raftState.lastIndex; index--) batch.push(deleteEntry(regionId, index));
+  for (let index = before.lastIndex; index > peer.raftState.lastIndex; index--)
+    batch.push(deleteEntry(regionId, index));
   for (const entry of ready.entries.toReversed()) batch.push(putEntry(regionId, entry));
 }

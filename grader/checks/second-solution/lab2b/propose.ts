@@ -12,7 +12,8 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 export function proposeCommand(peer: StorePeer, command: RaftCmdRequest, callback: Callback): void {
   const { role, term, leader } = peer.raft.status();
   const refuse = (error: RegionError): void => callback.answer(refusal(term, error));
-  // Choice: if several checks fail, "any of these results is correct". The term comes first, then the role, the keys last.
+  // Choice: if several checks fail, "any of these results is correct". The term comes first, then the role, the keys
+  // last.
   if ((command.header?.term || term) < term) return refuse(staleCommand());
   if (role !== 'leader') {
     const known = peer.region.peers.find(({ id }) => id === leader);

@@ -4,7 +4,11 @@ import { deleteEntry } from '#kit/store/records';
 import type { StorePeer } from '#kit/store/store-peer';
 import { AdminCmdType, type AdminResponse, type CompactLogRequest } from '#kit/wire/raft-command';
 
-export function applyCompactLog(peer: StorePeer, { compactIndex, compactTerm }: CompactLogRequest, batch: WriteOperation[]): AdminResponse {
+export function applyCompactLog(
+  peer: StorePeer,
+  { compactIndex, compactTerm }: CompactLogRequest,
+  batch: WriteOperation[],
+): AdminResponse {
   const { appliedIndex, truncatedIndex } = peer.applyState;
   if (truncatedIndex < compactIndex && compactIndex <= appliedIndex) {
     // Choice: the order within a batch is free. The newest entry is deleted first.

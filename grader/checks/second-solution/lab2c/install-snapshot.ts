@@ -11,7 +11,12 @@ import { decodeSnapshotData, rangeOf } from '#kit/store/snapshot-data';
 import type { Proposal, StorePeer } from '#kit/store/store-peer';
 import type { Snapshot, SnapshotMetadata } from '#kit/wire/raft';
 
-export async function installSnapshot(engine: Engine, peer: StorePeer, snapshot: Snapshot, batch: WriteOperation[]): Promise<void> {
+export async function installSnapshot(
+  engine: Engine,
+  peer: StorePeer,
+  snapshot: Snapshot,
+  batch: WriteOperation[],
+): Promise<void> {
   const { metadata } = snapshot;
   assert(metadata !== undefined, 'a snapshot has no metadata');
   const { region, entries } = decodeSnapshotData(snapshot.data);
@@ -30,7 +35,11 @@ export async function installSnapshot(engine: Engine, peer: StorePeer, snapshot:
   peer.region = region;
   peer.raftState = { hardState: peer.raftState.hardState, lastIndex: index, lastTerm: term };
   peer.applyState = { appliedIndex: index, truncatedIndex: index, truncatedTerm: term };
-  batch.push(putApplyState(peer.regionId, peer.applyState), putRaftState(peer.regionId, peer.raftState), putRegion(region));
+  batch.push(
+    putApplyState(peer.regionId, peer.applyState),
+    putRaftState(peer.regionId, peer.raftState),
+    putRegion(region),
+  );
   endProposals(peer, metadata);
 }
 

@@ -12,7 +12,8 @@ export function sendSnapshots(state: RaftState): void {
   for (const to of others(state).toReversed()) {
     const progress = state.progress.get(to);
     if (!progress || progress.next > log.snapshotIndex) continue;
-    // Choice: "you may send the snapshot instead of waiting" for pipelined appends. Only a probe or a snapshot is awaited.
+    // Choice: "you may send the snapshot instead of waiting" for pipelined appends. Only a probe or a snapshot is
+    // awaited.
     if (progress.probing && progress.inflight.length > 0) continue;
     const term = termAt(log, log.applied);
     assert(term !== undefined, `the applied entry ${log.applied} is not in the log`);

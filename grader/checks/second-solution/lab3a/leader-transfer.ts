@@ -21,7 +21,8 @@ export function continueTransfer(state: RaftState, message: Message): void {
 }
 
 function promptTarget({ progress, transferTarget, log, messages }: RaftState): void {
-  if (progress.get(transferTarget)?.match === lastIndex(log)) messages.push(makeMessage(MessageType.MsgTimeoutNow, transferTarget));
+  if (progress.get(transferTarget)?.match === lastIndex(log))
+    messages.push(makeMessage(MessageType.MsgTimeoutNow, transferTarget));
 }
 
 export function tickTransfer(state: RaftState): void {

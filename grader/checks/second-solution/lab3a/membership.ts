@@ -7,7 +7,11 @@ import { becomeFollower, broadcastHeartbeat, resetElectionTimer } from '#labs/la
 import { entriesBetween, lastIndex } from '#labs/lab2a/log';
 import { maybeCommit, propose } from '#labs/lab2a/replication';
 
-export function proposeConfChange(state: RaftState, change: ConfChange, data: Uint8Array): { index: number; term: number } {
+export function proposeConfChange(
+  state: RaftState,
+  change: ConfChange,
+  data: Uint8Array,
+): { index: number; term: number } {
   // A node that accepts no proposals gets its `NotLeader` from `propose`, whatever the change is.
   const objection = state.role === 'leader' && state.transferTarget === 0 ? objectionTo(state, change) : undefined;
   if (objection !== undefined) throw new TypeKVError('ConfChangeRefused', objection);
@@ -17,12 +21,18 @@ export function proposeConfChange(state: RaftState, change: ConfChange, data: Ui
 }
 
 // Choice: the reasons have no order. Those that waiting cannot cure come first.
-function objectionTo({ members, config, log, pendingConfIndex }: RaftState, { changeType, nodeId }: ConfChange): string | undefined {
+function objectionTo(
+  { members, config, log, pendingConfIndex }: RaftState,
+  { changeType, nodeId }: ConfChange,
+): string | undefined {
   const removes = changeType === ConfChangeType.RemoveNode;
   if (members.includes(nodeId) !== removes) return `node ${nodeId} is ${removes ? 'not' : 'already'} a member`;
   if (removes && members.length === 1) return `node ${nodeId} is the last member`;
-  if (removes && members.length === 2 && nodeId === config.id) return `node ${nodeId} leads a group of two: transfer the leadership first`;
-  return pendingConfIndex > log.applied ? `entry ${pendingConfIndex} may be a change, and is not applied yet` : undefined;
+  if (removes && members.length === 2 && nodeId === config.id)
+    return `node ${nodeId} leads a group of two: transfer the leadership first`;
+  return pendingConfIndex > log.applied
+    ? `entry ${pendingConfIndex} may be a change, and is not applied yet`
+    : undefined;
 }
 
 export function applyConfChange(state: RaftState, change: ConfChange): void {

@@ -30,7 +30,10 @@ export function proposeChangePeer(peer: RegionPeer, command: RaftCmdRequest, cal
     return refuse(notLeader(region.id, heir));
   }
   try {
-    const position = raft.proposeConfChange(ConfChange.create({ changeType, nodeId: subject.id }), encodeCommand(command));
+    const position = raft.proposeConfChange(
+      ConfChange.create({ changeType, nodeId: subject.id }),
+      encodeCommand(command),
+    );
     peer.proposals = [...peer.proposals, { ...position, callback }];
   } catch (error) {
     if (error instanceof TypeKVError && error.code === 'NotLeader') refuse(notLeader(region.id, undefined));
@@ -39,7 +42,12 @@ export function proposeChangePeer(peer: RegionPeer, command: RaftCmdRequest, cal
   }
 }
 
-export function applyChangePeer(peer: RegionPeer, _: Entry, request: ChangePeerRequest, batch: WriteOperation[]): AppliedAdmin {
+export function applyChangePeer(
+  peer: RegionPeer,
+  _: Entry,
+  request: ChangePeerRequest,
+  batch: WriteOperation[],
+): AppliedAdmin {
   const { changeType, peer: subject } = request;
   assert(subject !== undefined, 'a committed change names no peer');
   const removes = changeType === ConfChangeType.RemoveNode;
@@ -49,11 +57,14 @@ export function applyChangePeer(peer: RegionPeer, _: Entry, request: ChangePeerR
   const region: Region = {
     ...before,
     regionEpoch: { version: versionOf(before), confVer: confVerOf(before) + 1 },
-    peers: [...before.peers.filter(({ id }) => id !== subject.id), ...(removes ? [] : [subject])].sort((left, right) => left.id - right.id),
+    peers: [...before.peers.filter(({ id }) => id !== subject.id), ...(removes ? [] : [subject])].sort(
+      (left, right) => left.id - right.id,
+    ),
   };
   peer.region = region;
   const response = { cmdType: AdminCmdType.ChangePeer, changePeer: { region } };
-  // Also true for a change that follows this peer's removal in the same round: it must not overwrite the tombstone with a region.
+  // Also true for a change that follows this peer's removal in the same round: it must not overwrite the tombstone with
+  // a region.
   if (!hasPeer(region, peer.self.id)) {
     batch.push(putTombstone(region, peer.self));
     return { response, afterWrite: () => peer.discard(region) };

@@ -55,7 +55,11 @@ function create(peer: RegionPeer, region: Region, batch: WriteOperation[]): () =
   const { raftState, applyState } = initialLog();
   const early = peer.hardStateOf(region.id);
   const { term, vote } = early.term >= raftState.hardState.term ? early : raftState.hardState;
-  const initial = { region, applyState, raftState: { ...raftState, hardState: { term, vote, commit: raftState.hardState.commit } } };
+  const initial = {
+    region,
+    applyState,
+    raftState: { ...raftState, hardState: { term, vote, commit: raftState.hardState.commit } },
+  };
   batch.push(...putInitialPeer(initial).reverse());
   return () => peer.startPeer(initial);
 }

@@ -9,7 +9,8 @@ import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 export function transferLeader(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
   const { term } = peer.raft.status();
   const target = command.adminRequest?.transferLeader?.peer?.id ?? 0;
-  if (!hasPeer(peer.region, target)) return callback.answer(refusal(term, adminRefused(`region ${peer.regionId} has no peer ${target}`)));
+  if (!hasPeer(peer.region, target))
+    return callback.answer(refusal(term, adminRefused(`region ${peer.regionId} has no peer ${target}`)));
   peer.raft.transferLeader(target);
   callback.answer(success(term, [], { cmdType: AdminCmdType.TransferLeader, transferLeader: {} }));
 }

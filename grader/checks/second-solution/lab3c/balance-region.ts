@@ -13,11 +13,16 @@ interface Candidate {
 
 // Choice: the page defines the move, not the search. All possible moves are listed, and a stable sort finds the first.
 export function balanceRegion(input: BalanceInput): RegionMove | undefined {
-  const emptiestFirst = input.stores.filter(({ isUp }) => isUp).sort((left, right) => left.size - right.size || left.id - right.id);
+  const emptiestFirst = input.stores
+    .filter(({ isUp }) => isUp)
+    .sort((left, right) => left.size - right.size || left.id - right.id);
   const [best] = input.regions
     .filter(({ region }) => region.peers.length === input.maxReplicas)
     .flatMap((info) => candidatesOf(info, emptiestFirst))
-    .sort((left, right) => right.source.size - left.source.size || left.source.id - right.source.id || left.cost - right.cost);
+    .sort(
+      (left, right) =>
+        right.source.size - left.source.size || left.source.id - right.source.id || left.cost - right.cost,
+    );
   return best && { regionId: best.regionId, fromStore: best.source.id, toStore: best.target.id };
 }
 

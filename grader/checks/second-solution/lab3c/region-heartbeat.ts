@@ -24,7 +24,8 @@ function count(cluster: ClusterInfo, info: RegionInfo, sign: 1 | -1): void {
       pendingCount: old.pendingCount + (isPending(info, id) ? sign : 0),
       regionSize: old.regionSize + sign * info.approximateSize,
     };
-    // Choice: a store without peers "has zeros, or is missing in the map". It is missing, and counters are replaced, not modified.
+    // Choice: a store without peers "has zeros, or is missing in the map". It is missing, and counters are replaced,
+    // not modified.
     if (counters.regionCount === 0) cluster.counters.delete(storeId);
     else cluster.counters.set(storeId, counters);
   }

@@ -20,8 +20,14 @@ export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
 
 export async function getValue(transaction: MvccTransaction, key: Uint8Array): Promise<Uint8Array | undefined> {
   const range = versionRange(key, { newest: transaction.startTimestamp });
-  const version = await findRecord(transaction, range, ({ kind }) => kind === WriteKind.Put || kind === WriteKind.Delete);
-  return version?.kind === WriteKind.Put ? transaction.reader.get('default', versionKey(key, version.startTimestamp)) : undefined;
+  const version = await findRecord(
+    transaction,
+    range,
+    ({ kind }) => kind === WriteKind.Put || kind === WriteKind.Delete,
+  );
+  return version?.kind === WriteKind.Put
+    ? transaction.reader.get('default', versionKey(key, version.startTimestamp))
+    : undefined;
 }
 
 export function putValue({ batch, startTimestamp }: MvccTransaction, key: Uint8Array, value: Uint8Array): void {
@@ -38,7 +44,8 @@ export function putWrite({ batch }: MvccTransaction, key: Uint8Array, commitTime
 
 export function currentWrite(transaction: MvccTransaction, key: Uint8Array): Promise<CommittedWrite | undefined> {
   const { startTimestamp } = transaction;
-  // Choice: only the result is prescribed. The search begins at the start timestamp, and goes towards the newest record.
+  // Choice: only the result is prescribed. The search begins at the start timestamp, and goes towards the newest
+  // record.
   const range = { ...versionRange(key, { oldest: startTimestamp }), isDescending: true };
   return findRecord(transaction, range, (write) => write.startTimestamp === startTimestamp);
 }

@@ -6,7 +6,10 @@ import { WriteKind } from '#kit/mvcc/write';
 import { type CommitRequest, CommitResponse, type KeyError } from '#kit/wire/kvrpc';
 import { currentWrite, deleteLock, getLock, putWrite } from '#labs/lab4a/mvcc';
 
-export function kvCommit(store: MvccStore, { startVersion, commitVersion, keys }: CommitRequest): Promise<CommitResponse> {
+export function kvCommit(
+  store: MvccStore,
+  { startVersion, commitVersion, keys }: CommitRequest,
+): Promise<CommitResponse> {
   return store.update(startVersion, keys, async ({ reader, startTimestamp, batch }) => {
     // Choice: a failed request must write nothing. The operations go into a draft, so the real batch is never emptied.
     const draft: MvccTransaction = { reader, startTimestamp, batch: [] };
@@ -20,7 +23,11 @@ export function kvCommit(store: MvccStore, { startVersion, commitVersion, keys }
   });
 }
 
-export async function commitKey(transaction: MvccTransaction, key: Uint8Array, commitTimestamp: bigint): Promise<KeyError | undefined> {
+export async function commitKey(
+  transaction: MvccTransaction,
+  key: Uint8Array,
+  commitTimestamp: bigint,
+): Promise<KeyError | undefined> {
   const { startTimestamp } = transaction;
   const lock = await getLock(transaction, key);
   if (lock?.startTimestamp === startTimestamp) {
@@ -30,5 +37,7 @@ export async function commitKey(transaction: MvccTransaction, key: Uint8Array, c
   }
   const record = await currentWrite(transaction, key);
   if (!record) return aborted(`the transaction has no lock on ${printBytes(key)}`);
-  return record.kind === WriteKind.Rollback ? aborted(`the transaction was rolled back on ${printBytes(key)}`) : undefined;
+  return record.kind === WriteKind.Rollback
+    ? aborted(`the transaction was rolled back on ${printBytes(key)}`)
+    : undefined;
 }

@@ -6,7 +6,10 @@ import { WriteKind } from '#kit/mvcc/write';
 import { type BatchRollbackRequest, BatchRollbackResponse, type KeyError } from '#kit/wire/kvrpc';
 import { currentWrite, deleteLock, deleteValue, getLock, putWrite } from '#labs/lab4a/mvcc';
 
-export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchRollbackRequest): Promise<BatchRollbackResponse> {
+export function kvBatchRollback(
+  store: MvccStore,
+  { startVersion, keys }: BatchRollbackRequest,
+): Promise<BatchRollbackResponse> {
   return store.update(startVersion, keys, async (transaction) => {
     // Choice: the keys have no order, so all of them are rolled back at the same time.
     const errors = await Promise.all(keys.map((key) => rollbackKey(transaction, key)));
@@ -19,7 +22,8 @@ export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchR
 export async function rollbackKey(transaction: MvccTransaction, key: Uint8Array): Promise<KeyError | undefined> {
   const { startTimestamp } = transaction;
   const record = await currentWrite(transaction, key);
-  if (record) return record.kind === WriteKind.Rollback ? undefined : aborted(`the transaction has committed ${printBytes(key)}`);
+  if (record)
+    return record.kind === WriteKind.Rollback ? undefined : aborted(`the transaction has committed ${printBytes(key)}`);
   const lock = await getLock(transaction, key);
   putWrite(transaction, key, startTimestamp, { kind: WriteKind.Rollback, startTimestamp });
   if (lock?.startTimestamp !== startTimestamp) return undefined;

@@ -12,7 +12,10 @@ export function kvCheckTxnStatus(store: MvccStore, request: CheckTxnStatusReques
   return store.update(lockTs, [primaryKey], async (transaction) => {
     // Choice: the rows of the page's table exclude each other, so the record is looked up before the lock.
     const record = await currentWrite(transaction, primaryKey);
-    if (record) return CheckTxnStatusResponse.create(record.kind === WriteKind.Rollback ? {} : { commitVersion: record.commitTimestamp });
+    if (record)
+      return CheckTxnStatusResponse.create(
+        record.kind === WriteKind.Rollback ? {} : { commitVersion: record.commitTimestamp },
+      );
     const lock = await getLock(transaction, primaryKey);
     const isLocked = lock?.startTimestamp === lockTs;
     if (isLocked && !isExpired(lock, currentTs)) return CheckTxnStatusResponse.create({ lockTtl: lock.ttlMs });

@@ -7,7 +7,10 @@ import { getLock } from '#labs/lab4a/mvcc';
 import { commitKey } from '#labs/lab4b/commit';
 import { rollbackKey } from '#labs/lab4c/batch-rollback';
 
-export async function kvResolveLock(store: MvccStore, { startVersion, commitVersion }: ResolveLockRequest): Promise<ResolveLockResponse> {
+export async function kvResolveLock(
+  store: MvccStore,
+  { startVersion, commitVersion }: ResolveLockRequest,
+): Promise<ResolveLockResponse> {
   const keys = await store.read(startVersion, lockedKeys);
   if (keys.length === 0) return ResolveLockResponse.create();
   return store.update(startVersion, keys, async (transaction) => {

@@ -22,7 +22,8 @@ export function kvScan(store: MvccStore, { startKey, limit, version }: ScanReque
 
 async function pairOf(transaction: MvccTransaction, key: Uint8Array): Promise<KvPair | undefined> {
   const lock = await getLock(transaction, key);
-  if (lock && lock.startTimestamp <= transaction.startTimestamp) return KvPair.create({ key, error: locked(key, lock) });
+  if (lock && lock.startTimestamp <= transaction.startTimestamp)
+    return KvPair.create({ key, error: locked(key, lock) });
   const value = await getValue(transaction, key);
   return value && KvPair.create({ key, value });
 }

@@ -20,7 +20,14 @@ function enableSort(header: HTMLTableCellElement, body: HTMLTableSectionElement)
       const { ariaSort } = header;
       // Names begin with A, points with the best.
       const isText = header.cellIndex === 0;
-      const order = ariaSort === 'none' ? (isText ? 'ascending' : 'descending') : ariaSort === 'ascending' ? 'descending' : 'ascending';
+      const order =
+        ariaSort === 'none'
+          ? isText
+            ? 'ascending'
+            : 'descending'
+          : ariaSort === 'ascending'
+            ? 'descending'
+            : 'ascending';
       for (const other of header.parentElement!.querySelectorAll('.sort')) other.ariaSort = 'none';
       header.ariaSort = order;
       sortRows(body, header.cellIndex, order === 'ascending' ? 1 : -1);

@@ -35,7 +35,8 @@ export const casRegisterModel: SequentialModel<string | null, CasRegisterInput, 
 
 function effectsOf(input: CasRegisterInput, output: CasRegisterOutput | undefined): readonly Effect[] {
   if (input.kind === 'write') return [{ kind: 'write', location: '', value: registerValue(input.value) }];
-  if (input.kind === 'read') return output === undefined ? [] : [{ kind: 'read', location: '', value: registerValue(output.value) }];
+  if (input.kind === 'read')
+    return output === undefined ? [] : [{ kind: 'read', location: '', value: registerValue(output.value) }];
   if (output === undefined) return [{ kind: 'other', location: '', mayLeave: [registerValue(input.to)] }];
   if (output.swapped !== true) return [{ kind: 'other', location: '', mayLeave: [] }];
   return [

@@ -70,7 +70,7 @@ function valueOf(value: string | undefined): string {
 }
 
 function describeEntries(output: KeyValueMapOutput): string {
-  return `[${(output.entries ?? []).map((entry) => `${printBytes(entry.key)}: ${printBytes(entry.value)}`).join(', ')}]`;
+  return `[${(output.entries ?? []).map((entry) => `${printBytes(entry.key)}: ` + `${printBytes(entry.value)}`).join(', ')}]`;
 }
 
 type MapOperation = Operation<KeyValueMapInput, KeyValueMapOutput>;
@@ -79,15 +79,22 @@ type MapOperation = Operation<KeyValueMapInput, KeyValueMapOutput>;
 function effectsOf(operations: readonly MapOperation[]): (readonly Effect[])[] {
   const keys = namedKeys(operations);
   return operations.map(({ input, output }) => {
-    if (input.kind === 'put') return [{ kind: 'write', location: binaryString(input.key), value: `=${binaryString(input.value)}` }];
+    if (input.kind === 'put')
+      return [{ kind: 'write', location: binaryString(input.key), value: `=${binaryString(input.value)}` }];
     if (input.kind === 'delete') return [{ kind: 'write', location: binaryString(input.key), value: '' }];
     if (output === undefined) return [];
-    if (input.kind === 'get') return [{ kind: 'read', location: binaryString(input.key), value: answerOf(input, output) }];
+    if (input.kind === 'get')
+      return [{ kind: 'read', location: binaryString(input.key), value: answerOf(input, output) }];
     return scanEffects(keys, binaryString(input.start), input.limit, new Map(scanned(output)));
   });
 }
 
-function scanEffects(keys: readonly string[], start: string, limit: number, found: ReadonlyMap<string, string>): Effect[] {
+function scanEffects(
+  keys: readonly string[],
+  start: string,
+  limit: number,
+  found: ReadonlyMap<string, string>,
+): Effect[] {
   const last = found.size < limit ? undefined : [...found.keys()].at(-1);
   const covered = limit === 0 ? [] : keys.filter((key) => key >= start && (last === undefined || key <= last));
   return covered.map((location) => ({ kind: 'read', location, value: valueOf(found.get(location)) }));

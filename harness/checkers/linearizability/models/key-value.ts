@@ -50,7 +50,10 @@ function describeRead(output: KeyValueOutput): string {
   return output.value === undefined || output.value === null ? 'not found' : printBytes(output.value);
 }
 
-/** The form of effects. An absent value is the empty string, so that it is a prefix of every value; other values begin with `=`. */
+/**
+ * The form of effects. An absent value is the empty string, so that it is a prefix of every value; other values begin
+ * with `=`.
+ */
 function stateValue(state: KeyValueState): string {
   return state === null ? '' : `=${state}`;
 }

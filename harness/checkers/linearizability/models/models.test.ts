@@ -1,4 +1,7 @@
-/** Goal: each model behaves as the object of the random workloads. Method: sequences of operations with correct and wrong results. */
+/**
+ * Goal: each model behaves as the object of the random workloads. Method: sequences of operations with correct and
+ * wrong results.
+ */
 import { ILLEGAL } from '../model';
 import { RANDOM_CASES } from '../random/cases';
 import { RandomIntegers } from '../random/random-integers';
@@ -6,28 +9,31 @@ import { bytesOf } from '#kit/bytes';
 import { keyValueMapModel } from './key-value-map';
 import { keyValueModel } from './key-value';
 
-describe.each(RANDOM_CASES.filter((randomCase) => !randomCase.name.includes('3 keys, fresh')))('$name', ({ model, workload }) => {
-  test('correct results of sequential operations are legal, and the effects agree with the states', () => {
-    const random = new RandomIntegers(1);
-    let [state, played] = [model.initial(), workload.initial()];
-    for (let ordinal = 0; ordinal < 500; ordinal++) {
-      const input = workload.draw(random, ordinal);
-      const [nextPlayed, output] = workload.perform(played, input);
-      const next = model.step(state, input, output);
-      expect(next).not.toBe(ILLEGAL);
-      expect(model.fingerprint(model.step(state, input, undefined))).toBe(model.fingerprint(next));
-      if (model.isReadOnly(input, output)) expect(model.fingerprint(next)).toBe(model.fingerprint(state));
-      for (const effect of model.effects!([{ client: 0, input, output, invokedAt: 0, returnedAt: 1 }])[0]!) {
-        const [before, after] = [model.valueAt!(state, effect.location), model.valueAt!(next, effect.location)];
-        if (effect.kind === 'read') expect(before).toBe(effect.value);
-        if (effect.kind === 'write') expect(after).toBe(effect.value);
-        if (effect.kind === 'append') expect(after).toBe((before === '' ? '=' : before) + effect.value);
-        if (effect.kind === 'other') expect([before, ...effect.mayLeave]).toContain(after);
+describe.each(RANDOM_CASES.filter((randomCase) => !randomCase.name.includes('3 keys, fresh')))(
+  '$name',
+  ({ model, workload }) => {
+    test('correct results of sequential operations are legal, and the effects agree with the states', () => {
+      const random = new RandomIntegers(1);
+      let [state, played] = [model.initial(), workload.initial()];
+      for (let ordinal = 0; ordinal < 500; ordinal++) {
+        const input = workload.draw(random, ordinal);
+        const [nextPlayed, output] = workload.perform(played, input);
+        const next = model.step(state, input, output);
+        expect(next).not.toBe(ILLEGAL);
+        expect(model.fingerprint(model.step(state, input, undefined))).toBe(model.fingerprint(next));
+        if (model.isReadOnly(input, output)) expect(model.fingerprint(next)).toBe(model.fingerprint(state));
+        for (const effect of model.effects!([{ client: 0, input, output, invokedAt: 0, returnedAt: 1 }])[0]!) {
+          const [before, after] = [model.valueAt!(state, effect.location), model.valueAt!(next, effect.location)];
+          if (effect.kind === 'read') expect(before).toBe(effect.value);
+          if (effect.kind === 'write') expect(after).toBe(effect.value);
+          if (effect.kind === 'append') expect(after).toBe((before === '' ? '=' : before) + effect.value);
+          if (effect.kind === 'other') expect([before, ...effect.mayLeave]).toContain(after);
+        }
+        [state, played] = [next, nextPlayed];
       }
-      [state, played] = [next, nextPlayed];
-    }
-  });
-});
+    });
+  },
+);
 
 test('an absent key differs from a key with an empty value', () => {
   const get = { kind: 'get', key: bytesOf('k') } as const;

@@ -13,8 +13,9 @@ interface KeyHistory<Name> {
 }
 
 /**
- * A history in which each scan became one get of each key in its range: all keys from its start on, up to the last entry if it found as many
- * entries as its limit. For scans that are not atomic: each key is read at some time during the scan.
+ * A history in which each scan became one get of each key in its range: all keys from its start on, up to the last
+ * entry if it found as many entries as its limit. For scans that are not atomic: each key is read at some time during
+ * the scan.
  *
  * @param keys all keys of the history
  */
@@ -34,7 +35,8 @@ function separate(operation: MapOperation, keys: readonly Uint8Array[]): KeyOper
   const { start, limit } = input;
   const { entries = [] } = output;
   const last = entries.length < limit ? undefined : entries.at(-1);
-  const isRead = (key: Uint8Array): boolean => compareBytes(key, start) >= 0 && (last === undefined || compareBytes(key, last.key) <= 0);
+  const isRead = (key: Uint8Array): boolean =>
+    compareBytes(key, start) >= 0 && (last === undefined || compareBytes(key, last.key) <= 0);
   return keys.filter(isRead).map((key) => {
     const value = entries.find((entry) => equalBytes(entry.key, key))?.value ?? null;
     return { ...operation, input: { kind: 'get', key }, output: { value } };

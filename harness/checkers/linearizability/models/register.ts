@@ -16,7 +16,8 @@ export const registerModel: SequentialModel<string | null, RegisterInput, Regist
     return output === undefined || output.value === state ? state : ILLEGAL;
   },
   fingerprint: (state) => registerValue(state),
-  identify: (input, output) => (input.kind === 'write' ? `write ${input.value}` : `read ${output && registerValue(output.value)}`),
+  identify: (input, output) =>
+    input.kind === 'write' ? `write ${input.value}` : `read ${output && registerValue(output.value)}`,
   isReadOnly: (input) => input.kind === 'read',
   effects: (operations) => operations.map((operation) => effectsOf(operation.input, operation.output)),
   valueAt: (state) => registerValue(state),

@@ -13,8 +13,9 @@ export interface RandomHistoryOptions {
 }
 
 /**
- * Mistakes that systems make: an old state is read; an acknowledged effect is lost, happens after the return, or happens twice. The last
- * mistake is artificial: the operation has the result of another operation of its kind, perhaps of a later one.
+ * Mistakes that systems make: an old state is read; an acknowledged effect is lost, happens after the return, or
+ * happens twice. The last mistake is artificial: the operation has the result of another operation of its kind, perhaps
+ * of a later one.
  */
 const OBJECT_MISTAKES = ['stale', 'lost', 'late', 'twice', 'confused'] as const;
 type ObjectMistake = (typeof OBJECT_MISTAKES)[number];
@@ -78,7 +79,13 @@ class HistoryPlayer<State, Input extends { readonly kind: string }, Output> {
     const mistake = random.chance(options.mistakePercent) ? random.pick(OBJECT_MISTAKES) : undefined;
     this.operations.push(operation);
     if (mistake === 'confused') this.confused.push(operation);
-    this.open.push({ operation, phase: 'invoked', answer: undefined, isUnknown: random.chance(options.unknownPercent), mistake });
+    this.open.push({
+      operation,
+      phase: 'invoked',
+      answer: undefined,
+      isUnknown: random.chance(options.unknownPercent),
+      mistake,
+    });
   }
 
   private proceed(call: SimulatedCall<Input, Output>): void {
@@ -98,7 +105,9 @@ class HistoryPlayer<State, Input extends { readonly kind: string }, Output> {
   }
 
   private confuse(operation: PlayedOperation<Input, Output>): void {
-    const alike = this.operations.filter((other) => other.output !== undefined && other.input.kind === operation.input.kind);
+    const alike = this.operations.filter(
+      (other) => other.output !== undefined && other.input.kind === operation.input.kind,
+    );
     if (operation.output !== undefined) operation.output = this.random.pick(alike).output;
   }
 

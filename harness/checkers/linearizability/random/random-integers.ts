@@ -9,7 +9,9 @@ export class RandomIntegers {
   /** An integer in [0, `bound`). */
   below(bound: number): number {
     this.drawn++;
-    return Math.floor(((mix(Math.imul(this.seed, 0x9e3779b1) ^ mix(Math.imul(this.drawn, 0x85ebca6b))) >>> 0) * bound) / 2 ** 32);
+    return Math.floor(
+      ((mix(Math.imul(this.seed, 0x9e3779b1) ^ mix(Math.imul(this.drawn, 0x85ebca6b))) >>> 0) * bound) / 2 ** 32,
+    );
   }
 
   chance(percent: number): boolean {

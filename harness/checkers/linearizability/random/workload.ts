@@ -5,7 +5,10 @@ import type { KeyValueMapInput, KeyValueMapOutput } from '../models/key-value-ma
 import type { RegisterInput, RegisterOutput } from '../models/register';
 import type { RandomIntegers } from './random-integers';
 
-/** The operations of clients, and the results of a correct object. Written independently of the models, so that each checks the other. */
+/**
+ * The operations of clients, and the results of a correct object. Written independently of the models, so that each
+ * checks the other.
+ */
 export interface RandomWorkload<State, Input, Output> {
   initial(): State;
   /** `ordinal`: the number of the operation in its history. */
@@ -24,12 +27,15 @@ function drawValue(random: RandomIntegers, ordinal: number, values: Values): str
 export function registerWorkload(values: Values): RandomWorkload<string | null, RegisterInput, RegisterOutput> {
   return {
     initial: () => null,
-    draw: (random, ordinal) => (random.chance(50) ? { kind: 'read' } : { kind: 'write', value: drawValue(random, ordinal, values) }),
+    draw: (random, ordinal) =>
+      random.chance(50) ? { kind: 'read' } : { kind: 'write', value: drawValue(random, ordinal, values) },
     perform: (state, input) => (input.kind === 'read' ? [state, { value: state }] : [input.value, {}]),
   };
 }
 
-export function casRegisterWorkload(values: Values): RandomWorkload<string | null, CasRegisterInput, CasRegisterOutput> {
+export function casRegisterWorkload(
+  values: Values,
+): RandomWorkload<string | null, CasRegisterInput, CasRegisterOutput> {
   const register = registerWorkload(values);
   return {
     initial: () => null,
@@ -54,7 +60,11 @@ export function keyValueWorkload(
   return {
     initial: () => new Map(),
     draw(random, ordinal) {
-      const [kind, key, value] = [random.pick(kinds), bytesOf(`k${random.below(keys)}`), bytesOf(drawValue(random, ordinal, values))];
+      const [kind, key, value] = [
+        random.pick(kinds),
+        bytesOf(`k${random.below(keys)}`),
+        bytesOf(drawValue(random, ordinal, values)),
+      ];
       return kind === 'put' || kind === 'append' ? { kind, key, value } : { kind, key };
     },
     perform(state, input) {
@@ -77,13 +87,16 @@ export function keyValueMapWorkload(
   return {
     initial: pointed.initial,
     draw(random, ordinal) {
-      if (random.chance(30)) return { kind: 'scan', start: bytesOf(`k${random.below(keys)}`), limit: random.below(keys + 1) };
+      if (random.chance(30))
+        return { kind: 'scan', start: bytesOf(`k${random.below(keys)}`), limit: random.below(keys + 1) };
       return pointed.draw(random, ordinal) as KeyValueMapInput;
     },
     perform(state, input) {
       if (input.kind !== 'scan') return pointed.perform(state, input);
       const keysInOrder = [...state.keys()].sort().filter((key) => key >= text(input.start));
-      const entries = keysInOrder.slice(0, input.limit).map((key) => ({ key: bytesOf(key), value: bytesOf(state.get(key)!) }));
+      const entries = keysInOrder
+        .slice(0, input.limit)
+        .map((key) => ({ key: bytesOf(key), value: bytesOf(state.get(key)!) }));
       return [state, { entries }];
     },
   };

@@ -13,11 +13,13 @@ interface PartialFacts {
 }
 
 /**
- * Finds the appends that may establish the required facts. From these it derives the facts that the appends themselves require.
+ * Finds the appends that may establish the required facts. From these it derives the facts that the appends themselves
+ * require.
  *
- * **Chains.** Suppose that a fact is required, and only one append may establish it. Then that append takes effect in every linearization,
- * in a state in which the location contains the value without the appended text. So the append requires this earlier fact, and so on back
- * to the start of the chain. A read of unique appends therefore determines the position of each of them.
+ * **Chains.** Suppose that a fact is required, and only one append may establish it. Then that append takes effect in
+ * every linearization, in a state in which the location contains the value without the appended text. So the append
+ * requires this earlier fact, and so on back to the start of the chain. A read of unique appends therefore determines
+ * the position of each of them.
  */
 export class AppendChains {
   private readonly indexes: readonly SuffixIndex[];
@@ -30,14 +32,16 @@ export class AppendChains {
   ) {
     const indexes = facts.values.locations.map(() => new SuffixIndex());
     effects.forEach((list, rank) => {
-      for (const effect of list) if (effect.kind === 'append') indexes[facts.values.location(effect.location)]!.add(effect.value, rank);
+      for (const effect of list)
+        if (effect.kind === 'append') indexes[facts.values.location(effect.location)]!.add(effect.value, rank);
     });
     this.indexes = indexes;
   }
 
   resolve(): void {
     const { values } = this.facts;
-    const isOfAppends = (fact: number): boolean => values.isRequired[fact]! && values.hasAppends[values.locationOf[fact]!]!;
+    const isOfAppends = (fact: number): boolean =>
+      values.isRequired[fact]! && values.hasAppends[values.locationOf[fact]!]!;
     const queue = values.valueOf.map((_, fact) => fact).filter(isOfAppends);
     for (const fact of queue) {
       const appends = this.indexes[values.locationOf[fact]!]!.ending(values.valueOf[fact]!);
@@ -51,7 +55,9 @@ export class AppendChains {
 
   private establish(fact: number, appends: readonly number[]): void {
     const { establishedBy } = this.facts;
-    establishedBy[fact] = [...new Set([...(establishedBy[fact] ?? []), ...appends])].sort((left, right) => left - right);
+    establishedBy[fact] = [...new Set([...(establishedBy[fact] ?? []), ...appends])].sort(
+      (left, right) => left - right,
+    );
   }
 
   private isRequired(later: number, value: string): boolean {
@@ -70,7 +76,10 @@ export class AppendChains {
     this.derived.set(append, [...(this.derived.get(append) ?? []), fact]);
   }
 
-  /** The value of the location before the only append that establishes the fact. Undefined if there are several possibilities. */
+  /**
+   * The value of the location before the only append that establishes the fact. Undefined if there are several
+   * possibilities.
+   */
   private onlyPredecessor(fact: number, appends: readonly number[]): string | undefined {
     const { values, establishedBy, initialValue } = this.facts;
     const location = values.locationOf[fact]!;

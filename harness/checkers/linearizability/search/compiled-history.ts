@@ -37,7 +37,11 @@ export function compileHistory<State, Input, Output>(
     (location) => valueAt(initial, location),
   );
   const [classOf, classes] = classify(model, operations);
-  const table = new StateTable(model, classes, model.effects === undefined ? model.fingerprint : fingerprintBy(facts, valueAt));
+  const table = new StateTable(
+    model,
+    classes,
+    model.effects === undefined ? model.fingerprint : fingerprintBy(facts, valueAt),
+  );
   const factAt = factReader(facts, (state, location) => valueAt(table.state(state), location));
   const isInNoLinearization = (state: number, rank: number): boolean =>
     facts.derived.has(rank) && facts.derived.get(rank)!.some((fact) => factAt(state, facts.locationOf[fact]!) !== fact);
@@ -45,7 +49,9 @@ export function compileHistory<State, Input, Output>(
     timeline: timelineOf(operations),
     classOf,
     classes: classes.length,
-    isReadOnly: Uint8Array.from(operations, ({ input, output }) => Number(output !== undefined && model.isReadOnly(input, output))),
+    isReadOnly: Uint8Array.from(operations, ({ input, output }) =>
+      Number(output !== undefined && model.isReadOnly(input, output)),
+    ),
     facts,
     hasEffects: model.effects !== undefined,
     next: (state, rank) => (isInNoLinearization(state, rank) ? NO_STATE : table.next(state, classOf[rank]!)),
@@ -71,10 +77,14 @@ function classify<State, Input, Output>(
 }
 
 /**
- * **All garbage is equal.** Garbage is a value that no read sees, and that no read sees after appends to it. States that differ only in
- * garbage are one state for the search: a read there is illegal in both, an append leaves garbage in both, and a write makes them equal.
+ * **All garbage is equal.** Garbage is a value that no read sees, and that no read sees after appends to it. States
+ * that differ only in garbage are one state for the search: a read there is illegal in both, an append leaves garbage
+ * in both, and a write makes them equal.
  */
-function fingerprintBy<State>(facts: Facts, valueAt: (state: State, location: string) => string): (state: State) => string {
+function fingerprintBy<State>(
+  facts: Facts,
+  valueAt: (state: State, location: string) => string,
+): (state: State) => string {
   return (state) => {
     const values = facts.locations.map((name, location) => {
       const value = valueAt(state, name);

@@ -1,8 +1,9 @@
 import type { Timeline } from './timeline';
 
 /**
- * The position of the search: the linearized operations, and the state after them. Every rank below `target` is linearized. `bits` contains
- * the others: one bit per slot for the open determinate operations, then, in new words, one bit per indeterminate operation.
+ * The position of the search: the linearized operations, and the state after them. Every rank below `target` is
+ * linearized. `bits` contains the others: one bit per slot for the open determinate operations, then, in new words, one
+ * bit per indeterminate operation.
  */
 export class Configuration {
   target = 0;

@@ -4,7 +4,9 @@ import { firstWhere } from './first-where';
 
 /** Finds configurations without a completion. All its rules are violations of necessary conditions, so it is sound. */
 export class DeadEnds {
-  /** Per location, the determinate operations that require its value, ascending. Empty if the location has no appends. */
+  /**
+   * Per location, the determinate operations that require its value, ascending. Empty if the location has no appends.
+   */
   private readonly readersOf: readonly (readonly number[])[];
   /** Per location, the indeterminate operations that may overwrite it. */
   private readonly indeterminateWritersOf: readonly (readonly number[])[];
@@ -40,11 +42,14 @@ export class DeadEnds {
   }
 
   /**
-   * **A lost value.** The fact does not hold, a remaining operation requires it, and no remaining operation establishes it, except possibly
-   * `except`.
+   * **A lost value.** The fact does not hold, a remaining operation requires it, and no remaining operation establishes
+   * it, except possibly `except`.
    */
   isLostForGood(fact: number, except = -1): boolean {
-    return this.anyRemains(this.history.facts.requiredBy[fact]!, -1) && !this.anyRemains(this.history.facts.establishedBy[fact]!, except);
+    return (
+      this.anyRemains(this.history.facts.requiredBy[fact]!, -1) &&
+      !this.anyRemains(this.history.facts.establishedBy[fact]!, except)
+    );
   }
 
   private anyRemains(ranks: readonly number[], except: number): boolean {
@@ -57,8 +62,9 @@ export class DeadEnds {
   }
 
   /**
-   * **An outgrown value.** Consider the reader of the location that returns next. All operations before it were invoked before it returned.
-   * If none of these overwrites the location, its value only grows until then, so its value must be a prefix of what the reader sees.
+   * **An outgrown value.** Consider the reader of the location that returns next. All operations before it were invoked
+   * before it returned. If none of these overwrites the location, its value only grows until then, so its value must be
+   * a prefix of what the reader sees.
    */
   private hasOutgrown(location: number): boolean {
     const { facts, valueAt } = this.history;
@@ -71,16 +77,19 @@ export class DeadEnds {
   private nextReaderOf(location: number): number | undefined {
     const { configuration } = this;
     const readers = this.readersOf[location]!;
-    let index = firstWhere(0, readers.length, (candidate) => readers[candidate]! >= configuration.target) ?? readers.length;
+    let index =
+      firstWhere(0, readers.length, (candidate) => readers[candidate]! >= configuration.target) ?? readers.length;
     while (index < readers.length && configuration.isLinearized(readers[index]!)) index++;
     return readers[index];
   }
 
   private mayBeOverwrittenBefore(reader: number, location: number): boolean {
     const { timeline } = this.history;
-    for (let rank = this.configuration.target; rank < reader; rank++) if (this.mayOverwrite(rank, location)) return true;
+    for (let rank = this.configuration.target; rank < reader; rank++)
+      if (this.mayOverwrite(rank, location)) return true;
     const end = timeline.openStart[reader + 1]!;
-    for (let at = timeline.openStart[reader]!; at < end; at++) if (this.mayOverwrite(timeline.open[at]!, location)) return true;
+    for (let at = timeline.openStart[reader]!; at < end; at++)
+      if (this.mayOverwrite(timeline.open[at]!, location)) return true;
     const returned = timeline.returnedAt[reader]!;
     return this.indeterminateWritersOf[location]!.some(
       (rank) => timeline.invokedAt[rank]! < returned && !this.configuration.isLinearized(rank),

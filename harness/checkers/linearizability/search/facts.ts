@@ -6,8 +6,9 @@ import { LocationValues } from './location-values';
 export const NONE = -1;
 
 /**
- * The *facts* of a history: "this location contains this value". Facts and locations are numbers. *Garbage* is a value of a location that
- * no operation depends on, neither on the value itself nor on any value that begins with it. All lists of ranks are ascending.
+ * The *facts* of a history: "this location contains this value". Facts and locations are numbers. *Garbage* is a value
+ * of a location that no operation depends on, neither on the value itself nor on any value that begins with it. All
+ * lists of ranks are ascending.
  */
 export interface Facts {
   readonly count: number;
@@ -15,14 +16,19 @@ export interface Facts {
   /** Per fact. */
   readonly locationOf: readonly number[];
   readonly valueOf: readonly string[];
-  /** Per fact: the operations that require it in every linearization. Indeterminate ones among them occur in every linearization. */
+  /**
+   * Per fact: the operations that require it in every linearization. Indeterminate ones among them occur in every
+   * linearization.
+   */
   readonly requiredBy: readonly (readonly number[])[];
   /** Per fact: all operations that may establish it. Appends are included only if the fact is required. */
   readonly establishedBy: readonly (readonly number[])[];
   readonly holdsInitially: readonly boolean[];
   /** Per rank: the facts that it requires. */
   readonly requires: readonly (readonly number[])[];
-  /** Keyed by rank: the facts in `requires` that do not follow from its own effects, but from chains (`AppendChains`). */
+  /**
+   * Keyed by rank: the facts in `requires` that do not follow from its own effects, but from chains (`AppendChains`).
+   */
   readonly derived: ReadonlyMap<number, readonly number[]>;
   /** Per rank: the facts that hold after it. */
   readonly leaves: readonly (readonly number[])[];
@@ -45,7 +51,9 @@ export interface Facts {
 /** `effects`: by rank. `initialValue`: the initial value of a location. */
 export function factsOf(effects: readonly (readonly Effect[])[], initialValue: (location: string) => string): Facts {
   const values = new LocationValues();
-  const requires = effects.map((list) => list.filter((effect) => effect.kind === 'read').map((effect) => values.require(effect)));
+  const requires = effects.map((list) =>
+    list.filter((effect) => effect.kind === 'read').map((effect) => values.require(effect)),
+  );
   const established = effects.map((list) => list.flatMap((effect) => values.establish(effect)));
   const initialAt = (location: number): string => initialValue(values.locations[location]!);
   const establishedBy = invert(established, values.count);
@@ -63,12 +71,18 @@ export function factsOf(effects: readonly (readonly Effect[])[], initialValue: (
     holdsInitially: values.valueOf.map((value, fact) => value === initialAt(values.locationOf[fact]!)),
     requires,
     derived: chains.derived,
-    leaves: effects.map((list) => (list.some(isWrite) ? list.filter(isWrite).flatMap((effect) => values.establish(effect)) : EMPTY)),
-    overwrites: effects.map((list) => locationsOf(list, (effect) => effect.kind === 'write' || effect.kind === 'other')),
+    leaves: effects.map((list) =>
+      list.some(isWrite) ? list.filter(isWrite).flatMap((effect) => values.establish(effect)) : EMPTY,
+    ),
+    overwrites: effects.map((list) =>
+      locationsOf(list, (effect) => effect.kind === 'write' || effect.kind === 'other'),
+    ),
     dependsOn: effects.map((list, rank) =>
       locationsOf(list, (effect) => effect.kind === 'other' || (effect.kind === 'append' && !chains.derived.has(rank))),
     ),
-    blind: Int32Array.from(effects, (list, rank) => (list.length === 1 && list[0]!.kind === 'write' ? established[rank]![0]! : NONE)),
+    blind: Int32Array.from(effects, (list, rank) =>
+      list.length === 1 && list[0]!.kind === 'write' ? established[rank]![0]! : NONE,
+    ),
     garbageAt: Int32Array.from(effects, (list, rank) =>
       list.length === 1 && !chains.derived.has(rank) ? (values.garbageLocation(list[0]!) ?? NONE) : NONE,
     ),

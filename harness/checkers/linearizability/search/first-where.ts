@@ -1,4 +1,7 @@
-/** Binary search: the first integer in [`low`, `end`) for which `holds` is true, or undefined. `holds` must be monotonic. */
+/**
+ * Binary search: the first integer in [`low`, `end`) for which `holds` is true, or undefined. `holds` must be
+ * monotonic.
+ */
 export function firstWhere(low: number, end: number, holds: (index: number) => boolean): number | undefined {
   let [from, to] = [low, end];
   while (from < to) {

@@ -1,7 +1,10 @@
 import type { Effect } from '../model';
 import { firstWhere } from './first-where';
 
-/** Assigns numbers to the locations and facts of a history in the order of their occurrence, and records which values its reads see. */
+/**
+ * Assigns numbers to the locations and facts of a history in the order of their occurrence, and records which values
+ * its reads see.
+ */
 export class LocationValues {
   readonly locations: string[] = [];
   readonly locationOf: number[] = [];
@@ -11,7 +14,9 @@ export class LocationValues {
   readonly hasOthers: boolean[] = [];
   private readonly numbers = new Map<string, number>();
   private readonly facts: Map<string, number>[] = [];
-  /** Per location, the required values in order, and those of them that are no prefix of another. Computed at first use. */
+  /**
+   * Per location, the required values in order, and those of them that are no prefix of another. Computed at first use.
+   */
   private readonly seen: (readonly string[])[] = [];
   private readonly longest: (readonly string[])[] = [];
 
@@ -90,6 +95,8 @@ export class LocationValues {
 
   /** The required values that are no prefix of another. */
   private longestSeen(location: number): readonly string[] {
-    return (this.longest[location] ??= this.seenAt(location).filter((value, index, seen) => !seen[index + 1]?.startsWith(value)));
+    return (this.longest[location] ??= this.seenAt(location).filter(
+      (value, index, seen) => !seen[index + 1]?.startsWith(value),
+    ));
   }
 }

@@ -8,15 +8,17 @@ import { VisitedConfigurations } from './visited-configurations';
 export type SearchVerdict = 'linearizable' | 'illegal' | 'unknown';
 
 /**
- * Depth-first search for a linearization (Wing & Gong 1993, with the cache of Lowe 2017), with pruning. It can be paused: the same budget
- * in one or in several pieces gives the same verdict after the same steps. A step is a visited configuration.
+ * Depth-first search for a linearization (Wing & Gong 1993, with the cache of Lowe 2017), with pruning. It can be
+ * paused: the same budget in one or in several pieces gives the same verdict after the same steps. A step is a visited
+ * configuration.
  *
- * **Theorem.** If the search ends without a linearization, there is none. Proof: order the configurations that have a completion by
- * (remaining determinate operations, indeterminate operations in a minimal completion, operations before the target in it, positions of
- * garbage in it). Let C be a minimal visited one. If a read is linearized at once in C, that configuration has a completion too (below).
- * Otherwise a minimal completion begins with an operation x in `Candidates`. The successor of C by x, or the configuration that replaces
- * it because garbage is placed before x, has a completion, so it is no dead end. It is smaller than C: it has fewer remaining determinate
- * operations, or a completion with one indeterminate operation less. Because it is smaller, it was not visited. So it was dominated by a
+ * **Theorem.** If the search ends without a linearization, there is none. Proof: order the configurations that have a
+ * completion by (remaining determinate operations, indeterminate operations in a minimal completion, operations before
+ * the target in it, positions of garbage in it). Let C be a minimal visited one. If a read is linearized at once in C,
+ * that configuration has a completion too (below). Otherwise a minimal completion begins with an operation x in
+ * `Candidates`. The successor of C by x, or the configuration that replaces it because garbage is placed before x, has
+ * a completion, so it is no dead end. It is smaller than C: it has fewer remaining determinate operations, or a
+ * completion with one indeterminate operation less. Because it is smaller, it was not visited. So it was dominated by a
  * visited configuration, which has a completion that is not greater (the same one): a contradiction.
  */
 export class PrunedSearch {
@@ -33,7 +35,10 @@ export class PrunedSearch {
   private readonly states: number[] = [];
   private readonly bits: Int32Array[] = [];
   private readonly pathLengths: number[] = [];
-  /** Per level, the position of its first candidate in `choices`, and of the next one to try. They end where those of the next level begin. */
+  /**
+   * Per level, the position of its first candidate in `choices`, and of the next one to try. They end where those of
+   * the next level begin.
+   */
   private readonly choiceStarts: number[] = [];
   private readonly cursors: number[] = [];
   private readonly choices: number[] = [];
@@ -110,7 +115,8 @@ export class PrunedSearch {
   private apply(rank: number): void {
     const { configuration, history } = this;
     const { blind, garbageAt, locationOf } = history.facts;
-    const overwritten = garbageAt[rank] !== NONE ? garbageAt[rank]! : blind[rank] !== NONE ? locationOf[blind[rank]!]! : NONE;
+    const overwritten =
+      garbageAt[rank] !== NONE ? garbageAt[rank]! : blind[rank] !== NONE ? locationOf[blind[rank]!]! : NONE;
     if (overwritten !== NONE) this.hideGarbage(rank, overwritten);
     configuration.state = history.next(configuration.state, rank);
     configuration.take(rank);
@@ -118,10 +124,10 @@ export class PrunedSearch {
   }
 
   /**
-   * **Garbage is overwritten.** `rank` always writes a location, or always leaves garbage in it. Before it, all open determinate operations
-   * that leave garbage there are linearized. No completion is lost: if a completion contains one of them later, no operation reads the
-   * location between it and the next write (that would be illegal), and appends between them leave garbage. So it can be moved here, where
-   * no operation sees it.
+   * **Garbage is overwritten.** `rank` always writes a location, or always leaves garbage in it. Before it, all open
+   * determinate operations that leave garbage there are linearized. No completion is lost: if a completion contains one
+   * of them later, no operation reads the location between it and the next write (that would be illegal), and appends
+   * between them leave garbage. So it can be moved here, where no operation sees it.
    */
   private hideGarbage(rank: number, location: number): void {
     const { configuration } = this;
@@ -129,13 +135,14 @@ export class PrunedSearch {
     const end = timeline.openStart[configuration.target + 1]!;
     for (let at = timeline.openStart[configuration.target]!; at < end; at++) {
       const other = timeline.open[at]!;
-      if (facts.garbageAt[other] === location && other !== rank && !configuration.isLinearized(other)) configuration.take(other);
+      if (facts.garbageAt[other] === location && other !== rank && !configuration.isLinearized(other))
+        configuration.take(other);
     }
   }
 
   /**
-   * **Reads at once.** An open determinate operation that changes no state is linearized as soon as it is legal. No completion is lost: in
-   * any completion, moving it to the front does not change the state before any other operation.
+   * **Reads at once.** An open determinate operation that changes no state is linearized as soon as it is legal. No
+   * completion is lost: in any completion, moving it to the front does not change the state before any other operation.
    */
   private takeReads(): void {
     const { configuration } = this;

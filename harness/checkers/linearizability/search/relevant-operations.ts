@@ -12,9 +12,10 @@ export interface OperationWithEffects<Input, Output> {
  * The history without the indeterminate operations that cannot affect the verdict:
  *
  * - An operation that changes no state. A linearization without it is still a linearization.
- * - An operation that only leaves *garbage* in a location: a value that no read sees, also not after appends to it, and on which no operation
- *   depends in another way. Remove it from a linearization. Up to the next write of its location, no operation reads there (that would be
- *   illegal), appends are always legal, and no operation reads their result. After that write the state is the same.
+ * - An operation that only leaves *garbage* in a location: a value that no read sees, also not after appends to it, and
+ *   on which no operation depends in another way. Remove it from a linearization. Up to the next write of its location,
+ *   no operation reads there (that would be illegal), appends are always legal, and no operation reads their result.
+ *   After that write the state is the same.
  */
 export function relevantOperations<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,

@@ -5,8 +5,8 @@ import { ILLEGAL, type SequentialModel } from '../model';
 export const NO_STATE = -1;
 
 /**
- * The states so far, as numbers, and the transitions of each class of operations. The model computes each transition only once, so that a
- * slow model does not slow down the search. The initial state is 0.
+ * The states so far, as numbers, and the transitions of each class of operations. The model computes each transition
+ * only once, so that a slow model does not slow down the search. The initial state is 0.
  */
 export class StateTable<State, Input, Output> {
   private readonly states: State[] = [];
@@ -48,7 +48,10 @@ export class StateTable<State, Input, Output> {
 
 const UNUSED = -2;
 
-/** (state, class) → next state, all small integers. A hash table in one typed array, because a `Map` is several times slower. */
+/**
+ * (state, class) → next state, all small integers. A hash table in one typed array, because a `Map` is several times
+ * slower.
+ */
 class TransitionCache {
   private entries = new Int32Array(3 * 64).fill(UNUSED);
   private capacity = 64;
@@ -73,7 +76,8 @@ class TransitionCache {
     const { entries, capacity } = this;
     const hash = Math.imul(state, 0x9e3779b1) ^ Math.imul(operationClass, 0x85ebca6b);
     let at = 3 * ((hash ^ (hash >>> 15)) & (capacity - 1));
-    while (entries[at] !== UNUSED && (entries[at] !== state || entries[at + 1] !== operationClass)) at = (at + 3) % entries.length;
+    while (entries[at] !== UNUSED && (entries[at] !== state || entries[at + 1] !== operationClass))
+      at = (at + 3) % entries.length;
     return at;
   }
 

@@ -4,9 +4,9 @@ import { firstWhere } from './first-where';
 /**
  * A history in the form for the search: each operation is a number, its *rank*.
  *
- * Determinate operations come first, in the order of their returns. Indeterminate operations follow, in the order of their invocations. The
- * *target* is the lowest rank that is not yet linearized: the operation that returns first. An operation may come next if and only if it
- * was invoked before the target returned.
+ * Determinate operations come first, in the order of their returns. Indeterminate operations follow, in the order of
+ * their invocations. The *target* is the lowest rank that is not yet linearized: the operation that returns first. An
+ * operation may come next if and only if it was invoked before the target returned.
  */
 export interface Timeline<Input, Output> {
   readonly operations: readonly Operation<Input, Output>[];
@@ -15,12 +15,18 @@ export interface Timeline<Input, Output> {
   readonly invokedAt: Float64Array;
   /** `Infinity` for an indeterminate operation. */
   readonly returnedAt: Float64Array;
-  /** The determinate ranks from `target` on that may come next, ascending: `open` from `openStart[target]` to `openStart[target + 1]`. */
+  /**
+   * The determinate ranks from `target` on that may come next, ascending: `open` from `openStart[target]` to
+   * `openStart[target + 1]`.
+   */
   readonly openStart: Int32Array;
   readonly open: Int32Array;
   /** For a determinate rank, the lowest target with which it is open. */
   readonly openSince: Int32Array;
-  /** For a determinate rank, a number that no other operation has while both are open: its bit in the set of linearized operations. */
+  /**
+   * For a determinate rank, a number that no other operation has while both are open: its bit in the set of linearized
+   * operations.
+   */
   readonly slot: Int32Array;
   readonly slots: number;
   /** For a target, the number of indeterminate operations that were invoked before it returned. */
@@ -35,7 +41,8 @@ export function byRank(left: Operation<unknown, unknown>, right: Operation<unkno
 
 /** `operations`: by rank. */
 export function timelineOf<Input, Output>(operations: readonly Operation<Input, Output>[]): Timeline<Input, Output> {
-  const determinate = firstWhere(0, operations.length, (rank) => operations[rank]!.output === undefined) ?? operations.length;
+  const determinate =
+    firstWhere(0, operations.length, (rank) => operations[rank]!.output === undefined) ?? operations.length;
   const invokedAt = Float64Array.from(operations, (operation) => operation.invokedAt);
   const returnedAt = Float64Array.from(operations, deadline);
   const openSince = openSinceOf(determinate, invokedAt, returnedAt);
@@ -44,7 +51,15 @@ export function timelineOf<Input, Output>(operations: readonly Operation<Input, 
     while (determinate + count < operations.length && invokedAt[determinate + count]! < returnedAt[target]!) count++;
     indeterminateOpen[target] = count;
   }
-  return { operations, determinate, invokedAt, returnedAt, openSince, indeterminateOpen, ...openOf(determinate, openSince) };
+  return {
+    operations,
+    determinate,
+    invokedAt,
+    returnedAt,
+    openSince,
+    indeterminateOpen,
+    ...openOf(determinate, openSince),
+  };
 }
 
 function openSinceOf(determinate: number, invokedAt: Float64Array, returnedAt: Float64Array): Int32Array {
@@ -56,14 +71,18 @@ function openSinceOf(determinate: number, invokedAt: Float64Array, returnedAt: F
 }
 
 /** Visits the targets in order, and assigns a free slot to each operation when it becomes open. */
-function openOf(determinate: number, openSince: Int32Array): Pick<Timeline<unknown, unknown>, 'openStart' | 'open' | 'slot' | 'slots'> {
+function openOf(
+  determinate: number,
+  openSince: Int32Array,
+): Pick<Timeline<unknown, unknown>, 'openStart' | 'open' | 'slot' | 'slots'> {
   const opening = ranksBy(openSince);
   const [openStart, slot] = [new Int32Array(determinate + 1), new Int32Array(determinate)];
   const [open, free]: [number[], number[]] = [[], []];
   let [slots, current]: [number, number[]] = [0, []];
   for (let target = 0; target < determinate; target++) {
     for (const rank of opening[target]!) slot[rank] = free.pop() ?? slots++;
-    current = opening[target]!.length === 0 ? current : [...current, ...opening[target]!].sort((left, right) => left - right);
+    current =
+      opening[target]!.length === 0 ? current : [...current, ...opening[target]!].sort((left, right) => left - right);
     for (const rank of current) open.push(rank);
     openStart[target + 1] = open.length;
     free.push(slot[target]!);

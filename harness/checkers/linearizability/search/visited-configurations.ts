@@ -1,12 +1,13 @@
 const NONE = -1;
 
 /**
- * The visited configurations: a target, a state, and two sets of bits, for the linearized operations among the open determinate operations
- * and among the indeterminate ones.
+ * The visited configurations: a target, a state, and two sets of bits, for the linearized operations among the open
+ * determinate operations and among the indeterminate ones.
  *
- * **Dominance.** Suppose that two configurations are equal except that the first has linearized a subset of the indeterminate operations of
- * the second. Every completion of the second is one of the first too, because an indeterminate operation need not happen. So after the
- * first was visited, the second is skipped. (The search of the first may still be in progress: see the theorem in `pruned-search.ts`.)
+ * **Dominance.** Suppose that two configurations are equal except that the first has linearized a subset of the
+ * indeterminate operations of the second. Every completion of the second is one of the first too, because an
+ * indeterminate operation need not happen. So after the first was visited, the second is skipped. (The search of the
+ * first may still be in progress: see the theorem in `pruned-search.ts`.)
  */
 export class VisitedConfigurations {
   private readonly width: number;
@@ -57,7 +58,8 @@ export class VisitedConfigurations {
   /** Without the indeterminate operations, so that a dominating configuration is in the same bucket. */
   private hash(target: number, state: number, bits: Int32Array, offset: number): number {
     let hash = Math.imul(target, 0x9e3779b1) ^ Math.imul(state, 0x85ebca6b);
-    for (let word = 0; word < this.determinateWords; word++) hash = Math.imul(hash ^ (hash >>> 15) ^ bits[offset + word]!, 0xc2b2ae35);
+    for (let word = 0; word < this.determinateWords; word++)
+      hash = Math.imul(hash ^ (hash >>> 15) ^ bits[offset + word]!, 0xc2b2ae35);
     return (hash ^ (hash >>> 13)) >>> 0;
   }
 
@@ -71,7 +73,8 @@ export class VisitedConfigurations {
     this.heads = new Int32Array(this.heads.length * 4).fill(NONE);
     for (let entry = 0; entry < this.size; entry++) {
       const at = entry * this.width;
-      const bucket = this.hash(this.entries[at + 1]!, this.entries[at + 2]!, this.entries, at + 3) & (this.heads.length - 1);
+      const bucket =
+        this.hash(this.entries[at + 1]!, this.entries[at + 2]!, this.entries, at + 3) & (this.heads.length - 1);
       this.entries[at] = this.heads[bucket]!;
       this.heads[bucket] = entry;
     }

@@ -20,7 +20,13 @@ function decide(...operations: Operation<RegisterInput, RegisterOutput>[]): stri
 
 test('a register with fresh values is always decided', () => {
   for (const mistakePercent of [0, 5]) {
-    const history = randomHistory(registerWorkload('fresh'), { seed: 1, clients: 20, operations: 2000, unknownPercent: 5, mistakePercent });
+    const history = randomHistory(registerWorkload('fresh'), {
+      seed: 1,
+      clients: 20,
+      operations: 2000,
+      unknownPercent: 5,
+      mistakePercent,
+    });
     expect(decide(...history)).toBe(mistakePercent === 0 ? 'linearizable' : 'illegal');
   }
 });
@@ -44,13 +50,17 @@ test('a read that returned before its value was written is illegal, although no 
   expect(decide(read('a', 0, 1), write('a', 2, 3))).toBe('illegal');
 });
 
-test('if a value has two origins, or an operation does more than read or write, a history that is not illegal is undecided', () => {
-  expect(decide(write('a', 0, 1), write('a', 2, 3), read('a', 4, 5))).toBe('undecided');
-  const cas: Operation<CasRegisterInput, CasRegisterOutput> = {
-    ...write('b', 2, 3),
-    input: { kind: 'cas', from: 'a', to: 'b' },
-    output: { swapped: true },
-  };
-  expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas]))).toBe('undecided');
-  expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas, read('a', 4, 5)]))).toBe('illegal');
-});
+test(
+  'if a value has two origins, or an operation does more than read or write, a history that is not illegal ' +
+    'is undecided',
+  () => {
+    expect(decide(write('a', 0, 1), write('a', 2, 3), read('a', 4, 5))).toBe('undecided');
+    const cas: Operation<CasRegisterInput, CasRegisterOutput> = {
+      ...write('b', 2, 3),
+      input: { kind: 'cas', from: 'a', to: 'b' },
+      output: { swapped: true },
+    };
+    expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas]))).toBe('undecided');
+    expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas, read('a', 4, 5)]))).toBe('illegal');
+  },
+);

@@ -3,9 +3,9 @@ import { firstWhere } from './first-where';
 import { NONE, type Facts } from './facts';
 
 /**
- * The zone of a fact: from the first return of the operations that require or establish it, to their last invocation (Gibbons & Korach
- * 1997). In a *forward* zone the first return comes first, and the fact holds throughout the zone. Otherwise the zone is *backward*, and the
- * fact holds at some time within it.
+ * The zone of a fact: from the first return of the operations that require or establish it, to their last invocation
+ * (Gibbons & Korach 1997). In a *forward* zone the first return comes first, and the fact holds throughout the zone.
+ * Otherwise the zone is *backward*, and the fact holds at some time within it.
  */
 interface Zone {
   readonly fact: number;
@@ -16,19 +16,20 @@ interface Zone {
 /**
  * Decides by zones in O(n log n), if zones are sufficient.
  *
- * **Illegal.** Consider the facts that have one origin: an operation, or the initial state. Each holds in one interval from its origin on,
- * and the interval contains every operation that requires the fact. The history is illegal if
+ * **Illegal.** Consider the facts that have one origin: an operation, or the initial state. Each holds in one interval
+ * from its origin on, and the interval contains every operation that requires the fact. The history is illegal if
  * - an operation requires a fact, and returned before any origin of it was invoked;
- * - two such facts of a location have overlapping forward zones: each fact holds throughout its zone, because one operation of its interval
- *   comes before the start of the zone and another after its end;
- * - a backward zone is within a forward one of its location: one operation of the backward zone's interval comes after its start, one
- *   before its end, so the interval overlaps the forward zone.
- * This is true for every linearization, so other effects of the operations do not matter.
+ * - two such facts of a location have overlapping forward zones: each fact holds throughout its zone, because one
+ *   operation of its interval comes before the start of the zone and another after its end;
+ * - a backward zone is within a forward one of its location: one operation of the backward zone's interval comes after
+ *   its start, one before its end, so the interval overlaps the forward zone. This is true for every linearization, so
+ *   other effects of the operations do not matter.
  *
- * **Linearizable.** If each operation only reads or writes the one location, and each fact has one origin, these conditions are sufficient
- * (Gibbons & Korach, theorem 4.1 and section 4.2): take the zones in the order of their earlier ends, and of each zone the write and then
- * the reads by invocation. If an operation of zone A returned before one of zone B was invoked, A's first return is before B's last
- * invocation. Then A's earlier end comes first, unless B is forward and A is within it, or both are forward and overlap.
+ * **Linearizable.** If each operation only reads or writes the one location, and each fact has one origin, these
+ * conditions are sufficient (Gibbons & Korach, theorem 4.1 and section 4.2): take the zones in the order of their
+ * earlier ends, and of each zone the write and then the reads by invocation. If an operation of zone A returned before
+ * one of zone B was invoked, A's first return is before B's last invocation. Then A's earlier end comes first, unless B
+ * is forward and A is within it, or both are forward and overlap.
  */
 export function decideByZones(history: CompiledHistory): 'linearizable' | 'illegal' | 'undecided' {
   if (isIllegalBy(history, Infinity)) return 'illegal';
@@ -36,8 +37,9 @@ export function decideByZones(history: CompiledHistory): 'linearizable' | 'illeg
 }
 
 /**
- * The first return, counted from 0, with which zones show that the history is illegal. Undefined if this depends on facts derived from later
- * reads, or if an operation such as a failed compare-and-set may have other effects before its output is known.
+ * The first return, counted from 0, with which zones show that the history is illegal. Undefined if this depends on
+ * facts derived from later reads, or if an operation such as a failed compare-and-set may have other effects before its
+ * output is known.
  */
 export function firstIllegalByZones(history: CompiledHistory): number | undefined {
   const { determinate, returnedAt } = history.timeline;
@@ -45,7 +47,10 @@ export function firstIllegalByZones(history: CompiledHistory): number | undefine
   return firstWhere(0, determinate, (rank) => isIllegalBy(history, returnedAt[rank]!));
 }
 
-/** Whether zones show that the history up to `time` is illegal. Operations that had not returned by then count as indeterminate. */
+/**
+ * Whether zones show that the history up to `time` is illegal. Operations that had not returned by then count as
+ * indeterminate.
+ */
 function isIllegalBy(history: CompiledHistory, time: number): boolean {
   return readsTheFuture(history, time) || zonesOf(history, time).some((ofLocation) => conflict(ofLocation));
 }
@@ -57,7 +62,9 @@ export function linearizationByZones(history: CompiledHistory): number[] {
   const earlierEnd = (zone: Zone): number => Math.min(zone.firstReturn, zone.lastInvocation);
   zones.sort((left, right) => (earlierEnd(left) < earlierEnd(right) ? -1 : 1));
   return zones.flatMap(({ fact }) => {
-    const readers = [...facts.requiredBy[fact]!].sort((left, right) => timeline.invokedAt[left]! - timeline.invokedAt[right]!);
+    const readers = [...facts.requiredBy[fact]!].sort(
+      (left, right) => timeline.invokedAt[left]! - timeline.invokedAt[right]!,
+    );
     return [...facts.establishedBy[fact]!, ...readers];
   });
 }
@@ -81,7 +88,10 @@ function zonesOf(history: CompiledHistory, time: number): Zone[][] {
   return zones;
 }
 
-/** Whether the requirements of an operation are known at `time`. Derived ones depend on later reads, so they are known only at the end. */
+/**
+ * Whether the requirements of an operation are known at `time`. Derived ones depend on later reads, so they are known
+ * only at the end.
+ */
 function isKnownBy(facts: Facts, rank: number, time: number): boolean {
   return time === Infinity || !facts.derived.has(rank);
 }

@@ -5,7 +5,10 @@ import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invari
 
 const SECTION = 'figure 2, leaders; sections 5.3 and 5.4.2';
 
-/** A leader moves its commit index only to an entry of its own term that a majority of the current members have in their logs. */
+/**
+ * A leader moves its commit index only to an entry of its own term that a majority of the current members have in their
+ * logs.
+ */
 export class CommittedByMajority implements RaftInvariant {
   private readonly views = new Map<number, NodeView>();
 
@@ -18,7 +21,10 @@ export class CommittedByMajority implements RaftInvariant {
     if (term !== undefined && !this.hadMajority(before!, after, term)) this.checkCommit(after, term);
   }
 
-  /** A host can apply a change of the members in the event that commits it. Then the members before the change have decided. */
+  /**
+   * A host can apply a change of the members in the event that commits it. Then the members before the change have
+   * decided.
+   */
   private hadMajority(before: NodeView, after: NodeView, term: number): boolean {
     const hasChanged = before.members !== after.members || before.groups !== after.groups;
     if (!hasChanged || term !== after.term) return false;
@@ -31,12 +37,18 @@ export class CommittedByMajority implements RaftInvariant {
 
   private checkCommit(leader: NodeView, term: number): void {
     const { node, commit } = leader;
-    const done = `Node ${node}, the leader of term ${leader.term}, moved its commit index to entry ${commit} of term ${term}.`;
-    if (term !== leader.term) throw violated('commit', SECTION, `${done} Expected an entry of its own term, ${leader.term}.`);
+    const done =
+      `Node ${node}, the leader of term ${leader.term}, moved its commit index to entry ${commit} of ` +
+      `term ${term}.`;
+    if (term !== leader.term)
+      throw violated('commit', SECTION, `${done} Expected an entry of its own term, ${leader.term}.`);
     for (const members of groupsOf(leader)) {
       const holders = this.holders(members, commit, term);
       if (holders.length * 2 > members.length) continue;
-      const message = `${done} Expected a majority of the ${leader.groups === undefined ? 'members' : 'voters'}, ${printNodes(members)}, to have this entry, found it in ${holders.length} of ${members.length} logs: ${printNodes(holders)}.`;
+      const message =
+        `${done} Expected a majority of the ${leader.groups === undefined ? 'members' : 'voters'}, ` +
+        `${printNodes(members)}, to have this entry, found it in ${holders.length} of ${members.length} logs: ` +
+        `${printNodes(holders)}.`;
       throw violated('commit', SECTION, message);
     }
   }
@@ -44,6 +56,9 @@ export class CommittedByMajority implements RaftInvariant {
   /** A node that crashed when it had acknowledged the entry has it on its disk. */
   private has(member: number, index: number, term: number): boolean {
     const view = this.views.get(member);
-    return (view !== undefined && (index < view.start || termOf(view, index) === term)) || this.durable(member).has(index, term);
+    return (
+      (view !== undefined && (index < view.start || termOf(view, index) === term)) ||
+      this.durable(member).has(index, term)
+    );
   }
 }

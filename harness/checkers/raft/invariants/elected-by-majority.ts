@@ -5,7 +5,9 @@ import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invari
 
 /** A node becomes the leader of a term only when a majority of its members have voted for it in this term. */
 export class ElectedByMajority implements RaftInvariant {
-  /** The candidates, keyed by term, then by voter. A voter may be in a later term before the candidate counts its vote. */
+  /**
+   * The candidates, keyed by term, then by voter. A voter may be in a later term before the candidate counts its vote.
+   */
   private readonly votes = new Map<number, Map<number, number>>();
 
   constructor(private readonly durable: DurableLogs) {}
@@ -17,7 +19,9 @@ export class ElectedByMajority implements RaftInvariant {
     if (isElected(change)) this.checkVotes(after);
   }
 
-  /** A vote that was not durable when the voter crashed was never given. The voter may give another one in that term. */
+  /**
+   * A vote that was not durable when the voter crashed was never given. The voter may give another one in that term.
+   */
   private restart(voter: number): void {
     const hardState = this.durable(voter).hardState();
     for (const [term, votes] of this.votes) if (term >= hardState.term) votes.delete(voter);
@@ -38,7 +42,11 @@ export class ElectedByMajority implements RaftInvariant {
   private checkGroup({ node, term, groups }: NodeView, members: readonly number[]): void {
     const voters = members.filter((member) => this.voteOf(member, term) === node);
     if (voters.length * 2 > members.length) return;
-    const message = `Node ${node} became the leader of term ${term}. Expected that a majority of the ${groups === undefined ? 'members' : 'voters'}, ${printNodes(members)}, have voted for it in this term, found ${voters.length} of ${members.length} votes: ${members.map((member) => this.printVote(member, term)).join(', ')}.`;
+    const message =
+      `Node ${node} became the leader of term ${term}. Expected that a majority of the ` +
+      `${groups === undefined ? 'members' : 'voters'}, ${printNodes(members)}, have voted for it in this term, ` +
+      `found ${voters.length} of ${members.length} votes: ` +
+      `${members.map((member) => this.printVote(member, term)).join(', ')}.`;
     throw violated('elected by a majority', 'figure 2, candidates; section 5.2', message);
   }
 

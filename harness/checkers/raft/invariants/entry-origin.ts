@@ -29,7 +29,10 @@ export class EntryOrigin implements RaftInvariant {
   /** A leader that crashed when it had sent the entry has it on its disk. */
   private checkReceived({ node, role, term: nodeTerm, members }: NodeView, index: number, term: number): void {
     if (members.some((member) => member !== node && this.durable(member).has(index, term))) return;
-    const message = `Node ${node}, a ${role} in term ${nodeTerm}, has a new entry ${index} of term ${term} in its log. Expected that only the leader of term ${term} creates entries of this term, found that no other node has had this entry.`;
+    const message =
+      `Node ${node}, a ${role} in term ${nodeTerm}, has a new entry ${index} of term ${term} in its log. Expected ` +
+      `that only the leader of term ${term} creates entries of this term, found that no other node has ` +
+      'had this entry.';
     throw violated('entries from the leader', 'section 5.3', message);
   }
 }

@@ -1,5 +1,12 @@
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
-import { type NodeChange, type NodeView, isCommitVolatile, isElected, lastIndexOf, termOf } from '#harness/checkers/raft/node-view';
+import {
+  type NodeChange,
+  type NodeView,
+  isCommitVolatile,
+  isElected,
+  lastIndexOf,
+  termOf,
+} from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
 
 interface Committed {
@@ -26,12 +33,18 @@ export class LeaderCompleteness implements RaftInvariant {
     this.committed.forEach(({ term, inTerm }, index) => {
       if (inTerm >= leader.term || index < leader.start || termOf(leader, index) === term) return;
       const found = termOf(leader, index);
-      const message = `Entry ${index} of term ${term} was committed in term ${inTerm}. Expected it in the log of node ${leader.node}, the leader of term ${leader.term}, found ${found === undefined ? 'no entry' : `an entry of term ${found}`}.`;
+      const message =
+        `Entry ${index} of term ${term} was committed in term ${inTerm}. Expected it in the log of node ` +
+        `${leader.node}, the leader of term ${leader.term}, found ` +
+        `${found === undefined ? 'no entry' : `an entry of term ${found}`}.`;
       throw violated('leader completeness', 'figure 3; section 5.4', message);
     });
   }
 
-  /** The first node that knows is the leader that committed the entry. An entry that only its memory has committed is noted when the disks have it. */
+  /**
+   * The first node that knows is the leader that committed the entry. An entry that only its memory has committed is
+   * noted when the disks have it.
+   */
   private note(change: NodeChange): void {
     const { after: view, isSameIncarnation } = change;
     let noted = Math.max(isSameIncarnation ? (this.noted.get(view.node) ?? 0) : 0, view.start);

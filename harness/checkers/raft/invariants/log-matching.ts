@@ -11,8 +11,8 @@ interface Known {
 /**
  * If two logs contain an entry with the same index and term, then the logs are identical in all entries up through it.
  *
- * By induction this is equivalent to: index and term of an entry determine its data and the term of the previous entry. So only
- * new entries of a log have to be checked.
+ * By induction this is equivalent to: index and term of an entry determine its data and the term of the previous entry.
+ * So only new entries of a log have to be checked.
  */
 export class LogMatching implements RaftInvariant {
   /** The known entries. The position in the array is the index, and the key of the map is the term. */
@@ -34,11 +34,14 @@ function compare(first: Known, second: Known, entry: string): void {
   const isSamePrevious = first.previousTerm === second.previousTerm;
   if (isSamePrevious && equalBytes(first.data, second.data)) return;
   const found = isSamePrevious
-    ? `that its data are ${printBytes(first.data)} on node ${first.node} and ${printBytes(second.data)} on node ${second.node}`
-    : `that the entry before it has term ${first.previousTerm} on node ${first.node} and term ${second.previousTerm} on node ${second.node}`;
+    ? `that its data are ${printBytes(first.data)} on node ${first.node} and ${printBytes(second.data)} on node ` +
+      `${second.node}`
+    : `that the entry before it has term ${first.previousTerm} on node ${first.node} and term ` +
+      `${second.previousTerm} on node ${second.node}`;
   throw violated(
     'log matching',
     'figure 3; section 5.3',
-    `${first.node === second.node ? `Node ${first.node} now has another` : `Node ${first.node} had, and node ${second.node} now has,`} entry ${entry}. Expected the logs up to an entry of one index and term to be the same, found ${found}.`,
+    `${first.node === second.node ? `Node ${first.node} now has another` : `Node ${first.node} had, and node ` + `${second.node} now has,`} ` +
+      `entry ${entry}. Expected the logs up to an entry of one index and term to be the same, found ${found}.`,
   );
 }

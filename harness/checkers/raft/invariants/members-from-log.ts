@@ -2,7 +2,10 @@ import type { NodeChange, NodeView } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
 import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
 
-/** Nodes that have applied the same entries have the same members and voters, in ascending order: nothing but an applied entry changes them. */
+/**
+ * Nodes that have applied the same entries have the same members and voters, in ascending order: nothing but an applied
+ * entry changes them.
+ */
 export class MembersFromLog implements RaftInvariant {
   /** The first node that was seen with an applied index. The position in the array is the applied index. */
   private readonly known: NodeView[] = [];
@@ -19,7 +22,9 @@ export class MembersFromLog implements RaftInvariant {
 }
 
 function differ(what: string, after: NodeView, found: string, other: NodeView, expected: string): Error {
-  const message = `Node ${after.node} has the ${what} ${found} at applied index ${after.applied}. Expected the ${what} of node ${other.node} at this index: ${expected}.`;
+  const message =
+    `Node ${after.node} has the ${what} ${found} at applied index ${after.applied}. ` +
+    `Expected the ${what} of node ${other.node} at this index: ${expected}.`;
   return violated('membership', 'section 6', message);
 }
 

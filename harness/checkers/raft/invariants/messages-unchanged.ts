@@ -3,8 +3,9 @@ import { describeMessage } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
 
 /**
- * Messages must not change after a node has handed them out, neither while the host writes to its disk nor in the network: they
- * would promise what is not durable. They change if they share an array or an object with the state of the node.
+ * Messages must not change after a node has handed them out, neither while the host writes to its disk nor in the
+ * network: they would promise what is not durable. They change if they share an array or an object with the state of
+ * the node.
  */
 export class MessagesUnchanged {
   /** The messages as they were handed out. */
@@ -24,7 +25,9 @@ export class MessagesUnchanged {
     throw violated(
       'messages unchanged',
       'section 5.3',
-      `Node ${node} handed out the message "${describeMessage(this.copies[changed]!)}". Expected the same message when it is sent and delivered, found ${found}: it shares an array or an object with the state of the node.`,
+      `Node ${node} handed out the message "${describeMessage(this.copies[changed]!)}". Expected the same ` +
+        `message when it is sent and delivered, found ${found}: ` +
+        'it shares an array or an object with the state of the node.',
     );
   }
 }

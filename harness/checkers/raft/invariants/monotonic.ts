@@ -11,7 +11,11 @@ export class Monotonic implements RaftInvariant {
     const since = isSameIncarnation ? '' : ` ${whyOnDisk(this.durable(after.node).split)}`;
     const compare = (what: 'term' | 'commit index', from: number, to: number, section: string): void => {
       if (to >= from) return;
-      throw violated(`monotonic ${what}`, section, `The ${what} of node ${after.node} went back from ${from} to ${to}.${since}`);
+      throw violated(
+        `monotonic ${what}`,
+        section,
+        `The ${what} of node ${after.node} went back from ${from} to ${to}.${since}`,
+      );
     };
     compare('term', min.term, after.term, 'section 5.1');
     compare('commit index', min.commit, after.commit, 'figure 2; section 5.3');
@@ -21,5 +25,8 @@ export class Monotonic implements RaftInvariant {
 /** Where the higher value is from, if the node has just started. */
 function whyOnDisk(split: string | undefined): string {
   if (split === undefined) return 'It has restarted, and its disk has the higher value.';
-  return `It did not restart: ${split} has created it. Its store already had a hard state of this node with the higher value, and the split must keep it.`;
+  return (
+    `It did not restart: ${split} has created it. Its store already had a hard state of this node with the higher ` +
+    'value, and the split must keep it.'
+  );
 }

@@ -21,8 +21,8 @@ const PROPERTY = 'persisted before sent';
 const SECTION = 'figure 2: "updated on stable storage before responding to RPCs"';
 
 /**
- * No message is sent that depends on state that a crash could lose: the term of every message, the vote of a vote request or a
- * vote response, and the entries that an append response acknowledges.
+ * No message is sent that depends on state that a crash could lose: the term of every message, the vote of a vote
+ * request or a vote response, and the entries that an append response acknowledges.
  *
  * Only the node's own vote counts: a response that grants something else, such as a pre-vote, depends on no vote.
  */
@@ -30,8 +30,15 @@ export function checkPersisted(message: Message, basis: Basis, durable: DurableL
   if (isAboutLaterTerm(message)) return;
   const { term, vote } = durable.hardState();
   if (term < message.term) {
-    const writer = durable.split === undefined ? '' : ` That term was written by ${durable.split}, which has created node ${message.from}.`;
-    throw violated(PROPERTY, SECTION, `${who(message)} has term ${message.term}, but the durable term is ${term}.${writer}`);
+    const writer =
+      durable.split === undefined
+        ? ''
+        : ` That term was written by ${durable.split}, which has created node ${message.from}.`;
+    throw violated(
+      PROPERTY,
+      SECTION,
+      `${who(message)} has term ${message.term}, but the durable term is ${term}.${writer}`,
+    );
   }
   if (message.term !== basis.term) return;
   const grantedTo = voteOf(message);
@@ -39,7 +46,8 @@ export function checkPersisted(message: Message, basis: Basis, durable: DurableL
     throw violated(
       PROPERTY,
       SECTION,
-      `${who(message)} depends on a vote for node ${grantedTo} in term ${term}, but the durable vote is ${vote === 0 ? '0' : `for node ${vote}`}.`,
+      `${who(message)} depends on a vote for node ${grantedTo} in term ${term}, but the durable vote is ` +
+        `${vote === 0 ? '0' : `for node ${vote}`}.`,
     );
   }
   if (message.msgType === MessageType.MsgAppendResponse && !message.reject) checkEntries(message, basis, durable);
@@ -61,7 +69,11 @@ function checkEntries(message: Message, { matchTerm }: Basis, durable: DurableLo
   if (matchTerm === undefined || durable.termAt(index) === matchTerm) return;
   const missing = durable.lastIndex < index ? `ends at ${durable.lastIndex}` : `does not have entry ${index}`;
   const found = durable.termAt(index) === undefined ? missing : 'has another entry there';
-  throw violated(PROPERTY, SECTION, `${who(message)} acknowledges the log up to ${index}, but its durable log ${found}.`);
+  throw violated(
+    PROPERTY,
+    SECTION,
+    `${who(message)} acknowledges the log up to ${index}, but its durable log ${found}.`,
+  );
 }
 
 function who({ msgType, from, to }: Message): string {

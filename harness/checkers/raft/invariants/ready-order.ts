@@ -9,15 +9,21 @@ export function checkEntries(node: number, entries: readonly Entry[], durable: D
     if (!follows) {
       const last = i === 0 ? durable.lastIndex : entries[i - 1]!.index;
       throw violated(
-        `Node ${node} handed out entry ${index} to persist. Expected an entry that follows entry ${last} without a gap${i === 0 ? ', the last one on its disk' : ''}.`,
+        `Node ${node} handed out entry ${index} to persist. Expected an entry that follows entry ${last} without ` +
+          `a gap${i === 0 ? ', the last one on its disk' : ''}.`,
       );
     }
-    if (durable.termAt(index) === term) throw violated(`Node ${node} handed out entry ${index} of term ${term} to persist a second time.`);
+    if (durable.termAt(index) === term)
+      throw violated(`Node ${node} handed out entry ${index} of term ${term} to persist a second time.`);
   });
 }
 
 /** Entries to apply are durable, and are handed out once and in order. */
-export function checkApplied(node: number, entries: readonly Entry[], durable: DurableLog & { readonly appliedIndex: number }): void {
+export function checkApplied(
+  node: number,
+  entries: readonly Entry[],
+  durable: DurableLog & { readonly appliedIndex: number },
+): void {
   entries.forEach(({ index, term }, i) => {
     const expected = durable.appliedIndex + 1 + i;
     if (index !== expected)

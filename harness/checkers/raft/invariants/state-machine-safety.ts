@@ -1,6 +1,12 @@
 import { equalBytes, printBytes } from '#kit/bytes';
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
-import { type NodeChange, type ViewedEntry, entryAt, isCommitVolatile, lastIndexOf } from '#harness/checkers/raft/node-view';
+import {
+  type NodeChange,
+  type ViewedEntry,
+  entryAt,
+  isCommitVolatile,
+  lastIndexOf,
+} from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
 
 /** No two nodes commit different entries at the same index. */
@@ -13,7 +19,9 @@ export class StateMachineSafety implements RaftInvariant {
   check(change: NodeChange): void {
     const { before, after, firstChanged, isSameIncarnation } = change;
     if (after.commit > lastIndexOf(after)) {
-      const message = `The commit index of node ${after.node} is ${after.commit}. Expected an index of its log, found that its log ends at ${lastIndexOf(after)}.`;
+      const message =
+        `The commit index of node ${after.node} is ${after.commit}. ` +
+        `Expected an index of its log, found that its log ends at ${lastIndexOf(after)}.`;
       throw violated('state machine safety', 'figure 3; section 5.4.3', message);
     }
     const same = isSameIncarnation ? Math.min(before!.commit, firstChanged - 1) : 0;
@@ -26,7 +34,9 @@ export class StateMachineSafety implements RaftInvariant {
   private compare(index: number, entry: ViewedEntry, node: number): void {
     const other = (this.committed[index] ??= { ...entry, node });
     if (other.term === entry.term && equalBytes(other.data, entry.data)) return;
-    const message = `Node ${node} committed its entry ${index} of term ${entry.term}${printData(entry, other)}. Expected the entry that node ${other.node} had committed at this index, of term ${other.term}${printData(other, entry)}.`;
+    const message =
+      `Node ${node} committed its entry ${index} of term ${entry.term}${printData(entry, other)}. Expected the ` +
+      `entry that node ${other.node} had committed at this index, of term ${other.term}${printData(other, entry)}.`;
     throw violated('state machine safety', 'figure 3; section 5.4.3', message);
   }
 }

@@ -8,7 +8,10 @@ interface LastEntry {
 
 /** A node votes only for a candidate whose log is at least as up-to-date as its own. */
 export class UpToDateCandidate implements RaftInvariant {
-  /** The last entries of the candidates, keyed by term, then by candidate. The log of a candidate does not change during its election. */
+  /**
+   * The last entries of the candidates, keyed by term, then by candidate. The log of a candidate does not change during
+   * its election.
+   */
   private readonly candidates = new Map<number, Map<number, LastEntry>>();
 
   check({ before, after, isSameIncarnation }: NodeChange): void {
@@ -18,7 +21,10 @@ export class UpToDateCandidate implements RaftInvariant {
     if (isNewVote && after.vote !== 0 && after.vote !== after.node) this.checkVote(after);
   }
 
-  /** A candidate whose term was not durable when it crashed has asked for no vote. It may be a candidate of that term again. */
+  /**
+   * A candidate whose term was not durable when it crashed has asked for no vote. It may be a candidate of that term
+   * again.
+   */
   private restart({ node, term }: NodeView): void {
     for (const [later, candidates] of this.candidates) if (later > term) candidates.delete(node);
   }
@@ -33,8 +39,16 @@ export class UpToDateCandidate implements RaftInvariant {
   private checkVote(voter: NodeView): void {
     const candidate = this.candidates.get(voter.term)?.get(voter.vote);
     const own = lastEntryOf(voter);
-    if (candidate === undefined || candidate.term > own.term || (candidate.term === own.term && candidate.index >= own.index)) return;
-    const message = `Node ${voter.node} voted for node ${voter.vote} in term ${voter.term}. Expected the log of node ${voter.vote} to be at least as up-to-date as its own, found that the last entry of node ${voter.vote} is ${printEntry(candidate)}, and the last entry of node ${voter.node} is ${printEntry(own)}.`;
+    if (
+      candidate === undefined ||
+      candidate.term > own.term ||
+      (candidate.term === own.term && candidate.index >= own.index)
+    )
+      return;
+    const message =
+      `Node ${voter.node} voted for node ${voter.vote} in term ${voter.term}. Expected the log of node ` +
+      `${voter.vote} to be at least as up-to-date as its own, found that the last entry of node ${voter.vote} is ` +
+      `${printEntry(candidate)}, and the last entry of node ${voter.node} is ${printEntry(own)}.`;
     throw violated('vote for an up-to-date log', 'figure 2, RequestVote; section 5.4.1', message);
   }
 }

@@ -5,7 +5,8 @@ import { type CycleFound, isOfTime } from './anomaly-cycle';
 import type { TransactionEvidence } from './evidence';
 
 /**
- * The name of an anomaly: its cause if that is certain, else the name of its cycle of dependencies, else what the timestamps show.
+ * The name of an anomaly: its cause if that is certain, else the name of its cycle of dependencies, else what the
+ * timestamps show.
  *
  * @param violation found by the timestamps
  * @param cycle to which it belongs
@@ -23,12 +24,19 @@ export function nameOfAnomaly(
 }
 
 /** The transaction whose rollback removed the version that the reader should have found. */
-export function removalOf(history: TransactionHistory, { wrong }: Violation, evidence: TransactionEvidence): Transaction | undefined {
+export function removalOf(
+  history: TransactionHistory,
+  { wrong }: Violation,
+  evidence: TransactionEvidence,
+): Transaction | undefined {
   const writer = expectedWriter(history, wrong);
   return writer === undefined ? undefined : evidence.removedBy(writer, wrong!.key);
 }
 
-function expectedWriter({ transactions }: TransactionHistory, wrong: WrongOperation | undefined): Transaction | undefined {
+function expectedWriter(
+  { transactions }: TransactionHistory,
+  wrong: WrongOperation | undefined,
+): Transaction | undefined {
   return wrong?.kind === 'read' ? transactions.find(({ id }) => id === wrong.expected) : undefined;
 }
 
@@ -42,5 +50,7 @@ function wasSeenBefore(history: TransactionHistory, { transactions: [readerId], 
   const value = footprints.find(({ transaction }) => transaction === writer)!.writes.get(key);
   // Several transactions may have deleted the key.
   if (typeof value !== 'string') return false;
-  return footprints.some(({ transaction, reads }) => transaction.endedAt < reader.beganAt && reads.get(key)?.value === value);
+  return footprints.some(
+    ({ transaction, reads }) => transaction.endedAt < reader.beganAt && reads.get(key)?.value === value,
+  );
 }

@@ -1,6 +1,6 @@
 /**
- * The transactions of an anomaly, for people: what a report draws and a message says. Plain data. Timestamps are printed (`printTimestamp`), and so
- * are keys and values.
+ * The transactions of an anomaly, for people: what a report draws and a message says. Plain data. Timestamps are
+ * printed (`printTimestamp`), and so are keys and values.
  */
 export interface Anomaly {
   /** With its code if it has one: `lost update (P4)`. */

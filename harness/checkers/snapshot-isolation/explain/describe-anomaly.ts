@@ -5,8 +5,9 @@ const LINES_MAX = 8;
 const COLUMNS = 72;
 
 /**
- * The message of an anomaly: its name, the transactions with their timestamps, reads and writes, and what was expected. If that is too long for a terminal,
- * it has only the transactions with the wrong operation and the dependency that closes the cycle; the report has all of them.
+ * The message of an anomaly: its name, the transactions with their timestamps, reads and writes, and what was expected.
+ * If that is too long for a terminal, it has only the transactions with the wrong operation and the dependency that
+ * closes the cycle; the report has all of them.
  */
 export function describeAnomaly(anomaly: Anomaly): string {
   const { transactions, dependencies } = anomaly;
@@ -15,7 +16,9 @@ export function describeAnomaly(anomaly: Anomaly): string {
   const closing = dependencies.filter(({ closes }) => closes).flatMap(({ from, to }) => [from, to]);
   return describe(
     anomaly,
-    transactions.filter(({ operations }, index) => closing.includes(index) || operations.some(({ isWrong }) => isWrong)),
+    transactions.filter(
+      ({ operations }, index) => closing.includes(index) || operations.some(({ isWrong }) => isWrong),
+    ),
   );
 }
 
@@ -33,7 +36,9 @@ function describeTransaction({ name, start, commit, status, operations }: Anomal
   const time = commit === undefined ? `at ${start}` : `${start} to ${commit}`;
   const end = status === 'committed' ? '' : status === 'aborted' ? ', rolled back' : ', outcome unknown';
   const keys = [...new Set(operations.map((operation) => operation.key))];
-  const what = keys.map((key) => describeOperations(operations.filter((operation) => operation.key === key))).join('; ');
+  const what = keys
+    .map((key) => describeOperations(operations.filter((operation) => operation.key === key)))
+    .join('; ');
   return `${name} (${time}${end})${what === '' ? '' : `: ${what}`}`;
 }
 

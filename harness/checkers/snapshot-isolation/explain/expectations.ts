@@ -32,7 +32,9 @@ function ofRead(
   if (writer === undefined) return [`${read} nothing: no commit had written it.`];
   const { commitTimestamp } = writer;
   const version =
-    commitTimestamp === undefined ? `the version of ${evidence.nameOf(writer)}` : `version ${printTimestamp(commitTimestamp)}`;
+    commitTimestamp === undefined
+      ? `the version of ${evidence.nameOf(writer)}`
+      : `version ${printTimestamp(commitTimestamp)}`;
   if (removal !== undefined) return [`${read} ${version}. The rollback of ${evidence.nameOf(removal)} has removed it.`];
   const met = evidence.foundBy(reader, 'read', key, writer);
   return [`${read} ${version}.`, ...(met === undefined ? [] : [LOCK_AT_READ[met]])];
@@ -43,12 +45,17 @@ const LOCK_AT_READ: Readonly<Record<KeyState, string>> = {
   version: 'The key had no lock of the writer any more: this version was committed.',
   rollback: 'The writer was rolled back on this key, but has committed another one.',
   removed: 'The writer had locked the key, but its lock was gone, without a version.',
-  nothing: 'The writer had not locked the key yet. So its commit timestamp is too old: it must be newer than all of its prewrites.',
+  nothing:
+    'The writer had not locked the key yet. So its commit timestamp is too old: ' +
+    'it must be newer than all of its prewrites.',
 };
 
 function ofConflict(first: Transaction, second: Transaction, key: string, evidence: TransactionEvidence): string[] {
   const expected = 'Expected only one of them to commit: each one started before the other one had committed.';
-  const [met, other] = [evidence.foundBy(second, 'prewrite', key, first), evidence.foundBy(first, 'prewrite', key, second)];
+  const [met, other] = [
+    evidence.foundBy(second, 'prewrite', key, first),
+    evidence.foundBy(first, 'prewrite', key, second),
+  ];
   const found = [met, other].find((state) => state === 'lock' || state === 'version');
   return [expected, ...(found === undefined ? [] : [LOCK_AT_PREWRITE[found]])];
 }
@@ -61,8 +68,12 @@ const LOCK_AT_PREWRITE = {
 function ofTimestamps({ anomaly, message }: Violation, left: Transaction, right: Transaction | undefined): string {
   if (anomaly === 'commit before start') return 'Expected a commit timestamp after the start timestamp.';
   if (right === undefined) return message;
-  if (anomaly === 'duplicate timestamp') return 'Both received the same timestamp: expected that each timestamp is allocated once.';
+  if (anomaly === 'duplicate timestamp')
+    return 'Both received the same timestamp: expected that each timestamp is allocated once.';
   const [first, second] = settledAt(left) < right.beganAt ? [left, right] : [right, left];
   const last = printTimestamp(first.commitTimestamp ?? first.startTimestamp);
-  return `The second one began after the first one had ended. Expected a start timestamp after ${last}, found ${printTimestamp(second.startTimestamp)}.`;
+  return (
+    'The second one began after the first one had ended. ' +
+    `Expected a start timestamp after ${last}, found ${printTimestamp(second.startTimestamp)}.`
+  );
 }

@@ -1,5 +1,6 @@
 /**
- * Goal: an anomaly has its textbook name, the transactions and versions that matter, and a short message. Method: scripted histories, one per name.
+ * Goal: an anomaly has its textbook name, the transactions and versions that matter, and a short message. Method:
+ * scripted histories, one per name.
  */
 import { reads, transaction, writes } from '../scripted-transactions';
 import { checkTimestamps } from '../timestamp-sweep';
@@ -34,15 +35,24 @@ const NAMES: [string, Transaction[]][] = [
   ],
   ['write conflict', [transaction(1, [1, 3], [writes('x', '1')]), transaction(2, [2, 4], [writes('x', '2')])]],
   ['aborted read (G1a)', [transaction(1, [1, 2], [writes('x', '1')], ABORTED), transaction(2, [3], [reads('x', '1')])]],
-  ['intermediate read (G1b)', [transaction(1, [1, 2], [writes('x', '1'), writes('x', '2')]), transaction(2, [3], [reads('x', '1')])]],
+  [
+    'intermediate read (G1b)',
+    [transaction(1, [1, 2], [writes('x', '1'), writes('x', '2')]), transaction(2, [3], [reads('x', '1')])],
+  ],
   [
     'circular information flow (G1c)',
-    [transaction(1, [1, 3], [writes('x', '1'), reads('y', '2')]), transaction(2, [2, 4], [writes('y', '2'), reads('x', '1')])],
+    [
+      transaction(1, [1, 3], [writes('x', '1'), reads('y', '2')]),
+      transaction(2, [2, 4], [writes('y', '2'), reads('x', '1')]),
+    ],
   ],
   ['lost update (P4)', LOST_UPDATE],
   [
     'fractured read',
-    [transaction(1, [1, 2], [writes('x', '1'), writes('y', '1')]), transaction(2, [3], [reads('x', '1'), reads('y', null)])],
+    [
+      transaction(1, [1, 2], [writes('x', '1'), writes('y', '1')]),
+      transaction(2, [3], [reads('x', '1'), reads('y', null)]),
+    ],
   ],
   [
     'read skew (G-single)',
@@ -82,7 +92,9 @@ describe('an anomaly', () => {
   test('is a dirty rollback if a rollback has removed the version that a read should have found', () => {
     const rolledBack = transaction(3, [3, 4], [writes('x', '3')], ABORTED);
     const history = [...STALE_READ, rolledBack];
-    const anomaly = explain(history, { removedBy: (writer, key) => (writer.id === 1 && key === 'x' ? rolledBack : undefined) });
+    const anomaly = explain(history, {
+      removedBy: (writer, key) => (writer.id === 1 && key === 'x' ? rolledBack : undefined),
+    });
     expect(anomaly.name).toBe('dirty rollback');
     expect(anomaly.transactions.map(({ name }) => name)).toContain('client 3, transaction 3');
     expect(anomaly.explanation.join(' ')).toContain('The rollback of client 3, transaction 3 has removed it.');
@@ -111,7 +123,8 @@ describe('an anomaly', () => {
   });
 
   test('marks the one dependency that the timestamps contradict', () => {
-    const closing = (transactions: readonly Transaction[]) => explain(transactions).dependencies.filter(({ closes }) => closes);
+    const closing = (transactions: readonly Transaction[]) =>
+      explain(transactions).dependencies.filter(({ closes }) => closes);
     expect(closing(LOST_UPDATE)).toMatchObject([{ from: 0, to: 1, kind: 'write-write', key: '"x"' }]);
     expect(closing(STALE_READ)).toMatchObject([{ from: 1, to: 0, kind: 'read-write', key: '"x"' }]);
   });

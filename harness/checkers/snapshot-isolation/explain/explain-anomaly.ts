@@ -16,11 +16,16 @@ import { printKnown, printText } from './print-values';
 import { timestampLinks } from './timestamp-links';
 
 /**
- * Explains a violation that the timestamps show (`checkTimestamps`): names it, and selects the transactions, keys and dependencies that a reader needs.
+ * Explains a violation that the timestamps show (`checkTimestamps`): names it, and selects the transactions, keys and
+ * dependencies that a reader needs.
  *
  * @param transactions the history in which it was found
  */
-export function explainAnomaly(transactions: readonly Transaction[], violation: Violation, evidence = NO_EVIDENCE): Anomaly {
+export function explainAnomaly(
+  transactions: readonly Transaction[],
+  violation: Violation,
+  evidence = NO_EVIDENCE,
+): Anomaly {
   return new Explanation(new TransactionHistory(transactions), violation, evidence).anomaly();
 }
 
@@ -46,7 +51,9 @@ class Explanation {
     this.involved = history.footprints
       .filter(({ transaction }) => ids.has(transaction.id))
       .sort((left, right) => compareTimestamps(left.transaction.startTimestamp, right.transaction.startTimestamp));
-    const keys = new Set([violation.wrong?.key, ...this.links.map(({ key }) => key)].filter((key) => key !== undefined));
+    const keys = new Set(
+      [violation.wrong?.key, ...this.links.map(({ key }) => key)].filter((key) => key !== undefined),
+    );
     this.keys = [...keys].map((key) => new VersionsOfKey(history, key));
   }
 
@@ -79,7 +86,8 @@ class Explanation {
     const { transaction } = footprint;
     const { startTimestamp, commitTimestamp, status } = transaction;
     const { wrong, transactions } = this.violation;
-    const isWrong = ({ key }: VersionsOfKey): boolean => wrong?.kind === 'read' && wrong.key === key && transactions[0] === transaction.id;
+    const isWrong = ({ key }: VersionsOfKey): boolean =>
+      wrong?.kind === 'read' && wrong.key === key && transactions[0] === transaction.id;
     return {
       name: this.evidence.nameOf(transaction),
       start: printTimestamp(startTimestamp),
@@ -101,8 +109,11 @@ class Explanation {
   private dependencies(): AnomalyDependency[] {
     const transactionOf = (id: number): Transaction => this.byId.get(id)!;
     const indexOf = (id: number): number => this.involved.findIndex(({ transaction }) => transaction.id === id);
-    const contradicted = this.links.filter((link) => isContradicted(link, transactionOf(link.from), transactionOf(link.to)));
-    const closing = contradicted.find(({ key }) => key === this.violation.wrong?.key) ?? contradicted[0] ?? this.links.at(-1);
+    const contradicted = this.links.filter((link) =>
+      isContradicted(link, transactionOf(link.from), transactionOf(link.to)),
+    );
+    const closing =
+      contradicted.find(({ key }) => key === this.violation.wrong?.key) ?? contradicted[0] ?? this.links.at(-1);
     return this.links.map((link) => ({
       from: indexOf(link.from),
       to: indexOf(link.to),

@@ -23,7 +23,13 @@ export class VersionsOfKey {
       operations.push({ kind: 'read', key, value: printValue(read.value), version, isWrong });
     }
     if (written !== undefined) {
-      operations.push({ kind: 'write', key, value: printValue(written), version: printKnown(transaction.commitTimestamp), isWrong: false });
+      operations.push({
+        kind: 'write',
+        key,
+        value: printValue(written),
+        version: printKnown(transaction.commitTimestamp),
+        isWrong: false,
+      });
     }
     return operations;
   }

@@ -2,7 +2,8 @@ import type { Transaction } from '../transaction';
 import type { Link } from './anomaly-cycle';
 
 /**
- * A dependency in words. Of the one that closes the cycle: why the timestamps contradict it. Short, because the picture has little space.
+ * A dependency in words. Of the one that closes the cycle: why the timestamps contradict it. Short, because the picture
+ * has little space.
  * @param from the transaction that must come first
  */
 export function labelOf({ kind }: Link, closes: boolean, from: Transaction): string {

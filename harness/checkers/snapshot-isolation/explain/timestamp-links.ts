@@ -12,7 +12,11 @@ export function timestampLinks({ transactions, wrong }: Violation, byId: Readonl
 }
 
 /** @param writer of the value that was read, or of the one that should have been read */
-function linksOfRead(reader: Transaction, writer: Transaction | undefined, { key, expected }: WrongOperation & { kind: 'read' }): Link[] {
+function linksOfRead(
+  reader: Transaction,
+  writer: Transaction | undefined,
+  { key, expected }: WrongOperation & { kind: 'read' },
+): Link[] {
   if (writer !== undefined && writer.id !== expected) {
     const origin: Link = { from: writer.id, to: reader.id, kind: 'write-read', key };
     if (isContradicted(origin, writer, reader)) return [origin];

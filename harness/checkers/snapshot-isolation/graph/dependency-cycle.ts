@@ -3,8 +3,8 @@ import type { ConstraintGraph, Edge } from './constraint-graph';
 import { strongComponents } from './strong-components';
 
 /**
- * A short cycle of dependencies in the graph, or undefined if it has none. If there are several, the most severe anomaly: a cycle of
- * overwrites only, else one without anti-dependencies, else the shortest.
+ * A short cycle of dependencies in the graph, or undefined if it has none. If there are several, the most severe
+ * anomaly: a cycle of overwrites only, else one without anti-dependencies, else the shortest.
  */
 export function dependencyCycle(graph: ConstraintGraph): Dependency[] | undefined {
   const components = cyclic(graph.successors);
@@ -15,7 +15,9 @@ export function dependencyCycle(graph: ConstraintGraph): Dependency[] | undefine
     const [component] = cyclic(successors);
     if (component !== undefined) return dependenciesOf(shortestCycle(successors, component, graph.firstMoment), graph);
   }
-  const cycles = components.map((component) => dependenciesOf(shortestCycle(graph.successors, component, graph.firstMoment), graph));
+  const cycles = components.map((component) =>
+    dependenciesOf(shortestCycle(graph.successors, component, graph.firstMoment), graph),
+  );
   return cycles.reduce((best, cycle) => (cycle.length < best.length ? cycle : best));
 }
 
@@ -38,10 +40,15 @@ function dependenciesOf(cycle: readonly Edge[], { firstMoment, ids }: Constraint
 const MAX_ROOTS = 64;
 
 /**
- * The shortest cycle in a strongly connected component of more than one point. In a large component, only cycles through its first
- * points are searched. The cycle begins at a transaction's point. Points from `free` on are moments of real time and do not count.
+ * The shortest cycle in a strongly connected component of more than one point. In a large component, only cycles
+ * through its first points are searched. The cycle begins at a transaction's point. Points from `free` on are moments
+ * of real time and do not count.
  */
-export function shortestCycle(successors: readonly (readonly Edge[])[], component: readonly number[], free: number): Edge[] {
+export function shortestCycle(
+  successors: readonly (readonly Edge[])[],
+  component: readonly number[],
+  free: number,
+): Edge[] {
   const members = new Set(component);
   let shortest: Edge[] | undefined;
   for (const root of component
@@ -49,7 +56,8 @@ export function shortestCycle(successors: readonly (readonly Edge[])[], componen
     .sort((left, right) => left - right)
     .slice(0, MAX_ROOTS)) {
     const cycle = cycleThrough(root, successors, members, free);
-    if (cycle !== undefined && (shortest === undefined || weight(cycle, free) < weight(shortest, free))) shortest = cycle;
+    if (cycle !== undefined && (shortest === undefined || weight(cycle, free) < weight(shortest, free)))
+      shortest = cycle;
   }
   return shortest!;
 }

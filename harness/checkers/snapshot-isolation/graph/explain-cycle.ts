@@ -3,7 +3,10 @@ import type { AnomalyName, Dependency } from '../snapshot-isolation-result';
 import { describeTransaction, describeValue } from '../transaction';
 import type { TransactionHistory } from '../transaction-history';
 
-/** The name of a cycle of dependencies that snapshot isolation forbids, by the kinds of its dependencies (Adya 1999, section 5). */
+/**
+ * The name of a cycle of dependencies that snapshot isolation forbids, by the kinds of its dependencies (Adya 1999,
+ * section 5).
+ */
 export function nameCycle(cycle: readonly Dependency[]): AnomalyName {
   const has = (kind: Dependency['kind']): boolean => cycle.some((dependency) => dependency.kind === kind);
   if (has('real-time')) return 'real-time violation';
@@ -29,7 +32,9 @@ function keyOf(dependency: Dependency): string | undefined {
 /** The operations of the transactions in a cycle, one clause per dependency. */
 export function describeCycle(cycle: readonly Dependency[], { footprints }: TransactionHistory): string {
   const byId = new Map(footprints.map((footprint) => [footprint.transaction.id, footprint]));
-  return cycle.map((dependency) => describeDependency(dependency, byId.get(dependency.from)!, byId.get(dependency.to)!)).join('; ');
+  return cycle
+    .map((dependency) => describeDependency(dependency, byId.get(dependency.from)!, byId.get(dependency.to)!))
+    .join('; ');
 }
 
 function describeDependency(dependency: Dependency, from: Footprint, to: Footprint): string {
@@ -38,7 +43,9 @@ function describeDependency(dependency: Dependency, from: Footprint, to: Footpri
     case 'write-read':
       return `${second} read ${written(from, dependency.key)}, written by ${first}`;
     case 'write-write':
-      return `${second} wrote ${written(to, dependency.key)} over ${written(from, dependency.key)}, written by ${first}`;
+      return (
+        `${second} wrote ${written(to, dependency.key)} over ${written(from, dependency.key)}, ` + `written by ${first}`
+      );
     case 'read-write':
       return `${first} read ${found(from, dependency.key)}, not ${written(to, dependency.key)}, written by ${second}`;
     case 'session':

@@ -5,12 +5,16 @@ import { commitOf, ConstraintGraph, snapshotOf } from './constraint-graph';
 import { type LikelyExecution, likelyExecution } from './likely-execution';
 import { committedTransactions, versionsOf } from './versions';
 
-function execute(transactions: readonly Transaction[], preference = transactions.map((_, index) => index)): LikelyExecution {
+function execute(
+  transactions: readonly Transaction[],
+  preference = transactions.map((_, index) => index),
+): LikelyExecution {
   const history = new TransactionHistory(transactions);
   const versions = versionsOf(history, committedTransactions(history));
   const graph = new ConstraintGraph(transactions.map(({ id }) => id));
   for (const { readers } of versions)
-    for (const [writer, ofWriter] of readers) for (const reader of ofWriter) graph.addEdge(commitOf(writer), snapshotOf(reader), undefined);
+    for (const [writer, ofWriter] of readers)
+      for (const reader of ofWriter) graph.addEdge(commitOf(writer), snapshotOf(reader), undefined);
   return likelyExecution(graph, versions, preference);
 }
 
@@ -32,9 +36,15 @@ test('a blind write waits for the readers of the version that it replaces, and o
 });
 
 test('two writers of one key are never open at the same time; write skew, of different keys, is', () => {
-  const skew = [transaction(1, [1, 2], [reads('x', null), writes('y', '1')]), transaction(2, [3, 4], [reads('y', null), writes('x', '2')])];
+  const skew = [
+    transaction(1, [1, 2], [reads('x', null), writes('y', '1')]),
+    transaction(2, [3, 4], [reads('y', null), writes('x', '2')]),
+  ];
   expect(commits(skew).sort()).toEqual([1, 2]);
-  const chain = [transaction(1, [1, 2], [reads('x', '2'), writes('x', '1')]), transaction(2, [3, 4], [reads('x', null), writes('x', '2')])];
+  const chain = [
+    transaction(1, [1, 2], [reads('x', '2'), writes('x', '1')]),
+    transaction(2, [3, 4], [reads('x', null), writes('x', '2')]),
+  ];
   expect(commits(chain)).toEqual([2, 1]);
 });
 

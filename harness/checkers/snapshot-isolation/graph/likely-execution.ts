@@ -7,8 +7,8 @@ export interface LikelyExecution {
   /** The position of each transaction's commit, by the index of the transaction. */
   readonly commitAt: Int32Array;
   /**
-   * Two versions whose order made the execution fail first: when the second replaced the first, a reader of the first had no snapshot yet,
-   * or their writers overlapped. `undefined`: all reads found their values.
+   * Two versions whose order made the execution fail first: when the second replaced the first, a reader of the first
+   * had no snapshot yet, or their writers overlapped. `undefined`: all reads found their values.
    */
   readonly conflict: OpenPair | undefined;
   /** Points, keys and readers that were visited. */
@@ -18,15 +18,20 @@ export interface LikelyExecution {
 /**
  * Executes the transactions one step at a time, so that their reads find the values that they found in the history.
  *
- * A point is ready when all points before it in the graph have been executed. A commit also waits for the snapshots of all readers of the
- * versions that it replaces; the snapshot of a writer waits until no other writer of its keys is between snapshot and commit. A snapshot
- * without writes, and a commit that need not wait, are executed at once: that can only help the others. So the only choice is which writer
- * begins next: one that can commit at once, else the one whose commit waits for the fewest readers. If all wait for each other, the
- * execution has taken a wrong turn before; it continues with the best candidate.
+ * A point is ready when all points before it in the graph have been executed. A commit also waits for the snapshots of
+ * all readers of the versions that it replaces; the snapshot of a writer waits until no other writer of its keys is
+ * between snapshot and commit. A snapshot without writes, and a commit that need not wait, are executed at once: that
+ * can only help the others. So the only choice is which writer begins next: one that can commit at once, else the one
+ * whose commit waits for the fewest readers. If all wait for each other, the execution has taken a wrong turn before;
+ * it continues with the best candidate.
  *
  * @param preference decides between equal candidates: the lowest number comes first, by the index of the transaction
  */
-export function likelyExecution(graph: ConstraintGraph, versions: readonly Versions[], preference: ArrayLike<number>): LikelyExecution {
+export function likelyExecution(
+  graph: ConstraintGraph,
+  versions: readonly Versions[],
+  preference: ArrayLike<number>,
+): LikelyExecution {
   return new Execution(graph, versions, preference).run();
 }
 
@@ -70,15 +75,22 @@ class Execution {
   }
 
   private addKey(versions: Versions): void {
-    const key: KeyState = { versions, waiting: new Set(versions.initialReaders), current: undefined, writer: undefined };
+    const key: KeyState = {
+      versions,
+      waiting: new Set(versions.initialReaders),
+      current: undefined,
+      writer: undefined,
+    };
     for (const writer of versions.writers) this.keysWritten[writer]!.push(key);
-    for (const reader of [...versions.initialReaders, ...[...versions.readers.values()].flat()]) this.keysRead[reader]!.push(key);
+    for (const reader of [...versions.initialReaders, ...[...versions.readers.values()].flat()])
+      this.keysRead[reader]!.push(key);
   }
 
   run(): LikelyExecution {
     for (;;) {
       for (let point = this.ready.pop(); point !== undefined; point = this.ready.pop()) this.arrive(point);
-      const next = this.permittedCommit() ?? this.bestWriter() ?? this.commitOfFewestReaders() ?? [...this.writersReady][0];
+      const next =
+        this.permittedCommit() ?? this.bestWriter() ?? this.commitOfFewestReaders() ?? [...this.writersReady][0];
       if (next === undefined) return { commitAt: this.commitAt, conflict: this.conflict, steps: this.steps };
       this.execute(next);
     }
@@ -109,7 +121,8 @@ class Execution {
   private takeSnapshot(transaction: number): void {
     for (const key of this.keysRead[transaction]!) key.waiting.delete(transaction);
     for (const key of this.keysWritten[transaction]!) {
-      if (key.writer !== undefined) this.conflict ??= { versions: key.versions, first: key.writer, second: transaction };
+      if (key.writer !== undefined)
+        this.conflict ??= { versions: key.versions, first: key.writer, second: transaction };
       key.writer = transaction;
     }
   }
@@ -130,7 +143,10 @@ class Execution {
     return undefined;
   }
 
-  /** The number of readers of the current versions of its keys that have no snapshot yet, without the transaction itself. */
+  /**
+   * The number of readers of the current versions of its keys that have no snapshot yet, without the transaction
+   * itself.
+   */
   private readersBefore(transaction: number): number {
     const keys = this.keysWritten[transaction]!;
     this.steps += keys.length;
@@ -138,7 +154,9 @@ class Execution {
   }
 
   private bestWriter(): number | undefined {
-    const free = [...this.writersReady].filter((point) => this.keysWritten[point >> 1]!.every(({ writer }) => writer === undefined));
+    const free = [...this.writersReady].filter((point) =>
+      this.keysWritten[point >> 1]!.every(({ writer }) => writer === undefined),
+    );
     return this.best(free);
   }
 
@@ -150,7 +168,11 @@ class Execution {
     let best: { readonly point: number; readonly readers: number } | undefined;
     for (const point of points) {
       const readers = this.readersBefore(point >> 1);
-      if (best === undefined || readers < best.readers || (readers === best.readers && this.isPreferred(point, best.point)))
+      if (
+        best === undefined ||
+        readers < best.readers ||
+        (readers === best.readers && this.isPreferred(point, best.point))
+      )
         best = { point, readers };
     }
     return best?.point;

@@ -1,8 +1,8 @@
 import type { Edge } from './constraint-graph';
 
 /**
- * The strongly connected components of a graph in reverse topological order (Tarjan 1972). Iterative, because paths may be longer than
- * the call stack.
+ * The strongly connected components of a graph in reverse topological order (Tarjan 1972). Iterative, because paths may
+ * be longer than the call stack.
  */
 export function strongComponents(successors: readonly (readonly Edge[])[]): number[][] {
   const search = new ComponentSearch(successors);

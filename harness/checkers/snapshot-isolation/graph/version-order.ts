@@ -11,8 +11,9 @@ export interface OpenPair {
 }
 
 /**
- * Adds the order of two versions of a key to the graph. The first writer committed before the second had its snapshot, because only one
- * of two overlapping writers may commit. Each reader of the first version had its snapshot before the second writer committed.
+ * Adds the order of two versions of a key to the graph. The first writer committed before the second had its snapshot,
+ * because only one of two overlapping writers may commit. Each reader of the first version had its snapshot before the
+ * second writer committed.
  */
 export class VersionOrder {
   /** The first point of each added edge, to undo the additions. */
@@ -47,10 +48,20 @@ export class VersionOrder {
     while (this.trail.length > length) this.graph.removeLastEdge(this.trail.pop()!);
   }
 
-  private addReaders(readers: readonly number[], writer: number, key: string, reachability: Reachability | undefined): void {
+  private addReaders(
+    readers: readonly number[],
+    writer: number,
+    key: string,
+    reachability: Reachability | undefined,
+  ): void {
     for (const reader of readers) {
       if (reader === writer) continue;
-      this.addEdge(snapshotOf(reader), commitOf(writer), this.dependency('read-write', reader, writer, key), reachability);
+      this.addEdge(
+        snapshotOf(reader),
+        commitOf(writer),
+        this.dependency('read-write', reader, writer, key),
+        reachability,
+      );
     }
   }
 
@@ -99,7 +110,10 @@ export class OrderInference {
     }
   }
 
-  /** `nearest`: writers that certainly come after `first`. A writer that comes after one of these needs no edge of its own. */
+  /**
+   * `nearest`: writers that certainly come after `first`. A writer that comes after one of these needs no edge of its
+   * own.
+   */
   private orderAfter(first: number, ofKey: Versions, inTime: readonly number[]): void {
     const nearest: number[] = [];
     for (const second of inTime) {
@@ -108,7 +122,8 @@ export class OrderInference {
       const mustPrecede = this.isImpossible(ofKey, second, first);
       const mustFollow = this.isImpossible(ofKey, first, second);
       if (!mustPrecede && !mustFollow && first < second) this.open.push({ versions: ofKey, first, second });
-      // If neither order is possible, one order is added to make the cycle. Both together would make another, less useful cycle.
+      // If neither order is possible, one order is added to make the cycle. Both together would make another, less
+      // useful cycle.
       if (!mustPrecede || (mustFollow && second < first)) continue;
       if (this.order.add(ofKey, first, second, this.reachability)) this.hasGrown = true;
       nearest.push(second);

@@ -19,8 +19,9 @@ export type Inference =
 /**
  * Searches for an order of the versions of each key for which the graph has no cycle.
  *
- * If one order of two versions would close a cycle, the other order holds, which may make further orders impossible. When nothing more
- * follows, the search tries the open pairs: first all of them in some likely orders, then pair by pair in both orders.
+ * If one order of two versions would close a cycle, the other order holds, which may make further orders impossible.
+ * When nothing more follows, the search tries the open pairs: first all of them in some likely orders, then pair by
+ * pair in both orders.
  */
 export class VersionSearch {
   /** Words of bits, pairs and readers that were visited. */
@@ -42,7 +43,8 @@ export class VersionSearch {
       this.steps += Reachability.cost(this.graph);
       if (this.steps > this.maxSteps) return { kind: 'unknown' };
       const components = strongComponents(this.graph.successors);
-      if (components.length < this.graph.successors.length) return { kind: 'cycle', cycle: dependencyCycle(this.graph)! };
+      if (components.length < this.graph.successors.length)
+        return { kind: 'cycle', cycle: dependencyCycle(this.graph)! };
       const backInTime = components.flat();
       const inference = new OrderInference(this.order, new Reachability(this.graph, backInTime), ranks(backInTime));
       inference.run(this.versions);
@@ -60,7 +62,10 @@ export class VersionSearch {
       const execution = this.repairedExecution(preference);
       this.order.takeBackTo(mark);
       const { commitAt } = execution;
-      if (execution.conflict === undefined && this.isAcyclicIn(pairs, (first, second) => commitAt[first]! - commitAt[second]!))
+      if (
+        execution.conflict === undefined &&
+        this.isAcyclicIn(pairs, (first, second) => commitAt[first]! - commitAt[second]!)
+      )
         return { kind: 'open', pairs: [] };
       if (this.steps > this.maxSteps) return { kind: 'unknown' };
       conflict ??= execution.conflict;
@@ -69,8 +74,8 @@ export class VersionSearch {
   }
 
   /**
-   * Executes the transactions again and again. Each time, the order of the two versions on which the execution failed is fixed for the next
-   * one. That costs much less than to infer what else follows from this order.
+   * Executes the transactions again and again. Each time, the order of the two versions on which the execution failed
+   * is fixed for the next one. That costs much less than to infer what else follows from this order.
    */
   private repairedExecution(preference: Int32Array): LikelyExecution {
     for (let repairs = 0; ; repairs++) {
@@ -140,7 +145,9 @@ const EXECUTIONS = 4;
 /** How many wrong orders are corrected in one execution. */
 const REPAIRS = 50;
 
-/** Preferences of transactions that differ from each other: the order of the history, its reverse, and two mixed orders. */
+/**
+ * Preferences of transactions that differ from each other: the order of the history, its reverse, and two mixed orders.
+ */
 function preferences(transactions: number): Int32Array[] {
   return Array.from({ length: EXECUTIONS }, (_, which) =>
     Int32Array.from({ length: transactions }, (__, index) => {
@@ -162,7 +169,8 @@ export function likelyOrderOf(transactions: readonly Transaction[]): LikelyOrder
   return (first, second) => {
     const [left, right] = [transactions[first]!, transactions[second]!];
     const [leftCommit, rightCommit] = [left.commitTimestamp, right.commitTimestamp];
-    if (leftCommit !== undefined && rightCommit !== undefined && leftCommit !== rightCommit) return leftCommit < rightCommit ? -1 : 1;
+    if (leftCommit !== undefined && rightCommit !== undefined && leftCommit !== rightCommit)
+      return leftCommit < rightCommit ? -1 : 1;
     if (left.endedAt !== right.endedAt) return left.endedAt < right.endedAt ? -1 : 1;
     return first - second;
   };

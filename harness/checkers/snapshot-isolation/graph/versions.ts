@@ -14,10 +14,14 @@ export interface Versions {
 /**
  * The versions of all keys, in the order of their first write. Only writes of `committed` transactions count.
  *
- * The writer of a value is known, because no two transactions wrote the same value. The writer of an absent key is not: it may be the
- * initial state or any delete. If the key may have been deleted, a read that found nothing is therefore ignored.
+ * The writer of a value is known, because no two transactions wrote the same value. The writer of an absent key is not:
+ * it may be the initial state or any delete. If the key may have been deleted, a read that found nothing is therefore
+ * ignored.
  */
-export function versionsOf({ footprints, sources }: TransactionHistory, committed: ReadonlySet<Transaction>): Versions[] {
+export function versionsOf(
+  { footprints, sources }: TransactionHistory,
+  committed: ReadonlySet<Transaction>,
+): Versions[] {
   const indexes = new Map(footprints.map(({ transaction }, index) => [transaction, index]));
   const versions = new Map<string, OpenVersions>();
   footprints.forEach(({ transaction, writes }, index) => {
@@ -26,7 +30,8 @@ export function versionsOf({ footprints, sources }: TransactionHistory, committe
   footprints.forEach(({ reads }, index) => {
     for (const { key, value } of reads.values()) {
       const deletes = sources.of(key, null).some(({ transaction }) => transaction.status !== 'aborted');
-      if (value !== null) readersOf(versionsOfKey(versions, key), indexes.get(sources.of(key, value)[0]!.transaction)!).push(index);
+      if (value !== null)
+        readersOf(versionsOfKey(versions, key), indexes.get(sources.of(key, value)[0]!.transaction)!).push(index);
       else if (!deletes) versionsOfKey(versions, key).initialReaders.push(index);
     }
   });
@@ -52,8 +57,8 @@ function readersOf({ readers }: OpenVersions, writer: number): number[] {
 }
 
 /**
- * The committed transactions, and the indeterminate ones whose write another transaction read. Every value has at most one writer, and no
- * transaction reads a value that it wrote only later (`wrongSource`).
+ * The committed transactions, and the indeterminate ones whose write another transaction read. Every value has at most
+ * one writer, and no transaction reads a value that it wrote only later (`wrongSource`).
  */
 export function committedTransactions({ transactions, footprints, sources }: TransactionHistory): Set<Transaction> {
   const committed = new Set(transactions.filter(({ status }) => status === 'committed'));

@@ -3,7 +3,10 @@ import type { Violation } from '../snapshot-isolation-result';
 import { describeTransaction, sentences } from '../transaction';
 import type { TransactionHistory } from '../transaction-history';
 
-/** A value was read that no commit can have made visible (Adya 1999: G1a, G1b). Requires that every value has at most one writer. */
+/**
+ * A value was read that no commit can have made visible (Adya 1999: G1a, G1b). Requires that every value has at most
+ * one writer.
+ */
 export function wrongSource({ footprints, sources }: TransactionHistory): Violation | undefined {
   for (const { transaction, reads } of footprints) {
     for (const read of reads.values()) {
@@ -16,7 +19,11 @@ export function wrongSource({ footprints, sources }: TransactionHistory): Violat
       }
       const [writer, transactions] = [describeTransaction(source.transaction), [transaction.id, source.transaction.id]];
       if (source.transaction.status === 'aborted') {
-        return { anomaly: 'aborted read', message: sentences(found, `${writer} wrote this value and aborted`), transactions };
+        return {
+          anomaly: 'aborted read',
+          message: sentences(found, `${writer} wrote this value and aborted`),
+          transactions,
+        };
       }
       if (!source.isFinal) {
         const message = sentences(found, `${writer} wrote this value and overwrote it before it ended`);

@@ -12,9 +12,9 @@ export interface BlindWritesOptions {
 }
 
 /**
- * Writers of several keys at once, and readers of two keys that receive any of the values. Little information determines the order of the
- * versions, so most versions together are needed to show that no order fits. All transactions are concurrent. The commit timestamps are
- * random, so a checker that trusts them fails.
+ * Writers of several keys at once, and readers of two keys that receive any of the values. Little information
+ * determines the order of the versions, so most versions together are needed to show that no order fits. All
+ * transactions are concurrent. The commit timestamps are random, so a checker that trusts them fails.
  */
 export function blindWrites({ seed, writers, readers, keys, updatePercent }: BlindWritesOptions): Transaction[] {
   const random = new RandomIntegers(seed);
@@ -24,10 +24,15 @@ export function blindWrites({ seed, writers, readers, keys, updatePercent }: Bli
   });
   const readOf = (place: number, reader: number): Transaction['operations'] => {
     const key = names[place % keys]!;
-    const values = written.flatMap((writes, writer) => (writer === reader ? [] : writes)).filter((each) => each.key === key);
+    const values = written
+      .flatMap((writes, writer) => (writer === reader ? [] : writes))
+      .filter((each) => each.key === key);
     return values.length === 0 ? [] : [reads(key, random.pick(values).value)];
   };
-  const updates = written.map((writes, writer) => [...(random.chance(updatePercent) ? readOf(random.below(keys), writer) : []), ...writes]);
+  const updates = written.map((writes, writer) => [
+    ...(random.chance(updatePercent) ? readOf(random.below(keys), writer) : []),
+    ...writes,
+  ]);
   const looks = Array.from({ length: readers }, () => {
     const first = random.below(keys);
     return [...readOf(first, -1), ...readOf(first + 1, -1)];

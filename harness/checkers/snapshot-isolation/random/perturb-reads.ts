@@ -2,9 +2,9 @@ import { RandomIntegers } from '../../linearizability/random/random-integers';
 import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from '../transaction';
 
 /**
- * The history with some reads changed: with the probability `percent`, a read returns another value that the key had, or null. No
- * transaction contradicts itself, so a checker must compare several. Such histories are closer to the limit of what is allowed than a
- * database's mistakes are.
+ * The history with some reads changed: with the probability `percent`, a read returns another value that the key had,
+ * or null. No transaction contradicts itself, so a checker must compare several. Such histories are closer to the limit
+ * of what is allowed than a database's mistakes are.
  */
 export function perturbReads(
   transactions: readonly Transaction[],
@@ -18,7 +18,10 @@ export function perturbReads(
       if (operation.kind === 'scan') return operation;
       if (operation.kind === 'write') known.set(operation.key, operation.value);
       else if (!known.has(operation.key)) {
-        known.set(operation.key, random.chance(options.percent) ? random.pick(values.get(operation.key) ?? [null]) : operation.value);
+        known.set(
+          operation.key,
+          random.chance(options.percent) ? random.pick(values.get(operation.key) ?? [null]) : operation.value,
+        );
       }
       return { ...operation, value: known.get(operation.key)! };
     });

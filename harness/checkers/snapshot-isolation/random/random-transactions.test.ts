@@ -5,8 +5,8 @@ import { DATABASE_MISTAKES, type DatabaseMistake } from './mistake';
 import { randomTransactions } from './random-transactions';
 
 /**
- * Goal: the random histories exercise the checkers. Method: make each mistake of the database many times, and check that both checkers
- * report an anomaly that it causes.
+ * Goal: the random histories exercise the checkers. Method: make each mistake of the database many times, and check
+ * that both checkers report an anomaly that it causes.
  */
 
 const OPTIONS = {
@@ -18,11 +18,16 @@ function resultsOf(
   mistake: DatabaseMistake,
   check: (transactions: ReturnType<typeof randomTransactions>) => SnapshotIsolationResult,
 ): Set<string> {
-  const results = Array.from({ length: 40 }, (_, seed) => check(randomTransactions({ ...OPTIONS, seed, mistakes: [mistake] })));
+  const results = Array.from({ length: 40 }, (_, seed) =>
+    check(randomTransactions({ ...OPTIONS, seed, mistakes: [mistake] })),
+  );
   return new Set(results.map((result) => (result.verdict === 'violation' ? result.anomaly : result.verdict)));
 }
 
-/** An anomaly that each mistake causes, by the sweep and by the search. The search detects an old timestamp only if its effects were read. */
+/**
+ * An anomaly that each mistake causes, by the sweep and by the search. The search detects an old timestamp only if its
+ * effects were read.
+ */
 const SHOWS_AS: [DatabaseMistake, string, string][] = [
   ['old snapshot', 'stale read', 'session violation'],
   ['latest version', 'future read', 'fractured read'],
@@ -42,8 +47,15 @@ describe('random transactions', () => {
     expect(SHOWS_AS.map(([mistake]) => mistake)).toEqual([...DATABASE_MISTAKES]);
   });
 
-  test.each(SHOWS_AS)('the mistake “%s” is reported as a %s with timestamps, and as a %s without them', (mistake, bySweep, bySearch) => {
-    expect(resultsOf(mistake, (transactions) => checkTimestamps(transactions, { maxSteps: 1_000_000 }))).toContain(bySweep);
-    expect(resultsOf(mistake, (transactions) => searchCycles(transactions, { realTime: true, maxSteps: 10_000_000 }))).toContain(bySearch);
-  });
+  test.each(SHOWS_AS)(
+    'the mistake “%s” is reported as a %s with timestamps, and as a %s without them',
+    (mistake, bySweep, bySearch) => {
+      expect(resultsOf(mistake, (transactions) => checkTimestamps(transactions, { maxSteps: 1_000_000 }))).toContain(
+        bySweep,
+      );
+      expect(
+        resultsOf(mistake, (transactions) => searchCycles(transactions, { realTime: true, maxSteps: 10_000_000 })),
+      ).toContain(bySearch);
+    },
+  );
 });

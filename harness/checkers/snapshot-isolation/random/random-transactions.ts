@@ -12,7 +12,10 @@ export interface RandomTransactionsOptions {
   readonly operations: number;
   /** The probability that the client of a transaction never learns its outcome. */
   readonly unknownPercent: number;
-  /** The probability that the database makes a `DatabaseMistake` with a transaction. At 0 the history has snapshot isolation. */
+  /**
+   * The probability that the database makes a `DatabaseMistake` with a transaction. At 0 the history has snapshot
+   * isolation.
+   */
   readonly mistakePercent: number;
   /** The possible mistakes. Default: all. */
   readonly mistakes?: readonly DatabaseMistake[];
@@ -57,7 +60,9 @@ class TransactionPlayer {
 
   private begin(client: number): void {
     const { random, options } = this;
-    const mistake = random.chance(options.mistakePercent) ? random.pick(options.mistakes ?? DATABASE_MISTAKES) : undefined;
+    const mistake = random.chance(options.mistakePercent)
+      ? random.pick(options.mistakes ?? DATABASE_MISTAKES)
+      : undefined;
     const open = this.database.begin(this.begun.length, client, 1 + random.below(options.operations), mistake);
     this.begun.push(open);
     this.openOf.set(client, open);

@@ -57,8 +57,12 @@ export class SimulatedDatabase {
   scan(open: OpenTransaction, start: string, end: string | undefined, limit: number | undefined): void {
     const keys = [...new Set([...this.versions.keys(), ...open.writes.keys()])].sort();
     const inRange = keys.filter((key) => key >= start && (end === undefined || key < end));
-    const found = inRange.flatMap((key) => ({ key, value: this.visible(open, key) })).filter(({ value }) => value !== null);
-    const entries = (found as { key: string; value: string }[]).slice(open.mistake === 'scan misses' ? 1 : 0).slice(0, limit);
+    const found = inRange
+      .flatMap((key) => ({ key, value: this.visible(open, key) }))
+      .filter(({ value }) => value !== null);
+    const entries = (found as { key: string; value: string }[])
+      .slice(open.mistake === 'scan misses' ? 1 : 0)
+      .slice(0, limit);
     open.record.operations.push({ kind: 'scan', start, end, limit, entries });
   }
 
@@ -82,7 +86,8 @@ export class SimulatedDatabase {
     this.open.delete(open);
     if (open.mistake !== 'no conflict check' && this.hasConflict(open)) return false;
     if (open.writes.size === 0) return true;
-    const committedAt = open.mistake === 'old commit' ? open.record.startTimestamp + BigInt(this.random.below(3)) : this.timestamp();
+    const committedAt =
+      open.mistake === 'old commit' ? open.record.startTimestamp + BigInt(this.random.below(3)) : this.timestamp();
     this.install(open, committedAt);
     if (open.tellsTimestamp) open.record.commitTimestamp = committedAt;
     return true;
@@ -101,7 +106,9 @@ export class SimulatedDatabase {
   private install({ writes, mistake, record }: OpenTransaction, committedAt: bigint): void {
     const lost = mistake === 'torn commit' ? this.random.below(writes.size) : undefined;
     const isHidden = mistake === 'hidden from a client';
-    const hiddenFrom = isHidden ? { client: this.random.below(record.client + 2), until: this.position + 8 } : undefined;
+    const hiddenFrom = isHidden
+      ? { client: this.random.below(record.client + 2), until: this.position + 8 }
+      : undefined;
     [...writes].forEach(([key, value], index) => {
       if (index !== lost) this.versionsOf(key).push({ committedAt, value, hiddenFrom });
     });
@@ -115,7 +122,8 @@ export class SimulatedDatabase {
       if (writer !== undefined) return writer.writes.get(key)!;
     }
     const snapshot = open.mistake === 'latest version' ? this.lastTimestamp : open.snapshot;
-    const isVisible = ({ committedAt, hiddenFrom }: StoredVersion): boolean => committedAt <= snapshot && !this.isHidden(open, hiddenFrom);
+    const isVisible = ({ committedAt, hiddenFrom }: StoredVersion): boolean =>
+      committedAt <= snapshot && !this.isHidden(open, hiddenFrom);
     return this.versionsOf(key).findLast(isVisible)?.value ?? null;
   }
 

@@ -4,8 +4,9 @@ import { type SweepFailure, type ReadOf, Sweep } from './sweep';
 import type { TimestampEvent } from './timestamp-order';
 
 /**
- * Decides which indeterminate transactions committed: those whose writes were read. If a value has one writer, the read leaves no choice.
- * If it has several, as deletes do, the writers are tried one by one, and only after a sweep without the writer has failed.
+ * Decides which indeterminate transactions committed: those whose writes were read. If a value has one writer, the read
+ * leaves no choice. If it has several, as deletes do, the writers are tried one by one, and only after a sweep without
+ * the writer has failed.
  */
 export class CommitChoice {
   private readonly sweep: Sweep;
@@ -54,8 +55,10 @@ export class CommitChoice {
     const candidates = new Set<Transaction>();
     for (const { reader, read } of doubtful) {
       for (const { transaction, isFinal } of this.history.sources.of(read.key, read.value)) {
-        const isOpen = transaction.status === 'indeterminate' && !this.sweep.hasCommitted(transaction) && transaction !== reader;
-        const isVisible = isFinal && (transaction.commitTimestamp ?? transaction.startTimestamp) < reader.startTimestamp;
+        const isOpen =
+          transaction.status === 'indeterminate' && !this.sweep.hasCommitted(transaction) && transaction !== reader;
+        const isVisible =
+          isFinal && (transaction.commitTimestamp ?? transaction.startTimestamp) < reader.startTimestamp;
         if (isOpen && isVisible) candidates.add(transaction);
       }
     }

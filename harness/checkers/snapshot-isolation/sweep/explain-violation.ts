@@ -11,7 +11,10 @@ export interface CommittedVersion {
   readonly writer: Footprint;
 }
 
-/** The latest committed version of a key in a reader's snapshot; undefined if no transaction has committed a write of it. */
+/**
+ * The latest committed version of a key in a reader's snapshot; undefined if no transaction has committed a write of
+ * it.
+ */
 export type LatestVersion = (key: string) => CommittedVersion | undefined;
 
 /** The anomaly of a read, and its description. */
@@ -27,8 +30,16 @@ interface WrongRead {
   readonly isPhantom: boolean;
 }
 
-/** Names the anomaly of a read that is not of the latest version in the reader's snapshot. The origin of the value decides. */
-export function explainMismatch(latestVersion: LatestVersion, sources: SourceIndex, reader: Footprint, read: ExternalRead): Violation {
+/**
+ * Names the anomaly of a read that is not of the latest version in the reader's snapshot. The origin of the value
+ * decides.
+ */
+export function explainMismatch(
+  latestVersion: LatestVersion,
+  sources: SourceIndex,
+  reader: Footprint,
+  read: ExternalRead,
+): Violation {
   const origin = originOf(sources.of(read.key, read.value), read, reader.transaction);
   const latest = latestVersion(read.key);
   const isPhantom = read.fromScan && (read.value === null) !== ((latest?.value ?? null) === null);
@@ -37,19 +48,31 @@ export function explainMismatch(latestVersion: LatestVersion, sources: SourceInd
   const explanation = isStale ? explainStaleness(latestVersion, wrong) : explainOrigin(origin, wrong);
   const involved = [reader.transaction, origin.writer, isStale ? latest?.writer.transaction : undefined];
   const transactions = [...new Set(involved.flatMap((transaction) => transaction?.id ?? []))];
-  return { ...explanation, transactions, wrong: { kind: 'read', key: read.key, expected: latest?.writer.transaction.id } };
+  return {
+    ...explanation,
+    transactions,
+    wrong: { kind: 'read', key: read.key, expected: latest?.writer.transaction.id },
+  };
 }
 
 function explainOrigin({ kind, writer }: Origin, { reader, read, isPhantom }: WrongRead): Explanation {
   const found = describeRead(reader.transaction, read);
-  if (kind === 'nowhere') return { anomaly: 'garbage read', message: sentences(found, 'no other transaction wrote this value') };
+  if (kind === 'nowhere')
+    return { anomaly: 'garbage read', message: sentences(found, 'no other transaction wrote this value') };
   const name = describeTransaction(writer!);
-  if (kind === 'aborted') return { anomaly: 'aborted read', message: sentences(found, `${name} wrote this value and aborted`) };
+  if (kind === 'aborted')
+    return { anomaly: 'aborted read', message: sentences(found, `${name} wrote this value and aborted`) };
   if (kind === 'intermediate') {
-    return { anomaly: 'intermediate read', message: sentences(found, `${name} wrote this value and overwrote it before it ended`) };
+    return {
+      anomaly: 'intermediate read',
+      message: sentences(found, `${name} wrote this value and overwrote it before it ended`),
+    };
   }
   const { commitTimestamp: commit, startTimestamp: start } = writer!;
-  const later = commit === undefined ? `started later, at ${printTimestamp(start)}` : `committed later, at ${printTimestamp(commit)}`;
+  const later =
+    commit === undefined
+      ? `started later, at ${printTimestamp(start)}`
+      : `committed later, at ${printTimestamp(commit)}`;
   return {
     anomaly: isPhantom ? 'phantom' : 'future read',
     message: sentences(
@@ -65,18 +88,28 @@ function explainStaleness(latestVersion: LatestVersion, { reader, read, isPhanto
   const anomaly = isPhantom ? 'phantom' : 'stale read';
   const latest = latestVersion(read.key);
   const found = describeValue(read.key, read.value);
-  const opening = `${describeTransaction(reader.transaction)} ${read.fromScan ? 'scanned' : 'read'} ${read.key} at start timestamp ${printTimestamp(startTimestamp)}`;
+  const opening =
+    `${describeTransaction(reader.transaction)} ${read.fromScan ? 'scanned' : 'read'} ${read.key} at start ` +
+    `timestamp ${printTimestamp(startTimestamp)}`;
   if (latest === undefined) {
     const expected = describeValue(read.key, null);
-    return { anomaly, message: sentences(opening, `expected ${expected}, since no commit had written ${read.key}; found ${found}`) };
+    return {
+      anomaly,
+      message: sentences(opening, `expected ${expected}, since no commit had written ${read.key}; found ${found}`),
+    };
   }
 
   const writer = describeTransaction(latest.writer.transaction);
   const expected = describeValue(read.key, latest.value);
   const seen = [...reader.reads.values()].find((other) => isOf(latest.writer, other, latestVersion(other.key)));
   if (seen !== undefined) {
-    const other = `${describeTransaction(reader.transaction)} read ${describeValue(seen.key, seen.value)}, written by ${writer}`;
-    return { anomaly: 'fractured read', message: sentences(other, `expected ${expected} of the same transaction; found ${found}`) };
+    const other =
+      `${describeTransaction(reader.transaction)} read ${describeValue(seen.key, seen.value)}, written ` +
+      `by ${writer}`;
+    return {
+      anomaly: 'fractured read',
+      message: sentences(other, `expected ${expected} of the same transaction; found ${found}`),
+    };
   }
 
   const { commitTimestamp } = latest.writer.transaction;
@@ -97,9 +130,12 @@ export function explainConflict(first: Footprint, second: Footprint, key: string
   const [firstName, secondName] = [describeTransaction(first.transaction), describeTransaction(second.transaction)];
   const last = commitOf(second) > commitOf(first) ? second : first;
   const isUpdate = last.reads.has(key);
-  const seen = isUpdate ? [`${describeTransaction(last.transaction)} had read ${describeValue(key, last.reads.get(key)!.value)}`] : [];
+  const seen = isUpdate
+    ? [`${describeTransaction(last.transaction)} had read ${describeValue(key, last.reads.get(key)!.value)}`]
+    : [];
   const message = sentences(
-    `${secondName} started at ${printTimestamp(second.transaction.startTimestamp)}, between start ${printTimestamp(first.transaction.startTimestamp)} ` +
+    `${secondName} started at ${printTimestamp(second.transaction.startTimestamp)}, between start ` +
+      `${printTimestamp(first.transaction.startTimestamp)} ` +
       `and commit ${printTimestamp(first.transaction.commitTimestamp)} of ${firstName}`,
     `both wrote ${key}`,
     'expected that at most one of them commits; found that both committed',

@@ -28,12 +28,13 @@ interface Mark {
 }
 
 /**
- * Visits all timestamps in order, for a choice of the indeterminate transactions that committed. It maintains the latest committed version
- * of each key, and the writer of each key that is between its start and its commit: at most one is allowed. When the choice changes, it
- * goes back to the first event that this affects.
+ * Visits all timestamps in order, for a choice of the indeterminate transactions that committed. It maintains the
+ * latest committed version of each key, and the writer of each key that is between its start and its commit: at most
+ * one is allowed. When the choice changes, it goes back to the first event that this affects.
  *
- * A commit with an unknown timestamp is postponed as long as possible: until a read sees it, or until another writer of one of its keys
- * starts. It cannot be later than that, and reads before that point have not seen it, so no other timestamp explains more.
+ * A commit with an unknown timestamp is postponed as long as possible: until a read sees it, or until another writer of
+ * one of its keys starts. It cannot be later than that, and reads before that point have not seen it, so no other
+ * timestamp explains more.
  */
 export class Sweep {
   /** Events and reads that were visited. */
@@ -52,7 +53,8 @@ export class Sweep {
     private readonly sources: SourceIndex,
   ) {
     timeline.forEach(({ kind, footprint }, index) => {
-      if (kind === 'start' && footprint.transaction.status === 'indeterminate') this.startEvents.set(footprint.transaction, index);
+      if (kind === 'start' && footprint.transaction.status === 'indeterminate')
+        this.startEvents.set(footprint.transaction, index);
     });
   }
 
@@ -68,8 +70,8 @@ export class Sweep {
   }
 
   /**
-   * The first violation, or undefined if there is none. Continues after the last visited event: after a failure, call it only after the
-   * choice has changed for a transaction that started earlier.
+   * The first violation, or undefined if there is none. Continues after the last visited event: after a failure, call
+   * it only after the choice has changed for a transaction that started earlier.
    */
   run(): SweepFailure | undefined {
     while (this.marks.length < this.timeline.length) {
@@ -114,7 +116,8 @@ export class Sweep {
     for (const key of footprint.writes.keys()) {
       const other = this.writing.get(key);
       if (other === undefined) continue;
-      if (other.transaction.commitTimestamp !== undefined) return { violation: explainConflict(other, footprint, key), doubtful: [] };
+      if (other.transaction.commitTimestamp !== undefined)
+        return { violation: explainConflict(other, footprint, key), doubtful: [] };
       this.commit(other);
     }
     return undefined;
@@ -138,10 +141,13 @@ export class Sweep {
     return (this.latest.get(key)?.value ?? null) === value;
   }
 
-  /** Whether the read saw a transaction in flight with an unknown commit timestamp. That transaction has then committed. */
+  /**
+   * Whether the read saw a transaction in flight with an unknown commit timestamp. That transaction has then committed.
+   */
   private commitForReadOf({ key, value }: ExternalRead): boolean {
     const writer = this.writing.get(key);
-    if (writer === undefined || writer.transaction.commitTimestamp !== undefined || writer.writes.get(key) !== value) return false;
+    if (writer === undefined || writer.transaction.commitTimestamp !== undefined || writer.writes.get(key) !== value)
+      return false;
     this.commit(writer);
     return true;
   }

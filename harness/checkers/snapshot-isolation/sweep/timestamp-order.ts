@@ -20,15 +20,21 @@ export function timestampEvents({ footprints }: TransactionHistory): TimestampEv
     events.push({ timestamp: startTimestamp, kind: 'start', footprint });
     if (commitTimestamp !== undefined) events.push({ timestamp: commitTimestamp, kind: 'commit', footprint });
   }
-  return events.sort((left, right) => (left.timestamp < right.timestamp ? -1 : left.timestamp > right.timestamp ? 1 : 0));
+  return events.sort((left, right) =>
+    left.timestamp < right.timestamp ? -1 : left.timestamp > right.timestamp ? 1 : 0,
+  );
 }
 
 /**
- * Checks the timestamps themselves. They come from the system under test, so they are checked before the sweep relies on them. A commit is
- * after its start. No timestamp is allocated twice. If a transaction began after another had ended, its start timestamp is after both
- * timestamps of the other one. Sessions are checked first, because a violation within a session is the more severe one.
+ * Checks the timestamps themselves. They come from the system under test, so they are checked before the sweep relies
+ * on them. A commit is after its start. No timestamp is allocated twice. If a transaction began after another had
+ * ended, its start timestamp is after both timestamps of the other one. Sessions are checked first, because a violation
+ * within a session is the more severe one.
  */
-export function timestampOrderViolation(transactions: readonly Transaction[], timeline: readonly TimestampEvent[]): Violation | undefined {
+export function timestampOrderViolation(
+  transactions: readonly Transaction[],
+  timeline: readonly TimestampEvent[],
+): Violation | undefined {
   return (
     commitBeforeStart(transactions) ??
     duplicateTimestamp(timeline) ??
@@ -38,7 +44,9 @@ export function timestampOrderViolation(transactions: readonly Transaction[], ti
 }
 
 function commitBeforeStart(transactions: readonly Transaction[]): Violation | undefined {
-  const wrong = transactions.find((each) => each.commitTimestamp !== undefined && each.commitTimestamp <= each.startTimestamp);
+  const wrong = transactions.find(
+    (each) => each.commitTimestamp !== undefined && each.commitTimestamp <= each.startTimestamp,
+  );
   if (wrong === undefined) return undefined;
   const { startTimestamp, commitTimestamp } = wrong;
   const message = sentences(
@@ -53,7 +61,8 @@ function duplicateTimestamp(timeline: readonly TimestampEvent[]): Violation | un
   if (index < 0) return undefined;
   const [first, second] = [timeline[index - 1]!.footprint.transaction, timeline[index]!.footprint.transaction];
   const message = sentences(
-    `${describeTransaction(first)} and ${describeTransaction(second)} both received timestamp ${printTimestamp(timeline[index]!.timestamp)}`,
+    `${describeTransaction(first)} and ${describeTransaction(second)} both received timestamp ` +
+      `${printTimestamp(timeline[index]!.timestamp)}`,
     'expected distinct timestamps',
   );
   return { anomaly: 'duplicate timestamp', message, transactions: [first.id, second.id] };
@@ -69,14 +78,17 @@ function sessionViolation(transactions: readonly Transaction[]): Violation | und
 
 /** One pass through real time, with the highest timestamp of all transactions that have ended. */
 function precedenceViolation(transactions: readonly Transaction[], anomaly: AnomalyName): Violation | undefined {
-  const endings = transactions.filter((each) => settledAt(each) < Infinity).sort((left, right) => left.endedAt - right.endedAt);
+  const endings = transactions
+    .filter((each) => settledAt(each) < Infinity)
+    .sort((left, right) => left.endedAt - right.endedAt);
   let ended = 0;
   let latest: Transaction | undefined;
   for (const transaction of [...transactions].sort((left, right) => left.beganAt - right.beganAt)) {
     for (; ended < endings.length && endings[ended]!.endedAt < transaction.beganAt; ended++) {
       if (latest === undefined || lastTimestamp(endings[ended]!) > lastTimestamp(latest)) latest = endings[ended];
     }
-    if (latest !== undefined && lastTimestamp(latest) >= transaction.startTimestamp) return startsTooEarly(transaction, latest, anomaly);
+    if (latest !== undefined && lastTimestamp(latest) >= transaction.startTimestamp)
+      return startsTooEarly(transaction, latest, anomaly);
   }
   return undefined;
 }
@@ -85,7 +97,8 @@ function startsTooEarly(transaction: Transaction, earlier: Transaction, anomaly:
   const has = earlier.commitTimestamp === undefined ? 'start' : 'commit';
   const message = sentences(
     `${describeTransaction(transaction)} began after ${describeTransaction(earlier)} had ended`,
-    `expected a start timestamp after ${printTimestamp(lastTimestamp(earlier))}, the ${has} timestamp of ${describeTransaction(earlier)}; ` +
+    `expected a start timestamp after ${printTimestamp(lastTimestamp(earlier))}, the ${has} timestamp of ` +
+      `${describeTransaction(earlier)}; ` +
       `found ${printTimestamp(transaction.startTimestamp)}`,
   );
   return { anomaly, message, transactions: [earlier.id, transaction.id] };

@@ -33,7 +33,8 @@ function drawFault(frame: Frame, fault: ReportFault, row: number): void {
   if (!inSight(frame, from, to) || to <= from) return;
   const color = colorOfFault(fault.kind);
   context.fillStyle = palette.color(`${color}-soft`);
-  for (const lane of layout.lanes) if (fault.actors.includes(lane.actor)) context.fillRect(from, lane.top, to - from, lane.height);
+  for (const lane of layout.lanes)
+    if (fault.actors.includes(lane.actor)) context.fillRect(from, lane.top, to - from, lane.height);
   const top = layout.faultsTop + row * FAULT_ROW_HEIGHT;
   context.fillStyle = palette.color(`${color}-soft`);
   context.fillRect(from, top, to - from, FAULT_ROW_HEIGHT - 3);
@@ -128,7 +129,10 @@ export function drawGutter({ context, layout, palette, height }: Frame): void {
   for (const lane of layout.lanes) drawName({ context, palette }, lane);
 }
 
-function drawName({ context, palette }: Pick<Frame, 'context' | 'palette'>, { actor, top, bandTop, bandBottom }: Lane): void {
+function drawName(
+  { context, palette }: Pick<Frame, 'context' | 'palette'>,
+  { actor, top, bandTop, bandBottom }: Lane,
+): void {
   context.fillStyle = palette.color('line');
   context.fillRect(0, top, GUTTER, 1);
   context.fillStyle = palette.color('text');

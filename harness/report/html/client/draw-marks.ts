@@ -28,7 +28,10 @@ function markOf(event: ReportEvent, disk: boolean): { color: string; width: numb
   return DISK_KINDS.has(event.kind) || event.kind === 'timer' ? { color: 'faint', width: 1, height: 5 } : undefined;
 }
 
-/** The calls of a scripted test and, if they are shown, the writes to disk: in words above their marks, as far as there is space. */
+/**
+ * The calls of a scripted test and, if they are shown, the writes to disk: in words above their marks, as far as there
+ * is space.
+ */
 export function drawLabels(frame: Frame, times: readonly number[]): void {
   const { context, layout, palette, view, width, x } = frame;
   context.font = font(10.5);
@@ -41,7 +44,11 @@ export function drawLabels(frame: Frame, times: readonly number[]): void {
     if (lane === undefined || left < GUTTER) return;
     const next = indexes.slice(i + 1).find((other) => view.events[other]!.actor === event.actor);
     const room = Math.min(width, next === undefined ? width : x(view.events[next]!.at)) - left - 10;
-    context.fillText(fit(context, describeEvent(view.run, index).replace(/^call: /, ''), room), left + 4, lane.bandTop - 5);
+    context.fillText(
+      fit(context, describeEvent(view.run, index).replace(/^call: /, ''), room),
+      left + 4,
+      lane.bandTop - 5,
+    );
   });
 }
 

@@ -13,7 +13,11 @@ export interface Bar {
 }
 
 /** The position of an operation in the picture. Undefined if its client is hidden. @param row see `operationRowsOf` */
-export function barOf({ layout, x }: Pick<Frame, 'layout' | 'x'>, operation: ObservedOperation, row: number): Bar | undefined {
+export function barOf(
+  { layout, x }: Pick<Frame, 'layout' | 'x'>,
+  operation: ObservedOperation,
+  row: number,
+): Bar | undefined {
   const lane = layout.byActor.get(operation.actor);
   if (lane === undefined) return undefined;
   const left = x(operation.invokedAt);
@@ -102,21 +106,30 @@ function drawIllegal(frame: Frame, bar: Bar, others: readonly Bar[]): void {
   context.fillText(text, start + 6, top + 13.5);
 }
 
-/** The position of the text of a bar that is too narrow for it: before it, after it, or else under it, without covering another bar. */
+/**
+ * The position of the text of a bar that is too narrow for it: before it, after it, or else under it, without covering
+ * another bar.
+ */
 function flagPlace(
   { width }: Frame,
   { left, right, top, height }: Bar,
   { wide, others }: { wide: number; others: readonly Bar[] },
 ): { left: number; top: number } {
   const isFree = (from: number): boolean =>
-    from >= GUTTER && from + wide <= width && !others.some((other) => other.top === top && other.left < from + wide && other.right > from);
+    from >= GUTTER &&
+    from + wide <= width &&
+    !others.some((other) => other.top === top && other.left < from + wide && other.right > from);
   const beside = [left - wide - 6, right + 6].find(isFree);
   if (beside !== undefined) return { left: beside, top };
   return { left: Math.max(GUTTER + 2, Math.min(width - wide - 4, (left + right - wide) / 2)), top: top + height + 3 };
 }
 
 /** The text beside a bar that is too narrow for it. */
-function drawFlag({ context, palette }: Frame, text: string, box: { left: number; top: number; wide: number; height: number }): void {
+function drawFlag(
+  { context, palette }: Frame,
+  text: string,
+  box: { left: number; top: number; wide: number; height: number },
+): void {
   context.beginPath();
   context.roundRect(box.left, box.top - 1, box.wide, box.height + 2, ROUND);
   context.fillStyle = palette.color('surface');

@@ -33,7 +33,8 @@ export class TimelinesPainter {
       const peers = this.peers.get(lane.actor) ?? [];
       peers.forEach(({ region, stretches }, row) => {
         const top = lane.bandTop + row * lane.rowHeight;
-        for (const stretch of stretches.between(from, to)) drawStretch(frame, stretch, { region, top, height: lane.rowHeight });
+        for (const stretch of stretches.between(from, to))
+          drawStretch(frame, stretch, { region, top, height: lane.rowHeight });
       });
       if (peers.length === 1) drawCommits(frame, lane, peers[0]!.spans.between(from, to));
     }
@@ -105,11 +106,16 @@ interface Label {
 /** The possible labels, from the longest to the shortest. */
 function labelsOf(span: TimelineSpan): string[] {
   const { role, term } = span.status;
-  const shorter = span.condition === 'up' && role !== undefined ? [role, ...(term === undefined ? [] : [`t${term}`])] : [];
+  const shorter =
+    span.condition === 'up' && role !== undefined ? [role, ...(term === undefined ? [] : [`t${term}`])] : [];
   return [labelOf(span), ...shorter];
 }
 
-function drawLabel({ context, palette }: Frame, labels: readonly string[], { left, right, top, height, color, ground }: Label): void {
+function drawLabel(
+  { context, palette }: Frame,
+  labels: readonly string[],
+  { left, right, top, height, color, ground }: Label,
+): void {
   context.font = font(height > 18 ? 12 : 11, 600);
   const text = labels.find((label) => context.measureText(label).width <= right - left - 11);
   if (text === undefined) return;

@@ -20,7 +20,8 @@ export function drawTransmissions(frame: Frame, transmissions: readonly Transmis
   const shown = transmissions.filter(({ message }) => frame.view.showsMessage(message));
   const lines = shown.map((transmission) => lineOf(frame, transmission)).filter((line) => line !== undefined);
   const { past } = frame.view;
-  const isPast = ({ transmission }: TransmissionLine): boolean => past === undefined || past[decisiveEvent(transmission)] === 1;
+  const isPast = ({ transmission }: TransmissionLine): boolean =>
+    past === undefined || past[decisiveEvent(transmission)] === 1;
   const dense = lines.length > IN_FULL_MAX;
   for (const [group, own] of byGroup(lines)) {
     const strength = (group === 'heartbeat' ? 0.65 : 1) * (dense ? 0.5 : 1);
@@ -144,7 +145,10 @@ export function drawEmphasized(frame: Frame, transmission: Transmission): void {
 function drawLabels(frame: Frame, lines: readonly TransmissionLine[]): void {
   const taken: LabelBox[] = [];
   const isFree = (box: LabelBox): boolean =>
-    !taken.some(({ left, top, wide }) => Math.abs(top - box.top) < 14 && left < box.left + box.wide + 6 && box.left < left + wide + 6);
+    !taken.some(
+      ({ left, top, wide }) =>
+        Math.abs(top - box.top) < 14 && left < box.left + box.wide + 6 && box.left < left + wide + 6,
+    );
   for (const line of lines) {
     const box = LABEL_PLACES.map((place) => labelBox(frame, line, place)).find(isFree);
     if (box === undefined) continue;
@@ -159,7 +163,11 @@ interface LabelBox {
   readonly wide: number;
 }
 
-function labelBox({ context, width }: Frame, { transmission, x1, y1, x2, y2 }: TransmissionLine, place = 0.5): LabelBox {
+function labelBox(
+  { context, width }: Frame,
+  { transmission, x1, y1, x2, y2 }: TransmissionLine,
+  place = 0.5,
+): LabelBox {
   context.font = font(11, 600);
   const wide = context.measureText(labelOf(transmission.message)).width;
   const [x, y] = [x1 + (x2 - x1) * place, y1 + (y2 - y1) * place];

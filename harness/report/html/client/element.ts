@@ -1,6 +1,9 @@
 type Content = string | Node | undefined;
 
-/** A new element. Text becomes text nodes and is never interpreted as HTML. `class`, `data-…` and ARIA names are attributes. */
+/**
+ * A new element. Text becomes text nodes and is never interpreted as HTML. `class`, `data-…` and ARIA names are
+ * attributes.
+ */
 export function element<Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
   attributes: Readonly<Record<string, string>> = {},
@@ -20,7 +23,11 @@ export function byId<Made extends HTMLElement = HTMLElement>(id: string): Made {
 }
 
 /** A button with an action. */
-export function button(label: string, attributes: Readonly<Record<string, string>>, press: () => void): HTMLButtonElement {
+export function button(
+  label: string,
+  attributes: Readonly<Record<string, string>>,
+  press: () => void,
+): HTMLButtonElement {
   const made = element('button', { type: 'button', ...attributes }, label);
   made.addEventListener('click', press);
   return made;

@@ -58,8 +58,13 @@ function hitOperation(view: View, scene: Scene, places: Places, { x, y }: Point)
   const { operation, left, right } = under;
   const { actor, invokedAt, returnedAt, outcome, illegal } = operation;
   const end =
-    outcome === 'open' ? 'in flight when the run ended' : `to ${view.place(returnedAt)}, ${view.distance(invokedAt, returnedAt)} long`;
-  const lines = [`${actor}, from ${view.place(invokedAt)} ${end}`, ...(illegal ? ['No order of the operations explains its result.'] : [])];
+    outcome === 'open'
+      ? 'in flight when the run ended'
+      : `to ${view.place(returnedAt)}, ${view.distance(invokedAt, returnedAt)} long`;
+  const lines = [
+    `${actor}, from ${view.place(invokedAt)} ${end}`,
+    ...(illegal ? ['No order of the operations explains its result.'] : []),
+  ];
   const index = x > (left + right) / 2 ? operation.returnedIndex : operation.invokedIndex;
   return { title: describeOperation(operation), lines, index: index ?? operation.invokedIndex };
 }
@@ -71,12 +76,15 @@ function hitTransmission(view: View, scene: Scene, places: Places, point: Point)
     const line = lineOf(places, transmission);
     if (line === undefined) continue;
     const { distance, along } = distanceTo(line, point);
-    if (distance < DISTANCE_MAX && distance < (best?.distance ?? Infinity)) best = { transmission, distance, late: along > 0.5 };
+    if (distance < DISTANCE_MAX && distance < (best?.distance ?? Infinity))
+      best = { transmission, distance, late: along > 0.5 };
   }
   return best && describeTransmission(view, best.transmission, best.late);
 }
 
-/** The distance of `point` from a line, and the position of the nearest point on the line: 0 at its start, 1 at its end. */
+/**
+ * The distance of `point` from a line, and the position of the nearest point on the line: 0 at its start, 1 at its end.
+ */
 function distanceTo(
   { x1, y1, x2, y2 }: { x1: number; y1: number; x2: number; y2: number },
   { x, y }: Point,
@@ -124,13 +132,18 @@ function hitLane(view: View, { layout, x }: Places, point: Point): Hit | undefin
     [index, nearest] = [i, distance];
   });
   const inBand = lane.kind === 'store' && point.y >= lane.bandTop && point.y <= lane.bandBottom;
-  return inBand ? { title: lane.actor, lines: storeLines(view, lane.actor, before), index } : { title: '', lines: [], index };
+  return inBand
+    ? { title: lane.actor, lines: storeLines(view, lane.actor, before), index }
+    : { title: '', lines: [], index };
 }
 
 function storeLines(view: View, actor: string, index: number): string[] {
   const state = statesAt(view.run, index).find((one) => one.actor === actor);
   if (state?.kind !== 'store') return [];
   return state.peers.map(({ span: { condition, status, from } }) => {
-    return `${condition === 'up' ? describeStoreStatus(splitState(status).fields) || 'up' : condition}, since ${view.place(from)}`;
+    return (
+      `${condition === 'up' ? describeStoreStatus(splitState(status).fields) || 'up' : condition}, since ` +
+      `${view.place(from)}`
+    );
   });
 }

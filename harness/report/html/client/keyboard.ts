@@ -34,7 +34,11 @@ export class Keyboard {
   private handle(event: KeyboardEvent): void {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     // In these elements the arrow keys have another meaning.
-    if (event.target instanceof Element && event.target.closest('[role="tab"], [role="tabpanel"][tabindex], .message') !== null) return;
+    if (
+      event.target instanceof Element &&
+      event.target.closest('[role="tab"], [role="tabpanel"][tabindex], .message') !== null
+    )
+      return;
     const action = this.actions[event.key];
     if (action === undefined) return;
     event.preventDefault();
@@ -45,7 +49,9 @@ export class Keyboard {
     return this.view.selected === undefined ? undefined : this.view.events[this.view.selected]!.actor;
   }
 
-  /** From the selected event. Without a selection, the first step back selects the last event, at which the run failed. */
+  /**
+   * From the selected event. Without a selection, the first step back selects the last event, at which the run failed.
+   */
   private step(direction: 1 | -1, actor?: string): void {
     const { view } = this;
     const start = view.selected ?? (direction === 1 ? this.firstInWindow() - 1 : view.events.length);

@@ -1,4 +1,7 @@
-/** A function that lets `act` run with the next picture of the screen, once for all calls until then. So a slow page skips pictures, and stays usable. */
+/**
+ * A function that lets `act` run with the next picture of the screen, once for all calls until then. So a slow page
+ * skips pictures, and stays usable.
+ */
 export function oncePerFrame(act: () => void): () => void {
   let isWaiting = false;
   return () => {

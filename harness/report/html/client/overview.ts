@@ -12,7 +12,10 @@ const HEIGHT = 54;
 const TOP = 6;
 const FAULTS_HEIGHT = 4;
 
-/** A strip with the whole run: leaders, faults, the failure, and the part that the picture shows. The reader can drag this part. */
+/**
+ * A strip with the whole run: leaders, faults, the failure, and the part that the picture shows. The reader can drag
+ * this part.
+ */
 export class Overview {
   private readonly canvas = byId<HTMLCanvasElement>('overview');
   private readonly context = this.canvas.getContext('2d')!;
@@ -155,7 +158,8 @@ export class Overview {
     for (const span of timeline.spans) {
       const { condition, status, from, to } = span;
       if (condition === 'not started' || !peerExists(timeline, span)) continue;
-      context.fillStyle = condition === 'up' ? this.palette.color(colorOfRole(status.role)) : hatch(context, this.palette.color('hatch'));
+      context.fillStyle =
+        condition === 'up' ? this.palette.color(colorOfRole(status.role)) : hatch(context, this.palette.color('hatch'));
       context.fillRect(this.x(from), top, this.x(to) - this.x(from) + 0.3, height);
     }
   }
@@ -167,7 +171,12 @@ export class Overview {
       context.fillStyle = this.palette.color(illegal ? 'bad' : 'call-line');
       context.globalAlpha = illegal ? 1 : 0.6;
       const height = illegal ? 8 : 5;
-      context.fillRect(this.x(invokedAt), HEIGHT - 2 - height, Math.max(1.5, this.x(returnedAt) - this.x(invokedAt)), height);
+      context.fillRect(
+        this.x(invokedAt),
+        HEIGHT - 2 - height,
+        Math.max(1.5, this.x(returnedAt) - this.x(invokedAt)),
+        height,
+      );
     }
     context.globalAlpha = 1;
   }

@@ -42,7 +42,8 @@ export class Panel {
     this.panel.replaceChildren(this.stepper(index), this.now(index), ...this.states(index), ...this.around(index));
     if (this.view.selected === undefined) return;
     const { actor } = this.view.events[index]!;
-    this.live.textContent = `${actorLabel(actor)} at ${this.view.placeOf(index)}: ${describeEvent(this.view.run, index)}`;
+    this.live.textContent =
+      `${actorLabel(actor)} at ${this.view.placeOf(index)}: ` + `${describeEvent(this.view.run, index)}`;
   }
 
   private stepper(index: number): HTMLElement {
@@ -65,7 +66,11 @@ export class Panel {
       'div',
       { class: bad ? 'now bad' : 'now' },
       element('span', { class: 'time' }, `${this.view.placeOf(index)} · ${actorLabel(actor)}`),
-      element('strong', {}, bad ? `The run ends here: ${run.report.verdict}, ${run.report.property}` : describeEvent(run, index)),
+      element(
+        'strong',
+        {},
+        bad ? `The run ends here: ${run.report.verdict}, ${run.report.property}` : describeEvent(run, index),
+      ),
       this.messageDetail(index),
       other === undefined ? undefined : button('Go to the other end', {}, () => this.select(other)),
     );
@@ -78,7 +83,9 @@ export class Panel {
       .filter((transmission) => transmission.message === message)
       .map(({ end, endAt, why }) => {
         if (end === 'received') return `arrived ${this.view.place(endAt)}`;
-        return end === 'dropped' ? `lost ${this.view.place(endAt)} (${dropReason(why)})` : 'in flight when the run ended';
+        return end === 'dropped'
+          ? `lost ${this.view.place(endAt)} (${dropReason(why)})`
+          : 'in flight when the run ended';
       });
     return element('div', { class: 'detail' }, `Sent ${this.view.place(message.sentAt)}, ${ends.join(', ')}.`);
   }
@@ -90,7 +97,9 @@ export class Panel {
       states
         .filter((state) => state.kind === kind)
         .flatMap((state) =>
-          rowsFor(state, this.columns).map((row) => element('tr', state.actor === actor ? { class: 'current' } : {}, ...row)),
+          rowsFor(state, this.columns).map((row) =>
+            element('tr', state.actor === actor ? { class: 'current' } : {}, ...row),
+          ),
         );
     return [
       ...table('After this event', ['', 'role', ...this.columns], rows('store')),
@@ -117,7 +126,11 @@ export class Panel {
 
   private towards(index: number, direction: 1 | -1): number[] {
     const found: number[] = [];
-    for (let i = this.view.step(index, direction); i !== undefined && found.length < AROUND; i = this.view.step(i, direction))
+    for (
+      let i = this.view.step(index, direction);
+      i !== undefined && found.length < AROUND;
+      i = this.view.step(i, direction)
+    )
       found.push(i);
     return found;
   }
@@ -132,7 +145,10 @@ function table(title: string, heads: readonly string[], rows: readonly HTMLEleme
 /** The internal state of the stores and nodes; of the event's actor first. */
 function detailLists(states: readonly ActorState[], current: string): HTMLElement[] {
   const stores = states.filter((state) => state.kind === 'store');
-  const ordered = [...stores.filter(({ actor }) => actor === current), ...stores.filter(({ actor }) => actor !== current)];
+  const ordered = [
+    ...stores.filter(({ actor }) => actor === current),
+    ...stores.filter(({ actor }) => actor !== current),
+  ];
   return ordered.flatMap(({ actor, peers }) =>
     peers.flatMap(({ region, span }) => {
       const { details } = splitState(span.condition === 'up' ? span.status : {});

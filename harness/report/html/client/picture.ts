@@ -42,13 +42,16 @@ export class Picture {
   }
 
   private listen(): void {
-    this.canvas.addEventListener('pointermove', (event) => this.hover(event.buttons === 0 ? this.hit(event) : undefined, pointOf(event)));
+    this.canvas.addEventListener('pointermove', (event) =>
+      this.hover(event.buttons === 0 ? this.hit(event) : undefined, pointOf(event)),
+    );
     this.canvas.addEventListener('pointerleave', () => this.hover(undefined));
     this.canvas.addEventListener('click', (event) => {
       const hit = this.hit(event);
       if (hit?.index !== undefined) this.view.select(hit.index);
       // A touch screen has no hover.
-      if (hit !== undefined && event instanceof PointerEvent && event.pointerType !== 'mouse') this.hover(hit, pointOf(event));
+      if (hit !== undefined && event instanceof PointerEvent && event.pointerType !== 'mouse')
+        this.hover(hit, pointOf(event));
     });
   }
 

@@ -63,7 +63,11 @@ export class Scene {
     drawGutter(frame);
   }
 
-  private drawEmphasizedOnes(frame: Frame, transmissions: readonly Transmission[], hovered: Transmission | undefined): void {
+  private drawEmphasizedOnes(
+    frame: Frame,
+    transmissions: readonly Transmission[],
+    hovered: Transmission | undefined,
+  ): void {
     const { context, width, layout } = frame;
     context.save();
     context.beginPath();

@@ -8,8 +8,8 @@ import type { View } from './view';
 const WINDOW_MIN = 40;
 
 /**
- * Synchronizes the window of time with d3's zoom: the pointer, the wheel and touch change the zoom, everything else changes the window. A
- * scale of 1 shows the whole run.
+ * Synchronizes the window of time with d3's zoom: the pointer, the wheel and touch change the zoom, everything else
+ * changes the window. A scale of 1 shows the whole run.
  */
 export class TimeZoom {
   private readonly behavior: ZoomBehavior<HTMLCanvasElement, unknown>;

@@ -40,10 +40,14 @@ function swatch(color: string): HTMLElement {
 /** Changes between virtual time and one step after the other. */
 function axisSwitch(view: View): HTMLButtonElement {
   const title = 'One step after the other, without idle time; or in virtual time';
-  const made = button('by step', { 'aria-pressed': String(view.axis === 'step'), class: 'option', id: 'axis', title }, () => {
-    view.setAxis(view.axis === 'step' ? 'time' : 'step');
-    made.setAttribute('aria-pressed', String(view.axis === 'step'));
-  });
+  const made = button(
+    'by step',
+    { 'aria-pressed': String(view.axis === 'step'), class: 'option', id: 'axis', title },
+    () => {
+      view.setAxis(view.axis === 'step' ? 'time' : 'step');
+      made.setAttribute('aria-pressed', String(view.axis === 'step'));
+    },
+  );
   return made;
 }
 
@@ -60,7 +64,12 @@ function diskSwitch(view: View): HTMLButtonElement {
 function pastSwitch(view: View): HTMLButtonElement {
   const made = button(
     'causal past',
-    { 'aria-pressed': 'false', class: 'option', id: 'past', title: 'Dim the events on which the selected event cannot depend (p)' },
+    {
+      'aria-pressed': 'false',
+      class: 'option',
+      id: 'past',
+      title: 'Dim the events on which the selected event cannot depend (p)',
+    },
     () => {
       view.onlyPast = !view.onlyPast;
       made.setAttribute('aria-pressed', String(view.onlyPast));

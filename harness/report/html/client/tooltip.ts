@@ -9,7 +9,10 @@ export class Tooltip {
   show(hit: Hit | undefined, at: Point): void {
     this.box.hidden = hit === undefined || hit.title === '';
     if (hit === undefined || this.box.hidden) return;
-    this.box.replaceChildren(element('strong', {}, hit.title), ...hit.lines.map((line) => element('span', { class: 'time' }, line)));
+    this.box.replaceChildren(
+      element('strong', {}, hit.title),
+      ...hit.lines.map((line) => element('span', { class: 'time' }, line)),
+    );
     this.place(at);
   }
 

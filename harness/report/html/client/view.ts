@@ -13,7 +13,10 @@ import { time } from './time';
 /** The kinds of changes of the view. */
 export type ViewChange = 'window' | 'selection' | 'filters' | 'axis' | 'theme';
 
-/** The state of the page: the visible window, the filters and the selection. The parts of the page change it here, and listen to all changes. */
+/**
+ * The state of the page: the visible window, the filters and the selection. The parts of the page change it here, and
+ * listen to all changes.
+ */
 export class View {
   readonly routine: readonly (Routine | undefined)[];
   readonly groups: readonly string[];
@@ -24,7 +27,10 @@ export class View {
   /** The run with its events on the current axis. */
   run: RunModel;
   axis: ReportAxis;
-  /** The part of the run that the picture shows, in the unit of the axis: virtual microseconds, or `STEP_LENGTH` per step. */
+  /**
+   * The part of the run that the picture shows, in the unit of the axis: virtual microseconds, or `STEP_LENGTH` per
+   * step.
+   */
   window: { readonly from: number; readonly to: number };
   /** The index of the selected event. */
   selected: number | undefined;
@@ -65,10 +71,15 @@ export class View {
     return steps === 1 ? '1 step' : `${steps} steps`;
   }
 
-  /** The place of an event on the axis, and its virtual time if the axis does not show it. In a scripted test, time means little. */
+  /**
+   * The place of an event on the axis, and its virtual time if the axis does not show it. In a scripted test, time
+   * means little.
+   */
   placeOf(index: number): string {
     const place = this.place(this.events[index]!.at);
-    return this.axis === 'step' && this.report.axis === 'time' ? `${place} · ${time(this.report.events[index]!.at)}` : place;
+    return this.axis === 'step' && this.report.axis === 'time'
+      ? `${place} · ${time(this.report.events[index]!.at)}`
+      : place;
   }
 
   get events(): readonly ReportEvent[] {
@@ -91,7 +102,8 @@ export class View {
 
   /** The events that are not dimmed, by their index: 1 or 0. Undefined: no event is dimmed. */
   get past(): Uint8Array | undefined {
-    if (!this.onlyPast || this.selected === undefined || isSimulation(this.events[this.selected]!.actor)) return undefined;
+    if (!this.onlyPast || this.selected === undefined || isSimulation(this.events[this.selected]!.actor))
+      return undefined;
     return (this.pastOfSelected ??= causalPast(this.run, this.selected));
   }
 
@@ -103,13 +115,18 @@ export class View {
   /** Of a request that was refused because the store was down, the operation of the client is enough. */
   showsMessage(message: SentMessage): boolean {
     if (this.routine[message.sentIndex] === 'refused') return false;
-    return !this.hiddenGroups.has(messageGroup(message)) && !this.hiddenActors.has(message.from) && !this.hiddenActors.has(message.to);
+    return (
+      !this.hiddenGroups.has(messageGroup(message)) &&
+      !this.hiddenActors.has(message.from) &&
+      !this.hiddenActors.has(message.to)
+    );
   }
 
   /** Whether the filters show this event. */
   showsEvent(index: number): boolean {
     const event = this.events[index]!;
-    if (this.hiddenActors.has(event.actor) || this.isUnchanged(index) || this.routine[index] === 'refused') return false;
+    if (this.hiddenActors.has(event.actor) || this.isUnchanged(index) || this.routine[index] === 'refused')
+      return false;
     if (DISK_KINDS.has(event.kind) || event.kind === 'timer') return this.showsDisk;
     const message = this.messageOf(index);
     return message === undefined || !this.hiddenGroups.has(messageGroup(message));

@@ -13,8 +13,14 @@ export interface ClockFault {
 export const clock: FaultDefinition<ClockFault> = {
   kind: 'clock',
   ...ON_STORE,
-  draw: (draw) => ({ kind: 'clock', store: draw.store(), offsetMs: draw.lateness(-5000, 5000), driftPpm: draw.amount(-10_000, 10_000) }),
-  describe: ({ store, offsetMs, driftPpm }) => `the clock of ${actorName(store)} is ${offsetMs} ms off and drifts by ${driftPpm} ppm`,
+  draw: (draw) => ({
+    kind: 'clock',
+    store: draw.store(),
+    offsetMs: draw.lateness(-5000, 5000),
+    driftPpm: draw.amount(-10_000, 10_000),
+  }),
+  describe: ({ store, offsetMs, driftPpm }) =>
+    `the clock of ${actorName(store)} is ${offsetMs} ms off and drifts by ${driftPpm} ppm`,
   time: () => ({ fromMs: 0, toMs: Infinity }),
   schedule: ({ store, offsetMs, driftPpm }, environment) => environment.store(store)?.clock.set(offsetMs, driftPpm),
 };

@@ -15,7 +15,13 @@ export interface CrashFault {
 export const crash: FaultDefinition<CrashFault> = {
   kind: 'crash',
   ...ON_STORE,
-  draw: (draw) => ({ kind: 'crash', store: draw.store(), atMs: draw.atMs(), afterCalls: draw.amount(0, 12), downMs: draw.downMs() }),
+  draw: (draw) => ({
+    kind: 'crash',
+    store: draw.store(),
+    atMs: draw.atMs(),
+    afterCalls: draw.amount(0, 12),
+    downMs: draw.downMs(),
+  }),
   describe({ store, afterCalls, downMs }) {
     const moment = afterCalls === 0 ? '' : `, at its interface call ${afterCalls} after that`;
     return `${actorName(store)} crashes${moment}; down for ${downMs} ms`;

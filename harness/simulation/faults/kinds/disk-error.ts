@@ -3,8 +3,8 @@ import { ON_STORE } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
 /**
- * The store's first write after `atMs` fails with `DiskError`, and may or may not have been applied. If the store's code does
- * not catch the error, the store crashes and restarts `downMs` later.
+ * The store's first write after `atMs` fails with `DiskError`, and may or may not have been applied. If the store's
+ * code does not catch the error, the store crashes and restarts `downMs` later.
  */
 export interface DiskErrorFault {
   readonly kind: 'disk error';
@@ -19,5 +19,6 @@ export const diskError: FaultDefinition<DiskErrorFault> = {
   draw: (draw) => ({ kind: 'disk error', store: draw.store(), atMs: draw.atMs(), downMs: draw.downMs() }),
   describe: ({ store }) => `the next write of ${actorName(store)} fails`,
   time: ({ atMs, downMs }) => ({ fromMs: atMs, toMs: atMs + downMs }),
-  schedule: ({ store, atMs, downMs }, environment) => environment.at(atMs, () => environment.store(store)?.failNextWrite(downMs)),
+  schedule: ({ store, atMs, downMs }, environment) =>
+    environment.at(atMs, () => environment.store(store)?.failNextWrite(downMs)),
 };

@@ -3,7 +3,10 @@ import type { Direction, Window } from '#harness/simulation/faults/conditions';
 import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
-/** Each message arrives a second time, later, with this probability. Not between clients and stores: they have connections. */
+/**
+ * Each message arrives a second time, later, with this probability. Not between clients and stores: they have
+ * connections.
+ */
 export interface DuplicationFault extends Window, Direction {
   readonly kind: 'duplication';
   readonly perMille: number;

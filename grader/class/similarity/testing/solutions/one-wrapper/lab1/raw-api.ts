@@ -55,7 +55,8 @@ export async function rawScan(storage: Storage, request: RawScanRequest): Promis
     const kvs: RawScanResponse['kvs'] = [];
     try {
       const entries = snapshot.iterator(cfOf(request), { start: request.startKey });
-      for (let entry = await entries.next(); entry && kvs.length < request.limit; entry = await entries.next()) kvs.push(entry);
+      for (let entry = await entries.next(); entry && kvs.length < request.limit; entry = await entries.next())
+        kvs.push(entry);
     } finally {
       snapshot.close();
     }
