@@ -2,6 +2,8 @@
 export interface CodeSource {
   /** Fresh instances of all modules of one store. They share nothing with any other store or run. */
   instance(watcher: CodeWatcher): ModuleScope;
+  /** Whether the code has the part in this folder, such as `lab5b`. Default: it has every part. */
+  hasPart?(folder: string): boolean;
 }
 
 export interface ModuleScope {

@@ -49,6 +49,8 @@ export interface ContextOptions {
   readonly network: NetworkOptions;
   /** Gives each incarnation of a store its own instances of the code. `actor` is the store's name in the trace. */
   readonly loadCode: (actor: string) => ModuleScope;
+  /** See `CodeSource.hasPart`. Default: the code has every part. */
+  readonly hasPart?: (folder: string) => boolean;
   readonly variation: RunVariation;
   /** The schedule of the simulation, if a person decides. */
   readonly decided?: DecidedEvents | undefined;
@@ -132,6 +134,11 @@ export class ScenarioContext implements OperationFilter {
   /** The number of the part that was begun last; 0 without parts. */
   get lastPart(): number {
     return this.parts;
+  }
+
+  /** Whether the solution has the part in this folder, such as `lab5b`. For scenarios with optional parts. */
+  hasPart(folder: string): boolean {
+    return this.options.hasPart?.(folder) ?? true;
   }
 
   /** Reports a coverage point: something that must happen in at least one seed of the test. */

@@ -109,6 +109,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     kinds: scenario.faults,
     network: scenario.network ?? DEFAULT_NETWORK,
     loadCode: (actor) => instanceOf(options.code, simulation, actor),
+    hasPart: (folder) => options.code.hasPart?.(folder) ?? true,
     variation: options.variation ?? {},
     decided,
   });

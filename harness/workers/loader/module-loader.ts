@@ -55,6 +55,10 @@ export class ModuleLoader implements CodeSource {
     return { load: <Exports>(name: string) => this.load(name, undefined, instances, capabilities) as Exports };
   }
 
+  hasPart(folder: string): boolean {
+    return this.options.parts.has(folder);
+  }
+
   /** @param importer the importing file; `undefined` for the host */
   private load(name: string, importer: string | undefined, instances: Instances, capabilities: Capabilities): unknown {
     const file = this.resolveOnce(name, importer);
