@@ -1,2 +1,2 @@
-/** Clients decide by the first numbers which SQL they may send. */
+/** The version that the server reports. Clients choose their SQL dialect by its leading numbers. */
 export const SERVER_VERSION = '8.0.11-TypeKV';

@@ -5,13 +5,13 @@ import { Connection } from './protocol/connection';
 import { SqlNode, type SqlNodeOptions } from './sql-node';
 
 export interface SqlServerOptions extends SqlNodeOptions {
-  /** Every user must know it. Missing: there is none. */
+  /** The password, shared by all users. If missing, no password is required. */
   readonly password?: string;
   /** The certificate of the server and its key. Missing: connections are not encrypted. */
   readonly identity?: { readonly certificate: Buffer; readonly key: Buffer };
 }
 
-/** A server for clients of MySQL, on a cluster. Several servers can serve the same cluster. */
+/** Serves the MySQL protocol on top of a cluster. Several servers can serve the same cluster. */
 export class SqlServer {
   private readonly node: SqlNode;
   private readonly server: Server;
@@ -30,7 +30,7 @@ export class SqlServer {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** Ends all connections. Their open transactions have no effect. */
+  /** Closes all connections, and rolls back their open transactions. */
   async stop(): Promise<void> {
     this.server.close();
     for (const socket of this.sockets) socket.destroy();

@@ -12,7 +12,7 @@ export interface SqlNodeOptions {
   readonly runtime: SqlRuntime;
   /** Milliseconds since 1970. */
   readonly now: () => number;
-  /** Hears what goes wrong in the background. */
+  /** Receives the errors of background work. */
   readonly log: (message: string) => void;
 }
 
@@ -46,12 +46,12 @@ export class SqlNode {
     return new Session(shared, { user: `${user}@localhost`, connectionId: ++this.sessions, database });
   }
 
-  /** Parses a statement, or finds it among the last ones. */
+  /** Parses a statement, with a cache of recently parsed statements. */
   parse(sql: string): ParsedStatement {
     const known = this.parsed.get(sql);
     if (known !== undefined) return known;
     const found = parse(sql);
-    // A long statement comes only once, because it has data.
+    // Do not cache long statements. They are usually bulk inserts, which are not sent twice.
     if (sql.length > 2_000) return found;
     if (this.parsed.size >= PARSED_MAX) this.parsed.clear();
     this.parsed.set(sql, found);

@@ -30,7 +30,10 @@ export async function changeSchema(node: SchemaNode, edit: (schema: Schema) => S
   }
 }
 
-/** @returns `false` if some node is not ready for the change, or if another change was faster */
+/**
+ * @returns `false` if a node still uses an old definition of a changed table, or if a concurrent schema change
+ *   committed first
+ */
 async function attempt(node: SchemaNode, edit: (schema: Schema) => Schema): Promise<boolean> {
   const transaction = await node.client.begin();
   const old = await readSchema(transaction);
@@ -70,7 +73,7 @@ function sortedJson(table: Table): string {
   });
 }
 
-/** Waits until every node knows the version. So a client sees the change, whichever server it asks next. */
+/** Waits until every node has loaded the schema version. After that, a client sees the change on any server. */
 async function untilLoaded(node: SchemaNode, version: number): Promise<void> {
   const backoff = new Backoff(node.runtime);
   for (;;) {

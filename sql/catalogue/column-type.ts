@@ -1,7 +1,7 @@
 import { type ColumnType, type ColumnTypeName, kindOf } from '#kit/sql/column-type';
 import { type SqlType, decimalType } from '#sql/values/sql-type';
 
-/** The bits of each type of integer. */
+/** The width of each integer type, in bits. */
 export const INTEGER_BITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
   tinyint: 8,
   smallint: 16,
@@ -10,7 +10,7 @@ export const INTEGER_BITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
   bigint: 64,
 };
 
-/** The least and the greatest value of a type of integer. */
+/** The minimum and the maximum value of an integer type. */
 export function integerRange({ name, isUnsigned }: ColumnType): readonly [bigint, bigint] {
   const bits = BigInt(INTEGER_BITS[name]!);
   return isUnsigned ? [0n, 2n ** bits - 1n] : [-(2n ** (bits - 1n)), 2n ** (bits - 1n) - 1n];

@@ -3,7 +3,7 @@ import { rangeOfPrefix } from '#kit/store/key-range';
 
 const BATCH_KEYS = 500;
 
-/** Deletes all keys with a prefix. Nobody writes them any more. */
+/** Deletes all keys with a prefix, in batches. No transaction may write these keys any more. */
 export async function deleteRange(client: TransactionClient, prefix: Uint8Array): Promise<void> {
   const { start = prefix, end } = rangeOfPrefix(prefix);
   /** @returns the last key of the batch; `undefined` after the last batch */
@@ -13,6 +13,6 @@ export async function deleteRange(client: TransactionClient, prefix: Uint8Array)
       for (const { key } of entries) transaction.delete(key);
       return entries.length < BATCH_KEYS ? undefined : entries.at(-1)!.key;
     });
-  // Not from the start again: a scan passes the old versions of all keys that were deleted before.
+  // Each batch continues at the last deleted key. A scan from the start would have to skip all tombstones again.
   for (let last = await deleteFrom(start); last !== undefined; last = await deleteFrom(last));
 }

@@ -4,7 +4,7 @@ import { decodeUint64, encodeUint64 } from '#kit/codec/uint64';
 import { catalogueKey } from '#kit/sql/keys';
 import type { Table } from '#kit/sql/table';
 
-/** How many numbers a node takes at once. It loses those that it has not used when it stops. */
+/** How many ids a node reserves at once. The unused ids are lost when the node stops. */
 const BATCH = 1_000n;
 
 interface Range {
@@ -13,8 +13,8 @@ interface Range {
 }
 
 /**
- * Numbers for `AUTO_INCREMENT`, and for rows without a primary key. Each node takes many at once, so that the inserts
- * of several nodes do not conflict. The numbers of one node ascend.
+ * Allocates ids for `AUTO_INCREMENT`, and for rows without a primary key. Each node reserves a range of ids, so that
+ * inserts on different nodes do not conflict. The ids of one node ascend.
  */
 export class IdAllocator {
   private readonly ranges = new Map<number, Range>();
@@ -30,7 +30,7 @@ export class IdAllocator {
     }
   }
 
-  /** A statement has used a number itself: the next one that the node allocates is greater. */
+  /** Records that a statement has inserted an explicit id. The next id that this node allocates is greater. */
   async used({ id }: Pick<Table, 'id'>, value: bigint): Promise<void> {
     const range = this.ranges.get(id);
     if (value < 1n || (range !== undefined && value < range.next)) return;
@@ -38,7 +38,7 @@ export class IdAllocator {
     else await this.take(id, value + 1n);
   }
 
-  /** Takes numbers from `min` on. Calls at the same time share them. */
+  /** Reserves a range of ids that are at least `min`. Concurrent calls share one reservation. */
   private async take(id: number, min: bigint): Promise<void> {
     const isFirst = !this.waiting.has(id);
     const taken = this.waiting.get(id) ?? this.client.run((transaction) => takeRange(transaction, id, min));

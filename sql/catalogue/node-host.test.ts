@@ -30,7 +30,7 @@ async function withTables(work: (host: NodeHost, node: SchemaNode) => Promise<vo
   await clock.run(run());
 }
 
-/** Makes the next version of a table. */
+/** Increments the version of a table without changing its definition. */
 function touch(schema: Schema, position: number): Schema {
   return withTable(schema, schema.tables[position]!);
 }

@@ -14,10 +14,10 @@ import { deleteRange } from './delete-range';
 import { type SchemaNode, readLiveLeases } from './schema-node';
 import type { TransactionUse } from './transaction-use';
 
-/** How many batches of a backfill may fail, one after the other. */
+/** The maximum number of backfill batches that may fail in a row. */
 const CONFLICTS_MAX = 100;
 
-/** The environment of lab6b on a node. */
+/** Implements `SchemaHost`, the interface through which the schema changes of lab6b use a SQL node. */
 export class NodeHost implements SchemaHost {
   private conflicts = 0;
   private backoff: Backoff;
@@ -39,7 +39,10 @@ export class NodeHost implements SchemaHost {
     return changeSchema(this.node, edit);
   }
 
-  /** Other changes of the table wait for the batch, as they wait for every transaction that writes the table. */
+  /**
+   * Begins a batch of an index backfill. Schema changes of the table wait for the batch, as for any transaction that
+   * writes the table.
+   */
   async beginBatch({ id, name }: Table): Promise<BackfillBatch> {
     await this.node.refresh();
     const use = await this.node.begin();
@@ -53,14 +56,14 @@ export class NodeHost implements SchemaHost {
   }
 
   private batch(use: TransactionUse, table: Table): BackfillBatch {
-    // lab6b may make several calls at once. They run in turn, so that each `addEntries` sees the unique entries of
-    // those before it.
+    // lab6b may make concurrent calls. We serialize them, so that each `addEntries` sees the unique entries that
+    // earlier calls wrote.
     let previous: Promise<unknown> = Promise.resolve();
     const inTurn = <Result>(call: () => Promise<Result>): Promise<Result> => {
       const result = previous.then(call);
       previous = result;
       return result.catch((error: unknown) => {
-        // No commit follows an error. An open batch would delay the next changes of the table.
+        // The batch cannot commit after an error. End it now, because an open batch delays schema changes of the table.
         this.node.end(use);
         throw error;
       });
@@ -88,12 +91,12 @@ export class NodeHost implements SchemaHost {
     return false;
   }
 
-  /** If the outcome is not known, the same entries can be written again. */
+  /** An unknown outcome counts as not committed. That is safe, because writing the same entries again has no effect. */
   private async isCommitted(use: TransactionUse): Promise<boolean> {
     try {
       return (await this.node.commit(use)).kind === 'committed';
     } catch (error) {
-      // It took so long that other changes of the table do not wait any more.
+      // The batch was revoked, because it delayed a schema change for too long. The caller retries it.
       if (error instanceof SqlError && error.code === 1412) return false;
       throw error;
     }

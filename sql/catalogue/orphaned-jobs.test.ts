@@ -31,7 +31,7 @@ test('if a node dies while it adds an index, another node finishes the index', a
       };
     });
     await session.run('UPDATE t SET v = 6 WHERE id = 1');
-    // The node waits until the lease of the other one is over, and its last commits, too.
+    // The surviving node waits until the dead node's lease has expired and its in-flight commits have ended.
     await clock.sleep(120_000);
     expect(await session.run('EXPLAIN SELECT id FROM t WHERE v > 0')).toContain('index by_v only');
     expect(await session.run('SELECT id FROM t WHERE v > 0')).toBe('2, 1');

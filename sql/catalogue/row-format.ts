@@ -3,8 +3,8 @@ import type { Schema } from '#kit/sql/schema';
 import { formatOfRows } from '#sql/coprocessor/format-of-rows';
 
 /**
- * That of the reference of lab6a. A schema that names no format has this one. It never changes: clusters have such
- * rows.
+ * The row format of the reference solution of lab6a, as `formatOfRows` returns it. A schema that names no format has
+ * this one. Never change it: existing clusters have rows in this format.
  */
 const FIRST_FORMAT =
   '000000000101fffffffffffffffb0002028000000000000000000303bff8000000000000000404000000052d312e353000050500000002c3a90006060000000200ff000705000000092d30313a30323a3033,00,017ffffffffffffffb,018000000000000000,014007ffffffffffff,01009895ea,01c3a9000000000000f9,0100ff000000000000f9,017fffffff22178740';
@@ -23,7 +23,7 @@ export function checkFormat({ tables, rowFormat = FIRST_FORMAT }: Schema): void 
   );
 }
 
-/** The schema with the format of this server, after `checkFormat`. */
+/** Records this server's row format in the schema. Call `checkFormat` first. */
 export function withFormat({ rowFormat: _, ...schema }: Schema): Schema {
   const rowFormat = formatOfRows();
   return rowFormat === FIRST_FORMAT ? schema : { ...schema, rowFormat };

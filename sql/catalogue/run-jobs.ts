@@ -51,7 +51,7 @@ async function attempt(node: SchemaNode, job: SchemaJob): Promise<void> {
   }
 }
 
-/** The last step of a job, unless another node has done it. */
+/** Applies `edit` and removes the job from the schema, unless another node has already finished the job. */
 function finish(
   node: SchemaNode,
   job: SchemaJob,
@@ -78,7 +78,7 @@ function withShownColumn(schema: Schema, job: ColumnJob): Schema {
   return { ...changed, tables: changed.tables.map((other) => (other === table ? { ...table, order } : other)) };
 }
 
-/** The table is in no schema any more. Its data are deleted when nobody writes it. */
+/** Deletes the data of a dropped table, as soon as no transaction can write the table any more. */
 async function deleteTable(node: SchemaNode, job: TableJob): Promise<void> {
   const { version } = node.current;
   const backoff = new Backoff(node.runtime);

@@ -12,7 +12,7 @@ import { SqlError } from '#kit/sql/errors';
 import { TestSession } from '#sql/testing/memory-sql';
 import { Random } from '#sql/testing/random/random';
 
-/** At any time, about half of them exist. */
+/** The number of distinct row ids. At any time, about half of these rows exist. */
 const IDS = 30;
 
 interface Run {
@@ -29,7 +29,7 @@ async function prepared(seed: number): Promise<Run> {
     await clock.sleep(1 + random.below(8));
     return options.timestamp();
   };
-  // In two phases, others meet the locks of a transaction.
+  // Use two-phase commit, so that transactions encounter each other's locks.
   const client = (): TransactionClient => new TransactionClient({ ...options, timestamp, usesOnePhaseCommit: false });
   return {
     clock,
@@ -82,7 +82,7 @@ async function check(session: TestSession, isIndexed: boolean): Promise<void> {
     await session.run('SELECT v, id FROM t WHERE v >= 0'),
     await session.run('SELECT v, id FROM t ORDER BY v, id'),
   ];
-  // In one snapshot, so that writers do not matter.
+  // All three queries read the same snapshot, so concurrent writes cannot make them differ.
   expect(byIndex.split(', ')).toEqual(rows);
   expect(again.split(', ')).toEqual(rows);
 }

@@ -24,8 +24,8 @@ export type SqlRuntime = Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
 const decoder = new TextDecoder();
 
 /**
- * What one server knows of the schema. It has a lease on the version that it uses, and tells the others which one that
- * is. So a change waits until no node is more than one version behind (`nodesBehind`).
+ * One server's view of the schema. The server holds a lease on the schema version that it uses, and publishes the lease
+ * in the cluster. A schema change waits until no node is more than one version behind (`nodesBehind`).
  */
 export class SchemaNode {
   readonly id: string;
@@ -49,7 +49,7 @@ export class SchemaNode {
     return this.schema;
   }
 
-  /** Begins a transaction with the schema that it uses to its end. */
+  /** Begins a transaction. The transaction uses the current schema until it ends. */
   async begin(): Promise<TransactionUse> {
     const use = await this.withSchema(async (schema) => new TransactionUse(await this.client.begin(), schema));
     this.uses.add(use);
@@ -57,9 +57,9 @@ export class SchemaNode {
   }
 
   /**
-   * Begins a transaction at once, for a statement that can be repeated: see `EarlyTransaction`. It has the same result
-   * as one that begins later, so it may use the schema of now.
-   * @returns `undefined` if that is not possible at the moment
+   * Begins a transaction without waiting for a timestamp, for a statement that can be retried: see `EarlyTransaction`.
+   * Its result equals that of a transaction that begins later, so it may use the current schema.
+   * @returns `undefined` if the lease has expired, or if the client cannot begin such a transaction now
    */
   beginEarly(): TransactionUse | undefined {
     const transaction = this.hasExpired() ? undefined : this.client.beginEarly();
@@ -70,8 +70,9 @@ export class SchemaNode {
   }
 
   /**
-   * Calls `read` with the schema. It reads the data, or gets the timestamp as of which they are read. If the schema has
-   * changed meanwhile, the data may be more than one version ahead of the definition: then `read` is called again.
+   * Calls `read` with the current schema. `read` must read the data, or fetch the timestamp of its snapshot. If the
+   * schema changes during the call, the data may be more than one version ahead of the schema, so `read` is called
+   * again.
    */
   async withSchema<Result>(read: (schema: Schema) => Promise<Result>): Promise<Result> {
     for (;;) {
@@ -94,7 +95,7 @@ export class SchemaNode {
     }
   }
 
-  /** Forgets the transaction. Without a commit, it has no effect. */
+  /** Stops tracking the transaction, and rolls it back unless it has committed. */
   end(use: TransactionUse): void {
     this.uses.delete(use);
     use.transaction.rollback();
@@ -114,8 +115,8 @@ export class SchemaNode {
   private async load(): Promise<void> {
     if (this.hasExpired()) {
       for (const use of this.uses) use.isRevoked = true;
-      // From now on, every change waits for this node. Only then does it know that the schema that it loads next is the
-      // newest one.
+      // Publish a lease on version 0 first, which makes every schema change wait for this node. Otherwise the schema
+      // could change between loading it and publishing the lease.
       await this.publish(await this.client.begin(), { version: 0, older: {} });
     }
     const startedAtMs = this.runtime.now();
@@ -152,7 +153,7 @@ export class SchemaNode {
     return older;
   }
 
-  /** Other nodes need not wait for this one any more. */
+  /** Gives up the lease, so that schema changes no longer wait for this node. */
   async leave(): Promise<void> {
     await this.client.run(async (transaction) => transaction.delete(catalogueKey(`lease/${this.id}`)), 1_000);
   }

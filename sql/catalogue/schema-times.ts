@@ -5,20 +5,23 @@
 export interface SchemaTimes {
   /** How often a node looks for a new version of the schema. */
   readonly refreshMs: number;
-  /** How often it looks for jobs of nodes that have died. */
+  /** How often a node looks for schema jobs whose owner has died. */
   readonly adoptMs: number;
-  /** How long a node may use its schema without news. */
+  /** The duration of a schema lease: how long a node may use its schema without refreshing it. */
   readonly leaseMs: number;
   /**
-   * After its lease has expired, a node starts no commit. But one that it had started can still take effect within this
-   * time.
+   * The maximum duration of a commit. A node starts no commit after its lease has expired, but a commit in flight can
+   * still take effect within this time.
    */
   readonly commitMs: number;
-  /** How long a transaction may hold up the change of a table. Then it is rolled back. */
+  /**
+   * How long a transaction may delay a schema change of a table that it writes. After that, the transaction is rolled
+   * back.
+   */
   readonly oldUseMs: number;
   /**
-   * How long a change waits for other nodes and for open transactions. It must be longer than the lease of a node that
-   * died, with its commits.
+   * How long a schema change waits for other nodes and open transactions. Must exceed `leaseMs + commitMs`, the time to
+   * wait for a dead node.
    */
   readonly changeMs: number;
 }

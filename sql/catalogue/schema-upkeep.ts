@@ -13,7 +13,7 @@ export class SchemaUpkeep {
   private isStopping = false;
   private work: Promise<void> = Promise.resolve();
 
-  /** @param log hears what goes wrong in the background */
+  /** @param log receives the errors of background work */
   constructor(
     private readonly node: SchemaNode,
     private readonly log: (message: string) => void,
@@ -23,21 +23,21 @@ export class SchemaUpkeep {
     try {
       await this.node.refresh();
     } catch (error) {
-      // Otherwise the others would wait for this node until its lease expires.
+      // Give up the lease. Otherwise schema changes would wait for this node until the lease expires.
       await this.node.leave().catch(() => undefined);
       throw error;
     }
-    this.work = this.refreshAlways();
+    this.work = this.refreshLoop();
   }
 
-  /** Other nodes need not wait for this one any more. */
+  /** Stops the background work and gives up the lease, so that schema changes no longer wait for this node. */
   async stop(): Promise<void> {
     this.isStopping = true;
     await this.work;
-    await this.node.leave().catch((error: Error) => this.complain(error));
+    await this.node.leave().catch((error: Error) => this.logError(error));
   }
 
-  /** Works on a job of this node until it is done. If the node already works on it, the result is the same. */
+  /** Runs a job of this node to completion. If the job is already running, returns the promise of that run. */
   run(job: SchemaJob): Promise<void> {
     const same = findJob({ jobs: [...this.running.keys()] }, job);
     if (same !== undefined) return this.running.get(same)!;
@@ -47,10 +47,10 @@ export class SchemaUpkeep {
   }
 
   runInBackground(job: SchemaJob): void {
-    this.run(job).catch((error: Error) => this.complain(error));
+    this.run(job).catch((error: Error) => this.logError(error));
   }
 
-  private async refreshAlways(): Promise<void> {
+  private async refreshLoop(): Promise<void> {
     const { runtime, times } = this.node;
     let adoptAtMs = runtime.now() + times.adoptMs;
     while (!this.isStopping) {
@@ -60,10 +60,10 @@ export class SchemaUpkeep {
         await this.node.refresh();
         if (runtime.now() < adoptAtMs) continue;
         adoptAtMs = runtime.now() + times.adoptMs;
-        this.continueJobs().catch((error: Error) => this.complain(error));
+        this.continueJobs().catch((error: Error) => this.logError(error));
       } catch (error) {
-        // A cluster that does not answer is no news: every statement says so.
-        if (!(error instanceof Unavailable)) this.complain(error as Error);
+        // Do not log that the cluster is unavailable: every statement already reports it.
+        if (!(error instanceof Unavailable)) this.logError(error as Error);
       }
     }
   }
@@ -79,7 +79,7 @@ export class SchemaUpkeep {
     }
   }
 
-  private complain(error: Error): void {
+  private logError(error: Error): void {
     this.log(`sql: ${error.message}`);
   }
 }

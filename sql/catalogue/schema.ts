@@ -17,7 +17,7 @@ export function decodeSchema(bytes: Uint8Array | undefined): Schema {
   return bytes === undefined ? FIRST_SCHEMA : (JSON.parse(decoder.decode(bytes)) as Schema);
 }
 
-/** Names of tables and databases are the same in upper and lower case. */
+/** Names of tables and databases are case-insensitive. */
 export function isSameName(left: string, right: string): boolean {
   return left.toLowerCase() === right.toLowerCase();
 }

@@ -9,14 +9,14 @@ import type { Column } from '#kit/sql/table';
 
 import { BYTES_MAX, INTEGER_BITS, integerRange, valueTypeOf } from './column-type';
 
-/** Where a value goes, for messages. */
+/** The column and row in which a value is stored, for error messages. */
 export interface Place {
   readonly column: string;
-  /** From 1 on. */
+  /** The number of the row in the statement, starting at 1. */
   readonly row: number;
 }
 
-/** The value of a text in a definition, for example of `DEFAULT '5'`. */
+/** Converts a text from a column definition, such as that of `DEFAULT '5'`, to the column's type. */
 export function storedValueOf(text: string, { name, type }: Pick<Column, 'name' | 'type'>): Value {
   return toStored(text, TEXT, type, { column: name, row: 1 });
 }
@@ -48,7 +48,7 @@ function at({ column, row }: Place): string {
   return `for column '${column}' at row ${row}`;
 }
 
-/** A text must be a number, and nothing else. */
+/** Rejects a text that is not entirely a number, such as `12 apples`. */
 function checkNumber(value: Exclude<Value, null>, from: SqlType, type: ColumnType, place: Place): void {
   if (from.kind !== 'text' && from.kind !== 'binary') return;
   const text = toText(value).trim();
@@ -96,12 +96,12 @@ function toStoredText(value: Exclude<Value, null>, from: SqlType, type: ColumnTy
     if (found.length > max) throw tooLong(place);
     return type.name === 'binary' ? Uint8Array.from({ length: max }, (_, i) => found[i] ?? 0) : found;
   }
-  // As in MySQL, a CHAR has no spaces at its end.
+  // As in MySQL, CHAR drops trailing spaces.
   const text = type.name === 'char' ? found.replace(/ +$/, '') : found;
   if (text.length <= max && type.length !== undefined) return text;
   const length = type.length === undefined ? toBinary(text).length : [...text].length;
   if (length <= max) return text;
-  // Spaces at the end are the only thing that may be cut off.
+  // A text that is too long is truncated only if the excess is trailing spaces.
   if (type.length !== undefined && /^ +$/.test([...text].slice(max).join(''))) return [...text].slice(0, max).join('');
   throw tooLong(place);
 }
@@ -127,7 +127,7 @@ function toRoundedDateTime(value: Exclude<Value, null>, scale: number): string |
   return parsed === undefined ? toDateTime(value, scale) : formatDateTime(roundFraction(parsed, scale), scale);
 }
 
-/** What a column gets if a statement names no value, and the column has no default. */
+/** MySQL's implicit default of a type: the value of a column that has neither a given value nor a `DEFAULT`. */
 export function implicitDefault(type: ColumnType): string {
   const valueType = valueTypeOf(type);
   if (isTemporal(valueType)) return valueType.kind === 'time' ? '00:00:00' : '1970-01-01';

@@ -5,12 +5,18 @@ import type { Table } from '#kit/sql/table';
 
 /** A transaction, the schema as of its start, and the tables that it writes. */
 export class TransactionUse {
-  /** The tables that it writes, by their ids. */
+  /** The tables that the transaction writes, by id. */
   private readonly written = new Map<number, Table>();
-  /** Since when it has used an old definition, in milliseconds of the runtime's clock. */
+  /**
+   * When the node first noticed that the transaction writes a table with an outdated definition. In milliseconds of the
+   * runtime's clock.
+   */
   outdatedAtMs: number | undefined;
   isCommitting = false;
-  /** It held up a change for too long, or the node has lost its lease. It must not commit. */
+  /**
+   * Whether the transaction must not commit, because it delayed a schema change for too long or the node lost its
+   * lease.
+   */
   isRevoked = false;
 
   constructor(
@@ -29,7 +35,9 @@ export class TransactionUse {
     this.written.set(table.id, table);
   }
 
-  /** The written tables that have a newer definition: ids, and the versions in use. */
+  /**
+   * The tables that the transaction writes and that have changed in `current`: the id of each, and the version in use.
+   */
   olderThan(current: Schema): readonly (readonly [id: number, version: number])[] {
     if (this.isRevoked) return [];
     return [...this.written.values()].flatMap((table) => {

@@ -58,7 +58,7 @@ async function fill(session: TestSession): Promise<void> {
   await session.run(`INSERT INTO t VALUES ${rows.join()}`);
 }
 
-/** The table then has regions that begin at these rows, and two for its index. */
+/** Splits the table into regions that begin at the rows with these ids, and splits its index into two regions. */
 function split(cluster: MemoryCluster, ...ids: readonly number[]): void {
   const type = { name: 'int' } as const;
   const keys = ids.map((id) => concatBytes(rowPrefix(TABLE), encodeKeyValue(BigInt(id), type)));

@@ -9,11 +9,17 @@ import type { Row } from '#kit/sql/value';
 import { type PartialRow, encodeError, encodeResult, encodeRows } from './results';
 import { type StoreScan, decodeScan } from './store-scan';
 
-/** One request reads at most so many entries, and returns about so many bytes. So it never takes long. */
+/**
+ * Limits on the entries that one request reads and, approximately, on the bytes that it returns. They keep each request
+ * short.
+ */
 const ENTRIES_MAX = 8_192;
 const RESULT_BYTES_MAX = 1024 * 1024;
 
-/** Runs the scans of SQL servers at a store. @param keyPrefix of the keys of SQL on the stores */
+/**
+ * The coprocessor that runs on a store and executes the scans that SQL servers push down.
+ * @param keyPrefix the prefix of all SQL keys on the stores
+ */
 export function sqlCoprocessor(keyPrefix: Uint8Array): Coprocessor {
   return { keyPrefix, compute };
 }
@@ -45,7 +51,10 @@ class ScanRun {
     this.groups = scan.grouping && new GroupTable(scan.grouping);
   }
 
-  /** @returns the key of the last entry that it has taken, if it must not take more */
+  /**
+   * Processes the entries.
+   * @returns the key of the last processed entry if a limit was reached, otherwise `undefined`
+   */
   take(entries: readonly KeyValue[]): Uint8Array | undefined {
     const { source, filter } = this.scan;
     for (const entry of entries) {
@@ -74,7 +83,10 @@ class ScanRun {
     return needed;
   }
 
-  /** The states of a group are behind the columns and the handle of its first row. */
+  /**
+   * Encodes the result. A group is encoded as its first row (columns, then handle), followed by the states of its
+   * aggregates.
+   */
   results(): Uint8Array {
     const width = this.scan.source.table.columns.length + 1;
     for (const { first, accumulators } of this.groups?.all() ?? []) {

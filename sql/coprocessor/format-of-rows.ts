@@ -20,8 +20,8 @@ const SAMPLES: readonly (readonly [Value, ColumnType])[] = [
 let known: string | undefined;
 
 /**
- * How the code of lab6a writes rows and keys. Each solution has its own format, and a store and a SQL server can run
- * with different solutions. Then the store cannot read what the server has written.
+ * A fingerprint of how lab6a encodes rows and keys. Each solution has its own encoding, and a store may run another
+ * solution than a SQL server. If their fingerprints differ, the store cannot decode the server's rows.
  */
 export function formatOfRows(): string {
   known ??= [encodeRow(SAMPLES.map(([value]) => value)), ...SAMPLES.map(([value, type]) => encodeKeyValue(value, type))]

@@ -1,6 +1,6 @@
 /**
- * Expressions as plain data, which can be sent to a store. The store makes the same expressions with the same code
- * (`apply`), so there is one evaluator.
+ * An expression as plain data, which can be sent to a store. The store rebuilds the expression with `apply`, so stores
+ * and SQL servers share one evaluator.
  */
 import { apply } from '#sql/expressions/apply';
 import type { SessionFacts } from '#sql/expressions/compile-context';
@@ -24,7 +24,7 @@ type PortableValue =
   | { readonly decimal: string }
   | { readonly bytes: readonly number[] };
 
-/** Whether a store can compute the expression: not if it has a query, for example. */
+/** Whether the expression can be pushed down to a store. An expression with a subquery, for example, cannot. */
 export function isPortable(expression: Expression): boolean {
   const { slot, origin, isOfOuterRow } = expression;
   return (
@@ -50,7 +50,10 @@ export function toPortable(expression: Expression, offset: number): PortableExpr
   return { operation: withoutOperands(operation), operands: operands.map((operand) => toPortable(operand, offset)) };
 }
 
-/** `undefined` if it depends on the row, or if computing it fails: that is an error only if a row needs it. */
+/**
+ * The value of an expression that does not depend on the row, otherwise `undefined`. Also `undefined` if evaluation
+ * fails, because the error must surface only when a row is evaluated.
+ */
 function valueOf({ isConstant, isOfOuterRow, evaluate }: Expression): Value | undefined {
   if (isOfOuterRow === true) return evaluate([]);
   if (!isConstant) return undefined;
@@ -61,7 +64,10 @@ function valueOf({ isConstant, isOfOuterRow, evaluate }: Expression): Value | un
   }
 }
 
-/** An operation can be a node of the parser, which has its operands in it. */
+/**
+ * An operation may be a node of the syntax tree, which contains its operands. Copy only the fields of the operation
+ * itself.
+ */
 function withoutOperands(operation: Operation): Operation {
   const { kind, operator, what, escape, type, length, name } = operation as Operation &
     Readonly<Record<string, unknown>>;
@@ -80,7 +86,10 @@ function ownValue(value: PortableValue): Value {
   return 'decimal' in value ? Decimal.parse(value.decimal)! : Uint8Array.from(value.bytes);
 }
 
-/** Calls that depend on the session are constants before they are sent. */
+/**
+ * A placeholder session. Stores need no real one, because functions that depend on the session are folded to constants
+ * before pushdown.
+ */
 const NO_SESSION: SessionFacts = {
   database: '',
   user: '',

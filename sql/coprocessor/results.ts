@@ -1,10 +1,10 @@
-/** The results of a store: rows one after the other, or the error of an expression. */
+/** The encoding of a coprocessor's result: a sequence of rows, or the error that an expression threw. */
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { SqlError } from '#kit/sql/errors';
 import { decodeRow, encodeRow } from '#labs/lab6a/row-codec';
 import type { Value } from '#kit/sql/value';
 
-/** The position of a value is that in the row. Values that nobody needs are `undefined`. */
+/** A row in which the values that the query does not need are `undefined`. The other values keep their positions. */
 export type PartialRow = readonly (Value | undefined)[];
 
 const ROWS = Uint8Array.of(0);
@@ -17,7 +17,7 @@ export function encodeRows(rows: readonly Uint8Array[]): Uint8Array {
   return concatBytes(ROWS, ...rows);
 }
 
-/** One of the rows for `encodeRows`. */
+/** Encodes one row, prefixed with its length, for `encodeRows`. */
 export function encodeResult(row: PartialRow): Uint8Array {
   const encoded = encodeRow(row);
   const length = new Uint8Array(LENGTH_BYTES);
@@ -30,8 +30,9 @@ export function encodeError({ code, sqlState, message }: SqlError): Uint8Array {
 }
 
 /**
- * @param width the number of values in a row. Those that are missing are NULL.
- * @throws SqlError that the store has met
+ * Decodes the rows that a store returned.
+ * @param width the number of values in a row. Missing values become NULL
+ * @throws SqlError if the result is an error
  */
 export function decodeResults(bytes: Uint8Array, width: number): Value[][] {
   if (bytes[0] === ERROR[0]) {

@@ -9,8 +9,8 @@ import { formatOfRows } from './format-of-rows';
 import { type PortableExpression, fromPortable, toPortable } from './portable-expression';
 
 /**
- * What a store computes from the entries of a table or an index. The expressions are about rows of the table: its
- * columns, and then the handle.
+ * A scan of a table or an index that is pushed down to a store. Its expressions refer to a row of the table: the
+ * columns, followed by the handle.
  */
 export interface StoreScan {
   readonly source: EntrySource;
@@ -18,11 +18,13 @@ export interface StoreScan {
   readonly filter: readonly Expression[];
   /** The values of a row that are needed, by their positions. */
   readonly columns: readonly number[];
-  /** Missing: the result are the rows. */
+  /** How to aggregate the rows. If missing, the scan returns the rows themselves. */
   readonly grouping?: Grouping;
 }
 
-/** A store refuses other versions. Then the SQL server reads the entries, and computes itself. */
+/**
+ * The version of the scan's encoding. A store rejects other versions, and the SQL server then executes the scan itself.
+ */
 const VERSION = 1;
 
 interface PortableScan {
@@ -36,7 +38,7 @@ interface PortableScan {
   readonly aggregates?: readonly { readonly name: string; readonly operands: readonly PortableExpression[] }[];
 }
 
-/** @param offset the position of the table's first column in the rows for which the expressions were made */
+/** @param offset the position of the table's first column in the rows of the query, to which the expressions refer */
 export function encodeScan(
   { source: { table, index }, filter, columns, grouping }: StoreScan,
   offset: number,
@@ -59,7 +61,10 @@ export function encodeScan(
 
 const decoder = new TextDecoder();
 
-/** @throws NotImplemented if this code does not know everything in it */
+/**
+ * @throws NotImplemented if the scan has another version, another row format, or an operation that this store does not
+ *   know
+ */
 export function decodeScan(bytes: Uint8Array): StoreScan {
   try {
     const { version, format, source, filter, columns, keys, aggregates } = JSON.parse(

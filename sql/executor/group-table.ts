@@ -3,9 +3,9 @@ import type { Expression } from '#sql/expressions/expression';
 import { hashKey } from '#sql/values/compare';
 import type { Row, Value } from '#kit/sql/value';
 
-/** What makes the groups of a query. */
+/** The grouping keys and the aggregates of a query. */
 export interface Grouping {
-  /** Without any, all rows are one group. */
+  /** The expressions of `GROUP BY`. If there are none, all rows form one group. */
   readonly keys: readonly Expression[];
   readonly aggregates: readonly Aggregate[];
 }
@@ -16,7 +16,7 @@ export interface Group {
   readonly accumulators: readonly Accumulator[];
 }
 
-/** Collects rows by the values of `GROUP BY`. The groups are in the order of their first rows. */
+/** Hash aggregation: groups rows by the values of `GROUP BY`. The groups are in the order of their first rows. */
 export class GroupTable {
   private readonly groups = new Map<string, Group>();
 
@@ -31,8 +31,8 @@ export class GroupTable {
   }
 
   /**
-   * Adds the rows of a group that another place has collected.
-   * @param states of its accumulators, one after the other
+   * Merges a partial group that a store has aggregated.
+   * @param states the concatenated states of the group's accumulators
    */
   merge(first: Row, states: readonly Value[]): void {
     let at = 0;
@@ -49,9 +49,9 @@ export class GroupTable {
   }
 
   /**
-   * The result of the query: for each group its first row, and behind it the results of its aggregates. Without
-   * `GROUP BY`, there is one group, even of no rows.
-   * @param width the number of values in a row
+   * One row per group: the group's first row, followed by the results of its aggregates. Without `GROUP BY` there is
+   * exactly one group, even if there are no rows.
+   * @param width the number of values in an input row
    */
   results(width: number): Row[] {
     const isEmpty = this.groups.size === 0 && this.grouping.keys.length === 0;

@@ -3,7 +3,7 @@ import type { Row } from '#kit/sql/value';
 import { GroupTable, type Grouping } from './group-table';
 import type { Execution, PlanLine, PlanNode } from './plan-node';
 
-/** `GROUP BY`, and aggregates without it. The results of the aggregates are behind the columns, in their order. */
+/** Executes `GROUP BY` and aggregates on the SQL server. The results of the aggregates are appended to the columns. */
 export class GroupRows implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine;

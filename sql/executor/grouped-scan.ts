@@ -5,14 +5,14 @@ import { GroupTable, type Grouping } from './group-table';
 import type { Execution, PlanLine, PlanNode } from './plan-node';
 import { TableScan } from './table-scan';
 
-/** `GROUP BY`, and aggregates without it. If the stores can, they collect the rows that they have. */
+/** Plans `GROUP BY` and aggregates. The aggregation is pushed down to the stores if they can compute it. */
 export function planGroups(input: PlanNode, grouping: Grouping, width: number): PlanNode {
   return input instanceof TableScan && input.canGroup(grouping)
     ? new GroupedScan(input, grouping, width)
     : new GroupRows(input, grouping, width);
 }
 
-/** Puts the groups of all stores together. */
+/** A scan whose aggregation is pushed down. Merges the partial groups that the stores return. */
 class GroupedScan implements PlanNode {
   readonly inputs = [];
   readonly maxKeys = Infinity;
@@ -34,7 +34,7 @@ class GroupedScan implements PlanNode {
     const groups = new GroupTable(grouping, (first) => execution.memory.take([first]));
     for await (const part of this.scan.scan(execution, grouping)) {
       if ('rows' in part) for (const row of part.rows) groups.add(row);
-      // The scan is the only source of the query, so its rows are those of the query.
+      // The scan is the query's only source, so a row of the table has the same layout as a row of the query.
       else for (const row of part.groups) groups.merge(row.slice(0, width), row.slice(width));
     }
     yield groups.results(width);

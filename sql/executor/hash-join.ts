@@ -14,20 +14,20 @@ export interface EqualPair {
 export interface HashJoinOptions {
   readonly before: PlanNode;
   readonly inner: PlanNode;
-  /** Where the values of the inner side are in the rows. */
+  /** The positions of the inner side's values in the joined row. */
   readonly slots: readonly number[];
-  /** Without any, every row is compared with every other one. */
+  /** The equality conditions, which form the hash key. If there are none, the join is a nested loop. */
   readonly pairs: readonly EqualPair[];
   /** The other conditions of the join. */
   readonly filter: RowFilter;
-  /** Whether rows without a partner stay, with NULL for all columns. */
+  /** Whether this is a left outer join: a row without a match is kept, with NULL for the inner side. */
   readonly isOuter: boolean;
 }
 
-/** Rows that are joined at once, without a pause for other connections. */
+/** How many rows are joined in one batch, without yielding to other connections. */
 const BATCH_ROWS = 1_000;
 
-/** Keeps the rows of one side in memory, and finds them by the values that must be equal. */
+/** Builds an in-memory hash table of the inner side, and probes it with each row of the other side. */
 export class HashJoin implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine;
@@ -88,7 +88,7 @@ export class HashJoin implements PlanNode {
   }
 }
 
-/** `undefined` if a value is NULL, which equals nothing. */
+/** The hash key of a row. `undefined` if a value is NULL, because NULL equals nothing. */
 function keyOf(expressions: readonly Expression[], row: Row): string | undefined {
   let key = '';
   for (const { evaluate } of expressions) {

@@ -30,7 +30,7 @@ export class LockRows implements PlanNode {
       for (const row of batch)
         for (const { table, slot } of this.handles) {
           const handle = row[slot];
-          // An outer join has rows without a partner.
+          // The handle is NULL if an outer join found no match, so there is no row to lock.
           if (handle instanceof Uint8Array) execution.transaction.lock(rowKey(table, handle));
         }
       yield batch;

@@ -5,15 +5,17 @@ import { readRange } from './read-table';
 import { filterRows } from './row-filter';
 import { type TableScanOptions, placed } from './table-scan';
 
-/** How many rows look for their partners at the same time. */
+/** How many index lookups run concurrently. */
 const AT_ONCE = 64;
 
-/** Joins a table: for each row before it, an index finds the rows that belong to it. */
+/** An index nested-loop join: for each row of the outer side, looks up the matching rows of a table in an index. */
 export class LookupJoin implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly maxKeys = Infinity;
 
-  /** @param isOuter whether rows without a partner stay, with NULL for all columns */
+  /**
+   * @param isOuter whether this is a left outer join: a row without a match is kept, with NULL for the table's columns
+   */
   constructor(
     private readonly before: PlanNode,
     private readonly options: TableScanOptions,

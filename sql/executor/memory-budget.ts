@@ -1,15 +1,15 @@
 import { SqlError } from '#kit/sql/errors';
 import type { Row } from '#kit/sql/value';
 
-/** The maximum that one statement keeps in memory, for sorts, groups and joins. */
+/** The memory limit of one statement for sorts, groups and joins, in bytes. */
 const STATEMENT_BYTES_MAX = 256 * 1024 * 1024;
 
 const ROW_BYTES = 40;
 const VALUE_BYTES = 16;
 
 /**
- * Counts the rows that a statement keeps in memory. A statement that needs too much ends with an error, and not the
- * server.
+ * Estimates the memory of the rows that a statement holds. A statement over the limit fails, so that the server does
+ * not run out of memory.
  */
 export class MemoryBudget {
   private left: number;

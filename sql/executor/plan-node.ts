@@ -17,19 +17,22 @@ export interface Execution {
 
 /** One line of `EXPLAIN`. */
 export interface PlanLine {
-  /** What the step does. */
+  /** The name of the step, such as `filter` or `hash join`. */
   readonly step: string;
   readonly table?: string;
-  /** How it finds the rows: by which index, and which part of it. */
+  /** The index that the step reads, and the range in it. */
   readonly access?: string;
-  /** Whether the stores do it. Default: the SQL server does. */
+  /** Whether the step is pushed down to the stores. Default: it runs on the SQL server. */
   readonly isAtStores?: boolean;
 }
 
-/** One step of a plan. It takes the rows of its inputs, and gives rows in batches. */
+/** One operator of a query plan. It consumes the rows of its inputs, and produces rows in batches. */
 export interface PlanNode {
   readonly line: PlanLine;
-  /** What the step does before that. Each one takes the rows of the next one. */
+  /**
+   * More lines of `EXPLAIN`, for the internal stages of this step. Each stage consumes the rows of the next one in the
+   * list.
+   */
   readonly stages?: readonly PlanLine[];
   readonly inputs: readonly PlanNode[];
   /** The maximum number of keys that the step itself reads or locks. Default: none. */

@@ -3,7 +3,7 @@ import type { Row } from '#kit/sql/value';
 
 import type { Execution, PlanLine, PlanNode } from './plan-node';
 
-/** Computes the columns of the result, and behind them what later steps need, such as the values by which they sort. */
+/** Computes the output columns, followed by the extra values that later steps need, such as sort keys. */
 export class Project implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine = { step: 'select' };

@@ -5,19 +5,19 @@ import { readRow } from '#sql/rows/read-row';
 import { handleOf, indexPrefix } from '#kit/sql/keys';
 import type { Value } from '#kit/sql/value';
 
-/** What the rows of a table need: the columns, and which of them are the primary key. */
+/** The parts of a table's definition that are needed to decode its rows. */
 export type StoredTable = Pick<Table, 'id' | 'columns' | 'primaryKey'>;
 
 /** Where the entries of a table are read: in the table itself, or in an index. */
 export interface EntrySource {
   readonly table: StoredTable;
-  /** `undefined`: the rows themselves, in the order of the primary key. */
+  /** The index to read. If missing, the table itself is read, in the order of the primary key. */
   readonly index?: Index;
 }
 
 /**
- * The row of an entry. Its last value is its handle. An entry of an index has only some columns: its own, and those of
- * the primary key.
+ * Decodes a key-value entry into a row, with the row's handle as the last value. An index entry yields only the indexed
+ * columns and the primary key.
  */
 export function readEntry({ table, index }: EntrySource, entry: KeyValue): Value[] {
   return index === undefined

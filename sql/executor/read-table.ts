@@ -3,24 +3,28 @@ import type { KeyRange, KeyValue } from '#kit/engine';
 import type { Table } from '#kit/sql/table';
 import { rowKey } from '#kit/sql/keys';
 import type { Value } from '#kit/sql/value';
-
 import type { RowReader } from './plan-node';
 import { type EntrySource, readEntry } from './read-entry';
+import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { AssertionError, assert } from '#kit/assert';
 
 /** Where a statement finds rows: in the table itself, or by an index. */
 export interface TableAccess extends EntrySource {
   readonly table: Table;
-  /** Whether the entries of the index have all columns that the statement needs. Then it does not read the rows. */
+  /** Whether the index is a covering index: it has all columns that the statement needs, so the rows are not read. */
   readonly isCovered: boolean;
 }
 
 /** Some keys, or all keys of a range. */
 export type KeysToRead =
   | { readonly keys: readonly Uint8Array[] }
-  /** `maxRows`: it has at most so many; missing: that is not known. */
+  /** `maxRows` is an upper bound on the rows in the range, if one is known. */
   | { readonly range: Required<KeyRange>; readonly maxRows?: number };
 
-/** The first page is small if nothing is known: the stores do not know the end of a range, and would read behind it. */
+/**
+ * The size of the first page if the number of rows is unknown. It is small, because a store does not know where the
+ * range ends and may read past it.
+ */
 const FIRST_PAGE = 16;
 const PAGE_MAX = 256;
 
@@ -42,7 +46,8 @@ export async function* readRange(
     left -= entries.length;
     next = left > 0 ? after : undefined;
     limit = Math.min(PAGE_MAX, limit * 4, left);
-    // While the statement uses a page, the next one is on its way. Its error is reported when it is its turn.
+    // Prefetch the next page while the statement processes this one. An error of the prefetch surfaces when that page
+    // is awaited.
     if (next !== undefined) page = transaction.scanPage({ start: next, end, limit });
     page.catch(() => undefined);
     if (entries.length > 0) yield rowsOf(transaction, access, entries);
@@ -93,4 +98,27 @@ export async function readRows(
   const keys = handles.map((handle) => rowKey(table, handle));
   const values = await transaction.batchGet(keys);
   return keys.flatMap((key, i) => (values[i] === undefined ? [] : [readEntry({ table }, { key, value: values[i] })]));
+}
+
+const TOO_MANY = 'a plan for one key reads more than that';
+
+/** A reader for a plan that reads at most one key. It reads the key's newest value, without a transaction. */
+export function singleRead(client: Pick<TransactionClient, 'getNewest'>): RowReader {
+  let count = 0;
+  const refuse = (): never => {
+    throw new AssertionError(TOO_MANY);
+  };
+  return {
+    batchGet(keys) {
+      count += keys.length;
+      assert(count <= 1, TOO_MANY);
+      return Promise.all(keys.map((key) => client.getNewest(key)));
+    },
+    scanPage: refuse,
+    scanPageBack: refuse,
+    lock: refuse,
+    compute: refuse,
+    byRegion: refuse,
+    hasWritten: refuse,
+  };
 }

@@ -4,23 +4,23 @@ import type { BoundedRange, ComputedPart } from '#cluster/client/transactions/sn
 import type { RowReader } from './plan-node';
 
 export interface ComputationAtStores {
-  /** For the coprocessor of the stores. */
+  /** The encoded scan, for the coprocessor of the stores. */
   readonly data: Uint8Array;
   readonly ranges: readonly BoundedRange[];
-  /** How many rows are needed first. Missing: all rows are needed. */
+  /** How many rows to request at first, if the query has a limit. Missing: all rows are needed. */
   readonly firstRows?: number;
   /** Whether the last keys come first. */
   readonly isDescending: boolean;
 }
 
-/** What a store has computed, or ranges that the SQL server must read itself. */
+/** One part of a scan: the result of a store, or ranges that the SQL server must read itself. */
 export type PartOfScan = { readonly data: Uint8Array } | { readonly unread: readonly BoundedRange[] };
 
-/** If all rows are needed, so many regions work at the same time. */
+/** How many regions are scanned concurrently if all rows are needed. */
 const REGIONS_AT_ONCE = 4;
 const PART_GROWTH = 4;
 
-/** Lets the stores of all regions compute something. The parts come in the order of the keys. */
+/** Runs a scan on the coprocessors of all regions that it covers. Yields the parts of the result in key order. */
 export async function* scanAtStores(
   transaction: RowReader,
   computation: ComputationAtStores,
@@ -50,14 +50,14 @@ export async function* scanAtStores(
 }
 
 /**
- * One region after the other. If all rows are needed, the next part is computed while the caller uses one. Otherwise it
- * may be needless, and the parts grow.
+ * Scans the regions sequentially. If all rows are needed, the next part is prefetched while the caller processes the
+ * current one. With a limit there is no prefetch, and each request asks for more rows than the last.
  */
 async function* scanRegions(
   transaction: RowReader,
   { data, ranges, firstRows, isDescending }: ComputationAtStores,
 ): AsyncGenerator<PartOfScan> {
-  // The stores do not know what the transaction has written.
+  // The stores cannot see the transaction's buffered writes, so the SQL server must read these ranges itself.
   if (transaction.hasWritten(ranges)) return yield { unread: ranges };
   let [rest, maxRows] = [ranges, firstRows];
   const compute = (): Promise<ComputedPart> =>
@@ -78,7 +78,7 @@ async function* scanRegions(
   }
 }
 
-/** An error is reported when somebody waits for the result. */
+/** Prevents an unhandled rejection. The error still surfaces when the promise is awaited. */
 function reportedLater<Result>(result: Promise<Result>): Promise<Result> {
   result.catch(() => undefined);
   return result;

@@ -18,7 +18,7 @@ export class OneRow implements PlanNode {
   }
 }
 
-/** Rows that need no table. */
+/** Yields a fixed list of rows. */
 export class KnownRows implements PlanNode {
   readonly inputs = [];
   readonly line = { step: 'known rows' };
@@ -75,12 +75,12 @@ export class Limit implements PlanNode {
   }
 }
 
-/** Leaves out rows that were there before. */
+/** `DISTINCT`: drops duplicate rows. */
 export class Distinct implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line = { step: 'distinct' };
 
-  /** @param width how many values count; there can be others behind them */
+  /** @param width how many leading values of a row are compared */
   constructor(
     private readonly input: PlanNode,
     private readonly width: number,
@@ -105,7 +105,10 @@ export class Distinct implements PlanNode {
 export class Union implements PlanNode {
   readonly line = { step: 'union' };
 
-  /** @param types of the columns of each input, and of the union */
+  /**
+   * @param types the column types of each input
+   * @param common the column types of the union
+   */
   constructor(
     readonly inputs: readonly PlanNode[],
     private readonly types: readonly (readonly SqlType[])[],

@@ -9,7 +9,7 @@ export class Sort implements PlanNode {
   readonly line: PlanLine;
   private readonly compare: (left: Row, right: Row) => number;
 
-  /** @param maxRows more rows are not needed */
+  /** @param maxRows the maximum number of rows that the caller needs */
   constructor(
     private readonly input: PlanNode,
     keys: readonly SortKey[],

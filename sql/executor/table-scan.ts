@@ -13,11 +13,14 @@ import { scanAtStores } from './scan-at-stores';
 
 export interface TableScanOptions {
   readonly access: TableAccess;
-  /** The keys to read for a row of the tables before this one; for the first table, the row is empty. */
+  /**
+   * Returns the keys to read, given a row of the tables that precede this one in the join. For the first table, that
+   * row is empty.
+   */
   readonly keys: (row: Row) => readonly KeysToRead[];
-  /** Whether the keys are those of single rows. Otherwise, they are ranges. */
+  /** Whether the scan does point lookups instead of range scans. */
   readonly readsSingleRows: boolean;
-  /** Whether it reads at most one key for each row before it. */
+  /** Whether the scan reads at most one key per row of the preceding tables. */
   readonly readsOneKey: boolean;
   /** The position of the table's columns in the rows of the query. */
   readonly offset: number;
@@ -27,23 +30,23 @@ export interface TableScanOptions {
   readonly resultSlots: ReadonlySet<number>;
   /** Conditions on the rows. */
   readonly filter: RowFilter;
-  /** The query may end after so many rows. */
+  /** The number of rows after which the query may stop reading. */
   readonly limit?: number;
   /** Whether the last keys come first. Default: false. */
   readonly isDescending?: boolean;
   readonly line: PlanLine;
 }
 
-/** The rows of a table, or groups of them: each has the states of the aggregates behind the values of its first row. */
+/** A batch of rows, or of partial groups. A group is its first row, followed by the states of its aggregates. */
 export type ScannedPart = { readonly rows: readonly Row[] } | { readonly groups: readonly Row[] };
 
 /**
- * The first table of a query. Where it reads a range, the stores compute as much as they can: they test conditions, and
- * return only the values that are needed.
+ * Reads the first table of a query. Range scans are pushed down: the stores evaluate the conditions that they can, and
+ * return only the needed columns.
  */
 export class TableScan implements PlanNode {
   readonly inputs = [];
-  /** What the stores test. */
+  /** The conditions that are pushed down to the stores. */
   private readonly atStores: readonly Expression[];
   private readonly later: readonly Expression[];
 
@@ -61,7 +64,7 @@ export class TableScan implements PlanNode {
     return this.lines.slice(1);
   }
 
-  /** The last one comes first: each takes the rows of the next one. */
+  /** The lines of `EXPLAIN`, last stage first: each stage consumes the rows of the next line. */
   private get lines(): readonly PlanLine[] {
     const { readsSingleRows, line } = this.options;
     if (readsSingleRows) return [line];
@@ -77,13 +80,13 @@ export class TableScan implements PlanNode {
     return this.options.readsOneKey ? 1 : Infinity;
   }
 
-  /** Whether the entries that it reads have all columns that the query needs. */
+  /** Whether the scanned entries contain all columns that the query needs. */
   private get isWhole(): boolean {
     const { index, isCovered } = this.options.access;
     return index === undefined || isCovered;
   }
 
-  /** Whether the stores can collect the rows in groups. */
+  /** Whether the aggregation can be pushed down to the stores. */
   canGroup({ keys, aggregates }: Grouping): boolean {
     const expressions = [...keys, ...aggregates.flatMap(({ operands }) => operands)];
     return (
@@ -95,7 +98,7 @@ export class TableScan implements PlanNode {
     );
   }
 
-  /** Whether the stores have everything that the expression needs. */
+  /** Whether a store can evaluate the expression from the scanned entries alone. */
   private isForStores(expression: Expression): boolean {
     const { access, offset } = this.options;
     if (!isPortable(expression)) return false;
@@ -111,7 +114,7 @@ export class TableScan implements PlanNode {
     }
   }
 
-  /** @param grouping the stores collect the rows in groups, where they can */
+  /** @param grouping the aggregation to push down. Ranges that the SQL server reads itself still yield plain rows */
   async *scan(execution: Execution, grouping?: Grouping): AsyncGenerator<ScannedPart> {
     const { access, keys, offset, limit, readsSingleRows, isDescending = false } = this.options;
     const toRead = keys([]);
@@ -170,7 +173,7 @@ function rangeToRead(range: BoundedRange): KeysToRead {
   return { range };
 }
 
-/** The values of one table at their place in a row of the query. */
+/** Copies the values of one table into a row of the query, starting at `offset`. */
 export function placed(values: readonly Row[number][], offset: number, width: number, before?: Row): Row {
   if (offset === 0 && values.length === width && before === undefined) return values;
   const row = before === undefined ? new Array<Row[number]>(width).fill(null) : before.slice();

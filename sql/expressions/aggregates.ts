@@ -11,28 +11,30 @@ import type { Expression } from './expression';
 
 type NotNull = Exclude<Value, null>;
 
-/** Takes the rows of one group, one after the other. */
+/** Computes an aggregate over the rows of one group. */
 export interface Accumulator {
   add(row: Row): void;
   result(): Value;
-  /** Missing: see `Aggregate.stateLength`. */
+  /** Access to the intermediate state. Missing if the aggregate cannot be computed in parts. */
   readonly partial?: PartialResult;
 }
 
-/** For a group whose rows are at several places. */
+/** The intermediate state of an accumulator, for a group whose rows are spread over several regions. */
 export interface PartialResult {
-  /** What the accumulator knows of its rows. */
+  /** The state after the rows that were added so far. */
   state(): readonly Value[];
-  /** Adds the rows of another accumulator, which come after the own ones. */
+  /** Merges the state of another accumulator, whose rows come after the rows of this one. */
   merge(state: readonly Value[]): void;
 }
 
 export interface Aggregate {
   readonly name: string;
   readonly type: SqlType;
-  /** What it reads of each row. */
+  /** The expressions that the aggregate evaluates for each row. */
   readonly operands: readonly Expression[];
-  /** The number of values in the state of an accumulator. Missing: all rows of a group must be at one place. */
+  /**
+   * The number of values in an accumulator's state. Missing if the aggregate cannot be computed in parts and merged.
+   */
   readonly stateLength?: number;
   start(): Accumulator;
 }
@@ -83,7 +85,7 @@ function isNew(seen: Set<string> | undefined, key: string): boolean {
   return true;
 }
 
-/** `COUNT(*)` has no operands. A row with a NULL in them does not count. */
+/** `COUNT` skips a row if one of its operands is NULL. `COUNT(*)` has no operands. */
 function counter(operands: readonly Expression[], isDistinct: boolean): Aggregate {
   return {
     name: 'COUNT',
@@ -151,7 +153,7 @@ function extreme(type: SqlType, sign: number): Collected {
   return folded(type, null, (found, value) => (found === null || order(value, found) * sign > 0 ? value : found));
 }
 
-/** Sums of exact numbers are exact. */
+/** `SUM` and `AVG`. Integers and decimals are summed as decimals, without rounding errors. */
 function total(type: SqlType, moreDigits: number, resultOf: (sum: Value, count: number) => Value): Collected {
   const number = numericType(type);
   const isExact = number.kind !== 'double';

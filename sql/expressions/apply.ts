@@ -10,9 +10,9 @@ import { callFunction } from './functions/call-function';
 import type { Operation } from './operation';
 
 /**
- * The only way to make an expression of others. The expression remembers how it was made, so that a store can make the
- * same one.
- * @throws SqlError if the operands do not fit
+ * Builds an expression from an operation and its operands. All compound expressions are built here, and record their
+ * `origin`, so that a store can rebuild them.
+ * @throws SqlError if the operands are invalid for the operation
  */
 export function apply(operation: Operation, operands: readonly Expression[], session: SessionFacts): Expression {
   return { ...made(operation, operands, session), origin: { operation, operands } };

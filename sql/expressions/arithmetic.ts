@@ -7,13 +7,13 @@ import type { Value } from '#kit/sql/value';
 
 import { type Expression, convertedTo, derived } from './expression';
 
-/** How many more digits after the point a quotient has than the number that is divided. */
+/** How many more fractional digits a quotient has than its dividend. */
 const DIVISION_DIGITS = 4;
 
 type NotNull = Exclude<Value, null>;
 type Compute = (left: NotNull, right: NotNull) => Value;
 
-/** As which type a value takes part in a calculation. A text is a double. */
+/** The type to which a value is converted for arithmetic. A text becomes a double. */
 export function numericType(type: SqlType): SqlType {
   if (type.kind === 'integer' || type.kind === 'decimal' || type.kind === 'double') return type;
   if (type.kind === 'null') return INTEGER;
@@ -46,7 +46,7 @@ export function calculation(operator: BinaryOperator, left: Expression, right: E
   return strict(decimalType(scale), operands, DECIMALS[operator]!);
 }
 
-/** NULL if one of the operands is. */
+/** A binary operation that returns NULL if either operand is NULL. */
 function strict(type: SqlType, operands: readonly Expression[], compute: Compute): Expression {
   const [left, right] = operands as [Expression, Expression];
   return derived(type, operands, (row) => {
@@ -59,7 +59,10 @@ function strict(type: SqlType, operands: readonly Expression[], compute: Compute
 
 const greatest = (scales: readonly number[]): number => Math.max(...scales);
 
-/** The digits that a double shows. */
+/**
+ * For each operator, the number of fractional digits with which a double result is printed, given those of the
+ * operands.
+ */
 const SHOWN_DIGITS: Readonly<Record<string, (scales: readonly number[]) => number>> = {
   '+': greatest,
   '-': greatest,
@@ -136,7 +139,7 @@ const BITS: Readonly<Record<string, (left: bigint, right: bigint) => bigint>> = 
   '>>': (left, right) => (right < 64n ? left >> right : 0n),
 };
 
-/** Calculations with bits have 64 of them, without a sign. */
+/** Bitwise operators work on unsigned 64-bit integers. */
 function bits(operator: BinaryOperator, left: Expression, right: Expression): Expression {
   const compute = BITS[operator]!;
   return strict(UNSIGNED, [left, right], (first, second) =>

@@ -11,7 +11,7 @@ export function cast(operand: Expression, type: SqlType, length?: number): Expre
     return derived(type, [operand], (row) => {
       const value = evaluate(row);
       if (value === null) return null;
-      // A text is cut off at the point, a number is rounded.
+      // A text is truncated at the decimal point, but a number is rounded.
       const number = typeof value === 'string' ? toDecimal(value, from).truncate(0).unscaled : toInteger(value, from);
       return type.isUnsigned
         ? BigInt.asUintN(64, limited(number, 2n ** 64n - 1n))

@@ -4,7 +4,7 @@ import type { Row, Value } from '#kit/sql/value';
 import type { Expression } from './expression';
 import type { Scope, ScopeColumn } from './scope';
 
-/** What expressions can ask about the session. */
+/** The state of the session that expressions can read. */
 export interface SessionFacts {
   readonly database: string;
   readonly user: string;
@@ -21,7 +21,7 @@ export interface SessionFacts {
 export interface PlannedSubquery {
   readonly columns: readonly Pick<ScopeColumn, 'name' | 'type'>[];
   readonly scope: Scope;
-  /** @param maxRows more rows are not needed */
+  /** @param maxRows the maximum number of rows that the caller needs */
   rows(maxRows: number): Promise<readonly Row[]>;
 }
 
@@ -31,12 +31,14 @@ export interface CompileContext {
   readonly session: SessionFacts;
   readonly parameters: readonly Expression[];
   planQuery(query: QueryNode, around: Scope): PlannedSubquery;
-  /** Where the results of aggregates are. Missing: they are not allowed here. */
+  /** Compiles a call of an aggregate function. Missing if the clause does not allow aggregates. */
   readonly aggregate?: (node: AggregateNode) => Expression;
-  /** Finds names that are no columns, or come before them, such as aliases in `ORDER BY`. */
+  /**
+   * Resolves an alias of the select list, as in `ORDER BY`. An alias takes precedence over a column with the same name.
+   */
   readonly alias?: (name: string) => Expression | undefined;
   /** The new values in `ON DUPLICATE KEY UPDATE`. */
   readonly newValue?: (column: string) => Expression;
-  /** The clause, for messages. */
+  /** The name of the clause, for error messages. */
   readonly place?: string;
 }

@@ -34,7 +34,7 @@ export function compared(operator: BinaryOperator, left: Expression, right: Expr
   return { ...found, test: { kind: 'compare', operator, left, right } };
 }
 
-/** `AND`, `OR` and `XOR` of three values: true, false, unknown. */
+/** `AND`, `OR` and `XOR` in SQL's three-valued logic: true, false and unknown. */
 export function logical(operator: 'AND' | 'OR' | 'XOR', left: Expression, right: Expression): Expression {
   return derived(INTEGER, [left, right], (row) => {
     const first = truthOf(left.evaluate(row));
@@ -69,7 +69,7 @@ export function isIn(operand: Expression, list: readonly Expression[]): Expressi
   return { ...found, test: { kind: 'in', operand, list } };
 }
 
-/** A long list of constants is searched at once. */
+/** If the list has only constants of one type, looks the value up in a hash set. Otherwise returns `undefined`. */
 function inConstants(operand: Expression, list: readonly Expression[]): Expression | undefined {
   const types = list.map((item) => comparisonType(operand.type, item.type));
   const [type] = types;

@@ -6,13 +6,15 @@ import type { Row, Value } from '#kit/sql/value';
 
 import type { Operation } from './operation';
 
-/** A query inside an expression. It runs before the expression is computed for a row, because it needs the store. */
+/**
+ * A subquery in an expression. It needs asynchronous reads, so it runs before the synchronous `evaluate` of each row.
+ */
 export interface RunsBefore {
   /** Runs the query for a row. `evaluate` then uses the result. */
   run(row: Row): Promise<void>;
 }
 
-/** What a condition tests, for the choice of an index. */
+/** The structure of a simple condition. The planner uses it to choose an index. */
 export type Test =
   | {
       readonly kind: 'compare';
@@ -29,7 +31,7 @@ export interface Expression {
   readonly type: SqlType;
   /** @param row the values of all tables of the query, one after the other */
   readonly evaluate: (row: Row) => Value;
-  /** The tables whose columns it reads: bit n stands for table n of the query. */
+  /** A bit mask of the tables whose columns the expression reads: bit n stands for table n of the query. */
   readonly uses: number;
   /** Whether it has the same value for every row. */
   readonly isConstant: boolean;
@@ -37,9 +39,12 @@ export interface Expression {
   /** The position of the value in the rows of the query, if the expression is a column. */
   readonly slot?: number;
   readonly test?: Test;
-  /** How it was made of others. Missing: it cannot be made at another place, for example because it has a query. */
+  /**
+   * The operation and operands from which the expression was built. Missing if a store cannot rebuild it, for example
+   * because it is a subquery.
+   */
   readonly origin?: Origin;
-  /** Whether it is a column of the query around this one: it has one value while this query runs. */
+  /** Whether the expression is a column of the enclosing query. Such a column is constant while this subquery runs. */
   readonly isOfOuterRow?: boolean;
 }
 
@@ -52,7 +57,7 @@ export function constant(value: Value, type: SqlType): Expression {
   return { type, evaluate: () => value, uses: 0, isConstant: true, subqueries: [] };
 }
 
-/** An expression that is computed from others. If these are constant, it is computed now. */
+/** Builds an expression that is computed from operands. If all operands are constant, it is folded to a constant. */
 export function derived(type: SqlType, operands: readonly Expression[], evaluate: (row: Row) => Value): Expression {
   const isConstant = operands.every((operand) => operand.isConstant);
   const found = {
@@ -66,7 +71,7 @@ export function derived(type: SqlType, operands: readonly Expression[], evaluate
   try {
     return constant(evaluate([]), type);
   } catch {
-    // It is an error only if a row needs it.
+    // Constant folding failed. Keep the expression, so that the error surfaces only if a row is evaluated.
     return found;
   }
 }
@@ -84,7 +89,8 @@ export function convertedTo(type: SqlType, expression: Expression): Expression {
 }
 
 /**
- * A quotient has more digits than it shows. Where equal values become one, those that look the same must be the same.
+ * Rounds a decimal to the digits that are displayed. A quotient has more digits internally, but `DISTINCT` and
+ * `GROUP BY` must treat values that look the same as equal.
  */
 export function asShown(expression: Expression): Expression {
   const { type, slot, evaluate } = expression;
@@ -102,7 +108,7 @@ export function truthOf(value: Value): boolean | null {
   return value instanceof Decimal ? value.unscaled !== 0n : toDouble(value) !== 0;
 }
 
-/** Computes an expression, with the queries in it. */
+/** Runs the subqueries of an expression, and then evaluates it. */
 export async function evaluateWithQueries({ subqueries, evaluate }: Expression, row: Row): Promise<Value> {
   for (const subquery of subqueries) await subquery.run(row);
   return evaluate(row);

@@ -15,7 +15,7 @@ function literally(character: string): string {
   return character.replace(/[\\^$.*+?()[\]{}|/]/, '\\$&');
 }
 
-/** What every text begins with that matches the pattern. */
+/** The literal prefix of a `LIKE` pattern. Every matching text begins with it. */
 export function prefixOfPattern(pattern: string, escape: string): string {
   const end = [...pattern].findIndex((character) => character === '%' || character === '_' || character === escape);
   return end < 0 ? pattern : [...pattern].slice(0, end).join('');

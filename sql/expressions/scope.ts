@@ -10,7 +10,10 @@ export interface ScopeColumn {
   readonly type: SqlType;
   /** Its position in the rows of the query. */
   readonly slot: number;
-  /** The table of `USING` whose column is not shown again. It can still be named with its table. */
+  /**
+   * Whether `USING` has merged this column with its counterpart in the other table. `SELECT *` omits it, but
+   * `table.column` still finds it.
+   */
   readonly isMerged?: boolean;
 }
 
@@ -29,13 +32,13 @@ export interface ColumnReference {
 
 /** The names that the expressions of a query can use. A subquery can also use those of the query around it. */
 export class Scope {
-  /** The row for which subqueries run. */
+  /** The current row of this query, which its correlated subqueries read. */
   private current: Row = [];
-  /** What this subquery uses of the query around it: see `Expression.uses`. */
+  /** The tables of the enclosing query that this subquery reads, as a bit mask: see `Expression.uses`. */
   usesOfParent = 0;
-  /** The columns that expressions have named, by their positions. An index that has all of them is enough. */
+  /** The positions of the columns that expressions refer to. An index with all of these columns covers the query. */
   usedSlots = new Set<number>();
-  /** Whether it uses any query around it. Otherwise, it runs once. */
+  /** Whether this subquery refers to an enclosing query. An uncorrelated subquery runs only once. */
   isCorrelated = false;
 
   constructor(
@@ -95,7 +98,7 @@ export class Scope {
     return found[0];
   }
 
-  /** Calls `work`, whose subqueries see this row. */
+  /** Sets the current row, which correlated subqueries read, for the duration of `work`. */
   async withRow<Result>(row: Row, work: () => Promise<Result>): Promise<Result> {
     const before = this.current;
     this.current = row;

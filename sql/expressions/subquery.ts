@@ -8,7 +8,7 @@ import type { PlannedSubquery } from './compile-context';
 import { type Expression, type RunsBefore, convertedTo } from './expression';
 import type { Scope } from './scope';
 
-/** Runs a query for each row, or once if it does not depend on the row, and keeps what an expression needs of it. */
+/** Runs a subquery and holds its result. A correlated subquery runs for each row, an uncorrelated one only once. */
 class QueryResult<Result> implements RunsBefore {
   private hasRun = false;
   private found: Result | undefined;
@@ -47,7 +47,7 @@ function onlyColumn({ columns }: PlannedSubquery): PlannedSubquery['columns'][nu
   return columns[0]!;
 }
 
-/** A query whose only value is the value of the expression. */
+/** A subquery that is used as a value. It must have one column and at most one row. */
 export function scalarSubquery(query: PlannedSubquery, around: Scope): Expression {
   const { type } = onlyColumn(query);
   const result = new QueryResult(query, around, 2, (rows) => {
@@ -75,7 +75,7 @@ export function inSubquery(operand: Expression, query: PlannedSubquery, around: 
   return result.expression(INTEGER, [converted], (row) => {
     const value = converted.evaluate(row);
     const known = result.result;
-    // Nothing is in an empty list, not even NULL.
+    // `x IN (empty result)` is false, even if x is NULL.
     if (known.size === 0) return booleanOf(false);
     if (value !== null && known.has(hashKey(value))) return booleanOf(true);
     return value === null || known.has(hashKey(null)) ? null : booleanOf(false);

@@ -12,12 +12,15 @@ import { sqlCoprocessor } from '#sql/coprocessor/coprocessor';
 
 import { MemoryRegion } from './memory-region';
 
-/** Without a disk, nothing has to survive: one write is enough for this time. */
+/**
+ * How far ahead the timestamp oracle reserves timestamps. Nothing is persisted in memory mode, so the window can be
+ * large.
+ */
 const TIMESTAMPS_AHEAD_MS = 1_000_000;
 
 /**
- * For transactions on data in the memory of this process.
- * @param calls the service of a store, with the code of lab4
+ * Creates the options of a transaction client whose data is in the memory of this process.
+ * @param calls creates the transaction service of a store, with the code of lab4
  * @param now milliseconds since 1970
  */
 export async function memoryOptions(

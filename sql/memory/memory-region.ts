@@ -9,7 +9,8 @@ import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 const TERM = 1;
 
 /**
- * One region with all keys, in memory: as much of a store as the service of transactions needs. Nothing is replicated.
+ * A single in-memory region that holds all keys, without replication. It implements only the part of `Store` that the
+ * transaction service needs.
  */
 export class MemoryRegion {
   private readonly engine = new MemEngine();
@@ -27,7 +28,7 @@ export class MemoryRegion {
     return region;
   }
 
-  /** Its services use only the methods below. */
+  /** The cast is safe, because the transaction service calls only the methods below. */
   asStore(): Store {
     return this as unknown as Store;
   }

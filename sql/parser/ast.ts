@@ -75,7 +75,7 @@ export interface AggregateNode {
   readonly isDistinct: boolean;
   /** `COUNT(*)` has none. */
   readonly arguments: readonly ExpressionNode[];
-  /** `GROUP_CONCAT` */
+  /** The `ORDER BY` inside `GROUP_CONCAT`. */
   readonly order: readonly OrderNode[];
   readonly separator: string;
 }
@@ -87,7 +87,7 @@ export interface OrderNode {
 
 export type OutputNode =
   | { readonly kind: 'all'; readonly table?: string }
-  /** `text`: as written, which is the name of the column without an alias. */
+  /** `text` is the expression as written. It is the name of the output column if there is no alias. */
   | {
       readonly kind: 'expression';
       readonly expression: ExpressionNode;
@@ -110,7 +110,10 @@ export type SourceNode =
       readonly right: SourceNode;
       readonly on?: ExpressionNode;
       readonly using?: readonly string[];
-      /** `RIGHT JOIN`: the sources have changed places, the columns have not. */
+      /**
+       * Whether a `RIGHT JOIN` was rewritten as a `LEFT JOIN` by swapping its sides. The columns keep their written
+       * order.
+       */
       readonly isSwapped?: boolean;
     };
 

@@ -31,7 +31,7 @@ export interface CreateTableNode {
   readonly like?: TableName;
 }
 
-/** Where a new column is among the others: first, or after one. */
+/** The position of a new column: `{}` for `FIRST`, `{ after }` for `AFTER`, and `undefined` for last. */
 export type ColumnPlace = { readonly after?: string } | undefined;
 
 export type TableChange =
@@ -50,7 +50,7 @@ export type TableChange =
   | { readonly kind: 'renameIndex'; readonly from: string; readonly to: string }
   | { readonly kind: 'rename'; readonly to: TableName }
   | { readonly kind: 'autoIncrement'; readonly next: bigint }
-  /** `DISABLE KEYS`: only makes other systems faster. */
+  /** `DISABLE KEYS` and `ENABLE KEYS`. They are performance hints for MySQL, and have no effect here. */
   | { readonly kind: 'nothing' };
 
 export type DefinitionNode =
@@ -81,7 +81,7 @@ export interface ShowNode {
   readonly database?: string;
   readonly like?: string;
   readonly where?: ExpressionNode;
-  /** The names of the columns of an answer without rows. */
+  /** The column names of the result, for statements that always return no rows. */
   readonly columns?: readonly string[];
 }
 

@@ -1,7 +1,10 @@
 import type { ExpressionNode, QueryNode } from './ast';
 import type { TokenStream } from './token-stream';
 
-/** The parser as its parts see it: expressions have queries in them, and queries have expressions. */
+/**
+ * The entry points of the parser that its modules call. They need an interface because they are mutually recursive:
+ * expressions contain queries, and queries contain expressions.
+ */
 export interface ExpressionParser {
   readonly tokens: TokenStream;
   expression(): ExpressionNode;

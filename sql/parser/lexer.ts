@@ -8,15 +8,15 @@ export interface Token {
   readonly text: string;
   /** Words in upper case, to compare them with keywords. */
   readonly word: string;
-  /** Where it begins in the statement. */
+  /** The offset of the token's first character in the statement. */
   readonly at: number;
   readonly end: number;
 }
 
 const SPACE = /(?:\s|--(?=\s|$)[^\n]*|#[^\n]*|\/\*(?!!)[\s\S]*?\*\/)+/y;
 /**
- * A comment that MySQL executes, with the version from which on it does. MariaDB has others, which are only comments
- * here.
+ * The start of a MySQL executable comment, with the minimum server version that executes it. MariaDB's own executable
+ * comments are ignored.
  */
 const EXECUTED = /\/\*!\d*/y;
 /** As in `SERVER_VERSION`: 8.0.11. */
@@ -93,7 +93,7 @@ export class Lexer {
     }
   }
 
-  /** A doubled quote stands for itself. */
+  /** Reads a quoted text or name. A doubled quote stands for one quote character. */
   private quoted(quote: string, hasEscapes: boolean): string {
     const special = hasEscapes ? new RegExp(`[${quote}\\\\]`, 'g') : new RegExp(quote, 'g');
     let text = '';
@@ -113,7 +113,7 @@ export class Lexer {
   }
 }
 
-/** `%` and `_` keep the backslash: LIKE reads it. */
+/** Resolves a backslash escape. `%` and `_` keep their backslash, because `LIKE` interprets it. */
 function escaped(character: string): string {
   if (character === '%' || character === '_') return `\\${character}`;
   return ESCAPES[character] ?? character;

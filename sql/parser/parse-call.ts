@@ -69,7 +69,7 @@ export function parseInterval(parser: ExpressionParser): readonly ExpressionNode
   return [amount, { kind: 'literal', value: unit, type: { kind: 'text' } }];
 }
 
-/** Functions whose arguments have words between them. */
+/** Parsers for functions with a special argument syntax, such as `CAST(x AS type)`. */
 const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => ExpressionNode | undefined>> = {
   CAST(parser) {
     const operand = parser.expression();

@@ -62,7 +62,7 @@ export function parseIndexColumns(parser: ExpressionParser): string[] {
       if (tokens.isNext('(')) throw unsupported('indexes of expressions');
       const name = tokens.name('a column');
       if (tokens.isNext('(')) throw unsupported('indexes of the first characters of a column: index the whole column');
-      // An index is read in both directions.
+      // The direction is ignored, because every index can be read in both directions.
       tokens.acceptOneOf('ASC', 'DESC');
       return name;
     }),
@@ -106,7 +106,7 @@ export function parseColumn(parser: ExpressionParser, indexes: IndexNode[]): Col
   }
 }
 
-/** Options about the storage of another system have no effect here. */
+/** Parses the table options. Options for MySQL's storage engines are accepted and ignored. */
 function parseTableOptions(parser: ExpressionParser): Pick<CreateTableNode, 'comment' | 'autoIncrement'> {
   const { tokens } = parser;
   let found: Pick<CreateTableNode, 'comment' | 'autoIncrement'> = {};

@@ -17,7 +17,7 @@ const COMPARISONS: Readonly<Record<string, BinaryOperator>> = {
   '>=': '>=',
 };
 
-/** The operators of calculations: those that bind weakest come first. */
+/** The arithmetic and bitwise operators, from the lowest precedence to the highest. */
 const CALCULATIONS: readonly (readonly string[])[] = [
   ['|'],
   ['&'],
@@ -27,7 +27,9 @@ const CALCULATIONS: readonly (readonly string[])[] = [
   ['^'],
 ];
 
-/** `OR` binds weakest, then `XOR`, `AND`, `NOT`, the comparisons, and the calculations. */
+/**
+ * Parses an expression. From the lowest precedence to the highest: `OR`, `XOR`, `AND`, `NOT`, comparisons, arithmetic.
+ */
 export function parseExpression(parser: ExpressionParser): ExpressionNode {
   const { tokens } = parser;
   let left = parseXor(parser);
@@ -168,7 +170,10 @@ function parseUnary(parser: ExpressionParser): ExpressionNode {
   return found;
 }
 
-/** The smallest integer is a literal, although its digits alone are too large. */
+/**
+ * Folds a minus sign into an integer literal. This is needed for -2^63, because 2^63 alone does not fit a signed
+ * integer.
+ */
 function minus(operand: ExpressionNode): ExpressionNode {
   if (operand.kind === 'literal' && typeof operand.value === 'bigint' && operand.value <= 2n ** 63n)
     return { kind: 'literal', value: -operand.value, type: { kind: 'integer' } };

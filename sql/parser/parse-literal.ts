@@ -29,7 +29,7 @@ export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
     tokens.take();
     return dateLiteral(word, tokens.text());
   }
-  // _utf8mb4'text'
+  // A text with a character set prefix: _utf8mb4'text'.
   if (/^_utf8(mb4|mb3)?$/i.test(text)) {
     tokens.take();
     return literal(adjacentTexts(tokens), TEXT);
@@ -37,7 +37,7 @@ export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
   return undefined;
 }
 
-/** Texts side by side are one text. */
+/** Adjacent text literals are concatenated: `'a' 'b'` is `'ab'`. */
 function adjacentTexts(tokens: TokenStream): string {
   let text = '';
   while (tokens.next.kind === 'text') text += tokens.take().text;

@@ -15,7 +15,7 @@ export function parseQuery(parser: ExpressionParser): QueryNode {
     if (!isAll) tokens.accept('DISTINCT');
     const right = parseOperand(parser);
     left = unionOf(left, right, isAll);
-    // What follows the last SELECT without parentheses belongs to the whole union.
+    // An ORDER BY or LIMIT after the last SELECT applies to the whole union, unless it is inside parentheses.
     const order = tokens.accept('ORDER', 'BY') ? parseOrder(parser) : left.order;
     const limit = parseLimit(parser) ?? left.limit;
     left = { ...left, order, ...(limit && { limit }) };
@@ -186,7 +186,7 @@ function parseSource(parser: ExpressionParser): SourceNode {
   return { kind: 'table', table, alias };
 }
 
-/** Hints do not change results. The planner decides itself. */
+/** Skips index hints. They do not change results, and the planner ignores them. */
 function skipIndexHints({ tokens }: ExpressionParser): void {
   while (tokens.acceptOneOf('USE', 'FORCE', 'IGNORE')) {
     tokens.acceptOneOf('INDEX', 'KEY');

@@ -8,7 +8,7 @@ type Assignments = SetNode['assignments'];
 
 const textNode = (value: string): ExpressionNode => ({ kind: 'literal', value, type: { kind: 'text' } });
 
-/** `SET names utf8mb4, autocommit = 0, @mine = 5` */
+/** Parses `SET`, for example `SET NAMES utf8mb4` or `SET autocommit = 0, @mine = 5`. */
 export function parseSet(parser: ExpressionParser): SessionNode {
   const { tokens } = parser;
   if (tokens.accept('NAMES') || tokens.accept('CHARACTER', 'SET') || tokens.accept('CHARSET')) {
@@ -36,7 +36,9 @@ function parseVariable(parser: ExpressionParser, hasScope: boolean): Assignments
   return { name, isSystem: !isUsers, value: word === undefined ? parser.expression() : textNode(word) };
 }
 
-/** Every transaction has snapshot isolation, which is at least what the first three levels promise. */
+/**
+ * Parses `SET TRANSACTION`. Every transaction has snapshot isolation, which satisfies all levels except `SERIALIZABLE`.
+ */
 function parseIsolation({ tokens }: ExpressionParser): SessionNode {
   do {
     if (tokens.accept('READ', 'ONLY') || tokens.accept('READ', 'WRITE')) continue;
@@ -49,7 +51,7 @@ function parseIsolation({ tokens }: ExpressionParser): SessionNode {
   return { kind: 'nothing' };
 }
 
-/** `SHOW TABLES`, and what clients ask for */
+/** Parses the `SHOW` statements that common clients send, such as `SHOW TABLES`. */
 export function parseShow(parser: ExpressionParser): ShowNode {
   const { tokens } = parser;
   const isFull = tokens.accept('FULL');

@@ -43,7 +43,7 @@ function parseFlags(tokens: TokenStream): { readonly isUnsigned?: true } {
     isUnsigned ||= flag === 'UNSIGNED';
   }
   checkCharacterSet(tokens);
-  // `CHAR(36) BINARY`: compared by code points, as all text is.
+  // `CHAR(36) BINARY` has no effect, because all text is already compared by code points.
   if (tokens.accept('BINARY')) checkCharacterSet(tokens);
   return isUnsigned ? { isUnsigned } : {};
 }
@@ -76,8 +76,8 @@ function sizesOf(name: ColumnTypeName, word: string, [first, second]: readonly n
 }
 
 /**
- * `CHARACTER SET utf8mb4 COLLATE …`, after a type or a table. Others would sort and compare in another way, so they are
- * refused.
+ * Parses `CHARACTER SET … COLLATE …` after a type or a table. Rejects character sets and collations that would sort
+ * differently from ours.
  */
 export function checkCharacterSet(tokens: TokenStream): void {
   for (;;) {

@@ -27,7 +27,7 @@ class Parser implements ExpressionParser {
     return this.nested(() => parseQuery(this));
   }
 
-  /** Otherwise, a statement with many parentheses would overflow the stack. */
+  /** Limits the nesting depth, so that a statement with many parentheses cannot overflow the stack. */
   private nested<Node>(parse: () => Node): Node {
     if (++this.depth > 200) throw syntaxError('more than 200 parentheses or subqueries inside each other');
     const node = parse();
@@ -38,7 +38,7 @@ class Parser implements ExpressionParser {
 
 /**
  * Parses one statement. A semicolon may follow it.
- * @throws SqlError 1064 if it is no SQL, 1235 if this server does not have it
+ * @throws SqlError 1064 for a syntax error, 1235 for an unsupported feature
  */
 export function parse(sql: string): ParsedStatement {
   const tokens = new TokenStream(sql);
@@ -65,7 +65,7 @@ function parseStatement(parser: Parser): StatementNode {
     : tokens.error(`unknown statement ${text}`);
 }
 
-/** Statements of MySQL and MariaDB that are refused by name. */
+/** Statements of MySQL and MariaDB that are reported as unsupported instead of as a syntax error. */
 const KNOWN_ELSEWHERE = new Set(
   `ANALYZE BACKUP CALL CHANGE CHECK CHECKSUM DEALLOCATE DECLARE DO EXECUTE FLUSH GRANT HANDLER HELP INSTALL KILL LOAD OPTIMIZE PREPARE PURGE RENAME
   REPAIR RESET RETURN REVOKE SHUTDOWN SIGNAL UNINSTALL WITH XA`.split(/\s+/),
@@ -113,7 +113,7 @@ const STATEMENTS: Readonly<Record<string, (parser: Parser) => StatementNode>> = 
     tokens.expect('RELEASE', 'SAVEPOINT');
     return { kind: 'release', name: tokens.name() };
   },
-  /** Nobody has locked any. */
+  /** UNLOCK TABLES has no effect, because LOCK TABLES is not supported. */
   UNLOCK({ tokens }) {
     tokens.expect('UNLOCK', 'TABLES');
     return { kind: 'nothing' };
@@ -165,7 +165,7 @@ function parseCreate(parser: Parser): DefinitionNode {
   if (tokens.accept('TABLE')) return parseCreateTable(parser);
   if (tokens.acceptOneOf('DATABASE', 'SCHEMA')) {
     const node: DefinitionNode = { kind: 'createDatabase', ifNotExists: ifNotExists(parser), name: tokens.name() };
-    // The character set of all databases is the same.
+    // Skip the options: all databases have the same character set.
     while (tokens.next.kind !== 'end' && !tokens.isNext(';')) tokens.take();
     return node;
   }

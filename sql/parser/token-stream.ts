@@ -59,7 +59,7 @@ export class TokenStream {
     return found;
   }
 
-  /** Takes the first of the words that comes next. */
+  /** Takes the next token if it is one of `words`, and returns that word. */
   acceptOneOf(...words: readonly string[]): string | undefined {
     return words.find((word) => this.accept(word));
   }
@@ -75,7 +75,7 @@ export class TokenStream {
     throw this.error(`expected ${what}`);
   }
 
-  /** After a point, every word is a name. */
+  /** Parses the name after a dot, as in `t.order`. Reserved words are allowed there. */
   nameAfterPoint(): string {
     return this.next.kind === 'word' || this.next.kind === 'quoted' ? this.take().text : this.name();
   }
@@ -101,7 +101,7 @@ export class TokenStream {
     return Number(this.take().text);
   }
 
-  /** One or more, with commas between them. */
+  /** Parses one or more items, separated by commas. */
   list<Item>(item: () => Item): Item[] {
     const found = [item()];
     while (this.accept(',')) found.push(item());
@@ -122,7 +122,7 @@ export class TokenStream {
     return syntaxError(`${reason} ${near}`);
   }
 
-  /** The next words are SQL that this server does not have. */
+  /** The error for valid SQL that this server does not support. */
   unsupported(what = `${this.next.text} here`): Error {
     return unsupported(what);
   }

@@ -4,14 +4,14 @@ import type { Expression } from '#sql/expressions/expression';
 import { type ColumnBound, boundsOf, isUsable } from './column-bound';
 import type { QuerySource } from './query-source';
 
-/** A way to find the rows of a table: by an index, and by what the conditions say about its first columns. */
+/** A way to read a table: an index, and the bounds that the conditions put on its leading columns. */
 export interface AccessPath {
-  /** `undefined`: the primary key, which is the order of the rows themselves. */
+  /** The index to read. `undefined` stands for the primary key, that is, the table itself. */
   readonly index: Index | undefined;
   readonly columns: readonly number[];
-  /** One for each of the first columns. */
+  /** The equality conditions on the leading columns of the index, one per column. */
   readonly equal: readonly ColumnBound[];
-  /** Of the column after them. */
+  /** The bounds on the first column that has no equality condition. */
   readonly min?: Expression;
   readonly max?: Expression;
   readonly isCovered: boolean;
@@ -19,14 +19,14 @@ export interface AccessPath {
   readonly cost: number;
 }
 
-/** Nothing is known about the data, so the planner assumes that tables have so many rows. */
+/** The number of rows that the planner assumes for every table. There are no statistics. */
 export const ASSUMED_ROWS = 10_000;
-/** One in so many rows has a certain value in a column. */
+/** Assumed selectivity of an equality: one row in this many matches. */
 const ROWS_PER_VALUE = 50;
-/** One in so many rows is between two bounds, or on one side of a bound. */
+/** Assumed selectivity of a range with two bounds, and with one bound: one row in this many matches. */
 const ROWS_PER_RANGE = 20;
 const ROWS_PER_SIDE = 10;
-/** To read a row by its key costs as much as so many rows of a range. */
+/** The cost of reading a row by its key, relative to reading one row in a range scan. */
 const LOOKUP_COST = 5;
 
 /** A column by which the query sorts. */
@@ -36,14 +36,14 @@ export interface OrderColumn {
   readonly isDescending: boolean;
 }
 
-/** What else the choice depends on. */
-export interface Wishes {
-  /** The tables whose rows are known already: see `Expression.uses`. */
+/** The inputs to the choice of an access path, besides the conditions. */
+export interface PathRequest {
+  /** A bit mask of the tables that come earlier in the join: see `Expression.uses`. */
   readonly known: number;
   /** The positions of all columns that the query uses. */
   readonly usedSlots: ReadonlySet<number>;
   readonly order?: readonly OrderColumn[];
-  /** The query needs only so many rows. */
+  /** The maximum number of rows that the query needs. */
   readonly limit?: number;
 }
 
@@ -51,18 +51,22 @@ export interface Wishes {
 export function choosePath(
   source: QuerySource & { readonly table: Table },
   conditions: readonly Expression[],
-  wishes: Wishes,
+  request: PathRequest,
 ): AccessPath {
   const { table } = source;
-  const bounds = conditions.flatMap(boundsOf).filter((bound) => isKnown(bound, source, wishes));
+  const bounds = conditions.flatMap(boundsOf).filter((bound) => isKnown(bound, source, request));
   const indexes = [undefined, ...table.indexes.filter(({ state }) => state === 'public')];
-  const paths = indexes.map((index) => pathOf(source, index, bounds, wishes));
+  const paths = indexes.map((index) => pathOf(source, index, bounds, request));
   return paths.reduce((best, path) =>
-    costOf(path, source, conditions, wishes) < costOf(best, source, conditions, wishes) ? path : best,
+    costOf(path, source, conditions, request) < costOf(best, source, conditions, request) ? path : best,
   );
 }
 
-function isKnown({ slot, values }: ColumnBound, { table, offset, width }: QuerySource, { known }: Wishes): boolean {
+function isKnown(
+  { slot, values }: ColumnBound,
+  { table, offset, width }: QuerySource,
+  { known }: PathRequest,
+): boolean {
   const type = slot >= offset && slot < offset + width ? table!.columns[slot - offset]?.type : undefined;
   return (
     type !== undefined &&
@@ -74,7 +78,7 @@ function pathOf(
   { table, offset }: QuerySource & { readonly table: Table },
   index: Index | undefined,
   bounds: readonly ColumnBound[],
-  { usedSlots }: Wishes,
+  { usedSlots }: PathRequest,
 ): AccessPath {
   const columns = index?.columns ?? table.primaryKey;
   const find = (id: number | undefined, kind: ColumnBound['kind']): ColumnBound | undefined =>
@@ -97,12 +101,15 @@ function pathOf(
   return { index, columns, equal, ...(min && { min }), ...(max && { max }), isCovered, cost };
 }
 
-/** With a limit, the right order saves the rows behind it. */
+/**
+ * The cost of a path. If the query has a limit and the path delivers the requested order, the scan stops early and
+ * costs less.
+ */
 function costOf(
   path: AccessPath,
   source: QuerySource,
   conditions: readonly Expression[],
-  { order, limit }: Wishes,
+  { order, limit }: PathRequest,
 ): number {
   if (limit === undefined || order === undefined || directionOf(path, source, order) === undefined) return path.cost;
   const isFiltered = conditions.length > path.equal.length;
@@ -110,14 +117,16 @@ function costOf(
   return path.index === undefined || path.isCovered ? rows : rows * LOOKUP_COST;
 }
 
-/** In which direction the path gives the rows in this order; `undefined`: in neither. */
+/**
+ * The direction in which to scan the path to get rows in `order`. `undefined` if neither direction gives that order.
+ */
 export function directionOf(
   path: AccessPath,
   source: QuerySource,
   order: readonly OrderColumn[],
 ): 'ascending' | 'descending' | undefined {
   const { columns, equal } = path;
-  // Behind its columns, an index is in the order of the primary key.
+  // Index entries with equal values are sorted by the primary key.
   const all = [...columns, ...source.table!.primaryKey.filter((id) => !columns.includes(id))];
   const isFixed = (id: number): boolean => {
     const position = columns.indexOf(id);

@@ -11,10 +11,10 @@ import { DerivedTable } from './derived-table';
 import type { PlannedQuery, Planner } from './planner';
 import { type JoinTree, type QuerySource, columnsOfTable } from './query-source';
 
-/** Joins have at most so many tables: each has a bit in `Expression.uses`. */
+/** The maximum number of tables in a join. Each table needs a bit in `Expression.uses`. */
 const SOURCES_MAX = 30;
 
-/** The tables that exist only in memory, such as those of `information_schema`. */
+/** The resolved `FROM` clause of a query. */
 export interface BuiltSources {
   readonly tree: JoinTree;
   readonly sources: readonly QuerySource[];
@@ -34,7 +34,7 @@ export interface ShownColumn {
 export class SourceBuilder {
   private readonly sources: QuerySource[] = [];
   private width = 0;
-  /** The conditions of joins are compiled when all names are known. */
+  /** The columns that `USING` has merged with a column of the other table. */
   private readonly merged = new Set<ScopeColumn>();
 
   constructor(
@@ -49,7 +49,7 @@ export class SourceBuilder {
       ...source,
       columns: source.columns.map((column) => (this.merged.has(column) ? { ...column, isMerged: true } : column)),
     }));
-    // The plan of a derived table puts its values where they belong, so it needs the final width.
+    // A derived table yields rows in the layout of the whole query, so it needs the final width.
     const placed = sources.map((source) =>
       source.derived instanceof DerivedTable ? { ...source, derived: source.derived.withWidth(this.width) } : source,
     );
@@ -125,7 +125,10 @@ export class SourceBuilder {
     return this.sources.length - 1;
   }
 
-  /** `USING (name)`: the two columns are equal, and are one in `SELECT *`: that of the side whose rows all stay. */
+  /**
+   * Resolves `USING (name)` to the two columns that must be equal. `SELECT *` shows only one of them: that of the
+   * preserved side of the join.
+   */
   private merge(name: string, first: Draft, second: Draft, isSwapped: boolean): readonly [ScopeColumn, ScopeColumn] {
     const [left, right] = [this.columnIn(first, name), this.columnIn(second, name)];
     this.merged.add(isSwapped ? left : right);

@@ -46,7 +46,7 @@ export function boundsOf({ test }: Expression): readonly ColumnBound[] {
   const pattern = test.pattern.isConstant ? test.pattern.evaluate([]) : null;
   const prefix = pattern === null ? '' : prefixOfPattern(toText(pattern), test.escape);
   if (prefix === '') return [];
-  // Every text with the prefix is at most the prefix with the greatest character behind it, many times.
+  // An upper bound for texts with this prefix: the prefix, followed by many copies of the highest code point.
   const last = prefix + '\u{10ffff}'.repeat(16);
   return [
     { slot, kind: 'min', values: [constant(prefix, TEXT)] },
@@ -62,7 +62,10 @@ function boundOf({ slot }: Expression, operator: string, value: Expression): rea
   return operator === '>' || operator === '>=' ? [{ slot, kind: 'min', values: [value] }] : [];
 }
 
-/** Whether the order of the index is the order in which the two types are compared. */
+/**
+ * Whether an index on the column can serve a comparison with a value of this type. The comparison must use the same
+ * order as the index.
+ */
 export function isUsable(column: ColumnType, { kind }: SqlType): boolean {
   const own = valueTypeOf(column);
   if (kind === 'null') return true;

@@ -2,7 +2,7 @@ import type { Execution, PlanLine, PlanNode } from '#sql/executor/plan-node';
 import { placed } from '#sql/executor/table-scan';
 import type { Row } from '#kit/sql/value';
 
-/** A query in the place of a table. */
+/** A subquery in the `FROM` clause. */
 export class DerivedTable implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine;

@@ -27,7 +27,7 @@ export function describePath(
   };
 }
 
-/** A value that depends on a row of another table has dots. */
+/** Prints a bound for `EXPLAIN`. A value that depends on another table's row is printed as `...`. */
 function printed({ isConstant, evaluate, type }: Expression): string {
   const value = isConstant ? evaluate([]) : undefined;
   if (value === undefined) return '...';

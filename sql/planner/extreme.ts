@@ -7,9 +7,9 @@ import type { OrderColumn } from './access-path';
 
 /** `MAX(column)` is in the last row of an index, and `MIN(column)` in the first one that is not NULL. */
 export interface Extreme {
-  /** In this order, the first row has the result. */
+  /** The order in which the first row holds the result. */
   readonly order: OrderColumn;
-  /** What must be true of the row. */
+  /** Extra conditions for the scan: `MIN` must skip NULL. */
   conditions(session: SessionFacts): readonly Expression[];
 }
 

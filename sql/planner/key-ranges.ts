@@ -11,8 +11,8 @@ import type { AccessPath } from './access-path';
 import { type ColumnBound, valueForColumn } from './column-bound';
 
 /**
- * The keys that a path reads.
- * @param row has the values of the tables that were read before
+ * The keys or key ranges that an access path reads.
+ * @param row the values of the tables that come earlier in the join
  * @param isLimited whether the query may need only the first rows
  */
 export function keysOf(table: Table, path: AccessPath, row: Row, isLimited = false): readonly KeysToRead[] {
@@ -31,7 +31,7 @@ export function keysOf(table: Table, path: AccessPath, row: Row, isLimited = fal
     const low = min && next !== undefined ? encodedBound(table, next, min, row) : undefined;
     const high = max && next !== undefined ? encodedBound(table, next, max, row) : undefined;
     if (low === null || high === null) return [];
-    // NULL is before all values, and no comparison finds it.
+    // NULL sorts first and matches no comparison, so a range with only an upper bound starts after the NULL entries.
     const afterNull = (): Uint8Array =>
       rangeOfPrefix(concatBytes(prefix, encodeKeyValue(null, table.columns[next!]!.type))).end!;
     const start = low !== undefined ? concatBytes(prefix, low) : high !== undefined ? afterNull() : prefix;
@@ -48,7 +48,7 @@ export function findsSingleRows({ index, columns, equal }: AccessPath): boolean 
   return isWhole && (index === undefined || (index.isUnique && equal.every(({ findsNull }) => findsNull !== true)));
 }
 
-/** Whether the path reads at most one key. An index that does not have all columns leads to a second one. */
+/** Whether the path reads at most one key. A lookup in a non-covering index reads two: the entry and the row. */
 export function readsOneKey(path: AccessPath): boolean {
   return (
     findsSingleRows(path) &&
@@ -57,7 +57,7 @@ export function readsOneKey(path: AccessPath): boolean {
   );
 }
 
-/** Each value once, in the order of the index. */
+/** Encodes the values of an equality or `IN` condition, deduplicated and in index order. */
 function encodedValues(table: Table, id: number, { values, findsNull = false }: ColumnBound, row: Row): Uint8Array[] {
   const found = new Map<string, Uint8Array>();
   for (const value of values) {
@@ -71,7 +71,7 @@ function encodedValues(table: Table, id: number, { values, findsNull = false }: 
   return [...found.values()].sort(compareBytes);
 }
 
-/** `null`: no row has such a value. */
+/** Encodes a bound as a part of a key. Returns `null` if no row can match the bound. */
 function encodedBound(table: Table, id: number, bound: Expression, row: Row): Uint8Array | null {
   const { type } = table.columns[id]!;
   const value = valueForColumn(bound.evaluate(row), bound.type, type);
@@ -79,8 +79,8 @@ function encodedBound(table: Table, id: number, bound: Expression, row: Row): Ui
 }
 
 /**
- * The number of integers between the bounds of the last column of a unique key. There are not more rows; `undefined`:
- * that is not known.
+ * An upper bound on the rows in a range over the last column of a unique key: the number of integers between the
+ * bounds. `undefined` if there is no such bound.
  */
 function rowsBetween(table: Table, { index, columns, equal, min, max }: AccessPath, row: Row): number | undefined {
   const isLast =

@@ -6,22 +6,31 @@ import { Filter, OneRow } from '#sql/executor/simple-steps';
 import { TableScan, type TableScanOptions } from '#sql/executor/table-scan';
 import { comparisonType } from '#sql/values/compare';
 
-import { ASSUMED_ROWS, type AccessPath, type OrderColumn, type Wishes, choosePath, directionOf } from './access-path';
+import {
+  ASSUMED_ROWS,
+  type AccessPath,
+  type OrderColumn,
+  type PathRequest,
+  choosePath,
+  directionOf,
+} from './access-path';
 import { describePath } from './describe-path';
 import { findsSingleRows, keysOf, readsOneKey } from './key-ranges';
 import { type JoinTree, type QuerySource, maskOf, sourcesOf } from './query-source';
 
 /** What the planner of joins needs of the query. */
 export interface JoinRequest {
-  /** The number of values in its rows. */
+  /** The number of values in a row of the query. */
   readonly width: number;
   /** The positions of all columns that the query uses. */
   readonly usedSlots: ReadonlySet<number>;
-  /** Those that it uses outside of its conditions, for a query of one table. Default: all. */
+  /**
+   * The positions of the columns that a single-table query uses outside of its conditions. Default: all of `usedSlots`.
+   */
   readonly resultSlots?: ReadonlySet<number>;
-  /** Whether the rows must be in some order. */
+  /** Whether the query needs its rows sorted. */
   readonly isOrdered?: boolean;
-  /** The columns of this order, if an index can have it. */
+  /** The sort columns, if the query sorts by plain columns, so that an index could deliver the order. */
   readonly order?: readonly OrderColumn[];
   readonly limit?: number;
 }
@@ -32,7 +41,9 @@ export interface PlannedSources {
   readonly isSorted: boolean;
 }
 
-/** An index is used for a join if it finds at most so many rows for each row before it. */
+/**
+ * An index join is chosen if the estimated cost of one lookup is at most this. Otherwise the planner uses a hash join.
+ */
 const LOOKUP_COST_MAX = ASSUMED_ROWS / 10;
 
 /** Plans the tables of a query, with all conditions on them. */
@@ -56,8 +67,7 @@ class JoinPlanner {
   constructor(private readonly request: JoinRequest) {}
 
   /**
-   * Inner joins can be done in any order: the cheapest table comes first, and each next one is the cheapest with what
-   * is known then.
+   * Orders inner joins greedily: each step joins the table that is cheapest to read, given the tables joined so far.
    */
   plan(tree: JoinTree, above: readonly Expression[]): PlanNode {
     const { members, conditions } = innerJoins(tree);
@@ -76,14 +86,14 @@ class JoinPlanner {
           : this.joined(node, next, { conditions: usable, known, isOuter: false });
       known = mask;
     }
-    // Conditions with queries are the most expensive, so they come last.
+    // Conditions with subqueries are the most expensive, so they are evaluated last.
     return open.length > 0 ? new Filter(node!, open, { step: 'filter with subqueries' }) : node!;
   }
 
   private costOf(member: JoinTree, conditions: readonly Expression[], known: number): number {
     if (member.kind === 'join' || member.source.table === undefined) return ASSUMED_ROWS;
     const { cost } = this.pathOf(member.source, conditions, known);
-    // A table that no condition connects with those before it comes late.
+    // Penalize a table that no condition connects to the tables joined so far, because it would form a cross product.
     const isConnected =
       known === 0 || conditions.some(({ uses }) => (uses & known) !== 0 && (uses & member.source.bit) !== 0);
     return isConnected ? cost : cost + ASSUMED_ROWS;
@@ -91,11 +101,14 @@ class JoinPlanner {
 
   private pathOf(source: QuerySource, conditions: readonly Expression[], known: number): AccessPath {
     const { order, limit, usedSlots } = this.request;
-    const wishes: Wishes = { known, usedSlots, ...(order && { order }), ...(limit !== undefined && { limit }) };
-    return choosePath(source as QuerySource & { table: NonNullable<QuerySource['table']> }, conditions, wishes);
+    const request: PathRequest = { known, usedSlots, ...(order && { order }), ...(limit !== undefined && { limit }) };
+    return choosePath(source as QuerySource & { table: NonNullable<QuerySource['table']> }, conditions, request);
   }
 
-  /** @param isLast whether all conditions are among `conditions` */
+  /**
+   * Plans the first table of a join.
+   * @param isLast whether `conditions` are all conditions of the query
+   */
   private first(
     member: JoinTree,
     conditions: readonly Expression[],
@@ -108,7 +121,7 @@ class JoinPlanner {
     const { order, limit, resultSlots } = this.request;
     const direction = isOnly && order ? directionOf(path, source, order) : undefined;
     this.isSorted = direction !== undefined;
-    // A join can need more rows of its first table, and a sort needs all of them.
+    // The limit applies to the scan only if no join or sort follows, because these can need more rows.
     const isLimited = isOnly && limit !== undefined && (this.isSorted || !this.request.isOrdered);
     return new TableScan({
       ...this.scanOf(source, path, conditions),
@@ -135,7 +148,10 @@ class JoinPlanner {
     };
   }
 
-  /** The conditions of `above` are tested after the join, except those that only concern its left side. */
+  /**
+   * Plans an outer join. Conditions in `above` that use only the left side are evaluated before the join, the others
+   * after it.
+   */
   private outerJoin(tree: JoinTree & { readonly kind: 'join' }, above: readonly Expression[]): PlanNode {
     const leftMask = maskOf(tree.left);
     const isOfLeft = ({ uses }: Expression): boolean => (uses & ~leftMask) === 0;
@@ -189,7 +205,7 @@ function withFilter(node: PlanNode, conditions: readonly Expression[]): PlanNode
   return conditions.length > 0 ? new Filter(node, conditions) : node;
 }
 
-/** The tables and outer joins that inner joins connect, and the conditions of these. */
+/** Flattens nested inner joins into their members (tables and outer joins) and their conditions. */
 function innerJoins(tree: JoinTree): {
   readonly members: readonly JoinTree[];
   readonly conditions: readonly Expression[];
@@ -202,7 +218,7 @@ function innerJoins(tree: JoinTree): {
   };
 }
 
-/** `a.x = b.y`, with the sides in the order of the join. */
+/** Turns a condition `a.x = b.y` into a key of a hash join. Returns an empty list for any other condition. */
 function equalPair({ test }: Expression, known: number, inner: number): readonly EqualPair[] {
   if (test?.kind !== 'compare' || test.operator !== '=') return [];
   const sides = [test.left, test.right];

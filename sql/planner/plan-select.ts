@@ -20,7 +20,7 @@ import type { PlannedQuery, Planner, ResultColumn } from './planner';
 
 interface Output extends ResultColumn {
   readonly expression: Expression;
-  /** Missing: a column of `*`. */
+  /** The syntax node of the output. Missing for a column that `*` expands to. */
   readonly node?: ExpressionNode;
   readonly alias?: string;
 }
@@ -115,7 +115,7 @@ class SelectPlanner {
     return apply({ kind: 'shown' }, [expression], this.planner.environment.session);
   }
 
-  /** The results of aggregates are behind the columns of the tables. */
+  /** Compiles an aggregate call. In a grouped row, its result follows the columns of the tables. */
   private aggregate(node: AggregateNode): Expression {
     const inside = this.planner.context(this.built.scope);
     const operands = node.arguments.map((argument) => compile(argument, inside));
@@ -164,7 +164,10 @@ class SelectPlanner {
     });
   }
 
-  /** `GROUP BY 1`, an alias, or an expression. A column comes before an alias with the same name. */
+  /**
+   * Compiles a key of `GROUP BY`: a position, an alias, or an expression. A column takes precedence over an alias with
+   * the same name.
+   */
   private groupKey(node: ExpressionNode, outputs: readonly Output[]): Expression {
     const position = positionIn(node, outputs, 'group statement');
     if (position !== undefined) return position.expression;
@@ -173,7 +176,7 @@ class SelectPlanner {
     return compile(node, { ...this.planner.context(this.built.scope, 'group statement'), ...alias });
   }
 
-  /** In `ORDER BY`, an alias comes before a column. */
+  /** Compiles a key of `ORDER BY`. An alias takes precedence over a column with the same name. */
   private orderKey(
     { expression: node, isDescending }: OrderNode,
     outputs: readonly Output[],
@@ -196,7 +199,10 @@ function aliasIn(outputs: readonly Output[]): (name: string) => Expression | und
   return (name) => outputs.find(({ alias }) => alias?.toLowerCase() === name.toLowerCase())?.expression;
 }
 
-/** The handles of the rows that `FOR UPDATE` locks: where they are in the rows of the query, and behind the results. */
+/**
+ * The handles of the rows that `FOR UPDATE` locks. `from` is a handle's position in the scanned rows, and `slot` its
+ * position after the first `behind` values of the projection (or `from`, if `behind` is 0).
+ */
 function lockedHandles(
   { sources }: BuiltSources,
   behind: number,

@@ -34,7 +34,7 @@ export function planUnion(planner: Planner, { left, right, isAll, order, limit }
   return { columns, node };
 }
 
-/** A union is sorted by its columns: by their names or positions. */
+/** Resolves a key of a union's `ORDER BY`, which must be the name or position of an output column. */
 function columnOf(
   { expression }: OrderNode,
   columns: readonly ResultColumn[],

@@ -14,7 +14,7 @@ export interface ResultColumn {
   readonly table?: string;
 }
 
-/** A query that can run. Its rows can have more values than columns. */
+/** An executable query. Its rows can have extra values after the result columns, such as sort keys. */
 export interface PlannedQuery {
   readonly columns: readonly ResultColumn[];
   readonly node: PlanNode;
@@ -32,15 +32,15 @@ export interface PlannerEnvironment {
   readonly virtualTable: (database: string, name: string) => PlannedQuery | undefined;
 }
 
-/** The planner as the planners of its parts see it. */
+/** The interface through which the sub-planners (for `SELECT`, `UNION` and `FROM`) call back into the query planner. */
 export interface Planner {
   readonly environment: PlannerEnvironment;
   databaseOf(table: TableName): string;
   virtualTable(table: TableName): PlannedQuery | undefined;
-  /** @param around the scope of the query around it, if it is a subquery in an expression */
+  /** @param around the scope of the enclosing query, if this is a subquery in an expression */
   plan(query: QueryNode, around?: Scope): PlannedQuery;
   context(scope: Scope, place?: string): CompileContext;
-  /** The parts of a condition that `AND` connects. */
+  /** Splits a condition at its top-level `AND`s, and compiles each part. */
   conditions(node: ExpressionNode | undefined, scope: Scope, place: string): readonly Expression[];
   /** @returns `undefined` if there is no limit */
   limitOf(node: LimitNode | undefined): { readonly count: number; readonly offset: number } | undefined;

@@ -26,7 +26,7 @@ export class QueryPlanner implements Planner {
     return this.environment.virtualTable(this.databaseOf(table), table.name);
   }
 
-  /** @param around the scope of the query around it, if it is a subquery in an expression */
+  /** @param around the scope of the enclosing query, if this is a subquery in an expression */
   plan(query: QueryNode, around?: Scope): PlannedQuery {
     return this.planIn(query, around).query;
   }
@@ -55,7 +55,7 @@ export class QueryPlanner implements Planner {
     return { columns: planned.columns, scope, rows };
   }
 
-  /** The parts of a condition that `AND` connects. */
+  /** Splits a condition at its top-level `AND`s, and compiles each part. */
   conditions(node: ExpressionNode | undefined, scope: Scope, place: string): readonly Expression[] {
     if (node === undefined) return [];
     if (node.kind === 'logical' && node.operator === 'AND')

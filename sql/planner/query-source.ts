@@ -4,15 +4,15 @@ import type { ScopeColumn, ScopeSource } from '#sql/expressions/scope';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 
-/** A table, or a query in its place, of a `FROM` clause. */
+/** One source of a `FROM` clause: a table or a derived table. */
 export interface QuerySource extends ScopeSource {
-  /** Missing: a derived table. */
+  /** The table. Missing if the source is a derived table. */
   readonly table?: Table;
-  /** The plan of a derived table. Its rows have their values at their places. */
+  /** The plan of a derived table. It yields rows in the layout of the enclosing query. */
   readonly derived?: PlanNode;
   /** The position of its first value in the rows of the query. */
   readonly offset: number;
-  /** The number of its values. Behind the columns of a table, there is the handle of the row. */
+  /** The number of values that the source adds to a row. For a table, these are its columns and the row's handle. */
   readonly width: number;
 }
 

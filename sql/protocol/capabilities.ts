@@ -1,4 +1,4 @@
-/** What client and server can do, as bits of their first packets. */
+/** The capability flags that client and server exchange in the handshake. */
 export const CAPABILITY = {
   longPassword: 0x1,
   /** An UPDATE reports the rows that it found, not those that it changed. */
@@ -16,5 +16,5 @@ export const CAPABILITY = {
 
 export const SERVER_CAPABILITIES = Object.values(CAPABILITY).reduce((all, bit) => all | bit, 0) & ~CAPABILITY.tls;
 
-/** The state of the session, in each answer. */
+/** The status flags of the session, which are sent with each response. */
 export const STATUS = { inTransaction: 0x1, autocommit: 0x2 } as const;

@@ -25,9 +25,9 @@ import { binaryRow, textRow } from './result-rows';
 
 export interface ConnectionOptions {
   readonly connectionId: number;
-  /** Every user must know it. Missing: no password is necessary. */
+  /** The password, shared by all users. If missing, no password is required. */
   readonly password?: string;
-  /** Encrypts the connection. Missing: it stays as it is. */
+  /** Wraps the connection in TLS. If missing, the connection is not encrypted. */
   readonly encrypt?: (stream: Duplex) => Duplex;
   readonly parse: (sql: string) => ParsedStatement;
   readonly startSession: (login: Pick<Login, 'user' | 'database'>) => Session;
@@ -50,7 +50,9 @@ export const COMMAND = {
   resetConnection: 0x1f,
 } as const;
 
-/** Before the login, nobody can make the server keep more than this. In bytes. */
+/**
+ * The maximum size of a packet before login, in bytes. It limits the memory that an unauthenticated client can occupy.
+ */
 const LOGIN_BYTES_MAX = 4_096;
 
 interface PreparedStatement {
@@ -88,7 +90,7 @@ export class Connection {
     } catch (error) {
       if (error instanceof PacketTooLarge)
         await this.sendError(new SqlError(1153, '08S01', `Got a packet bigger than 'max_allowed_packet' bytes`));
-      // Everything else is the end of the connection itself.
+      // Any other error means that the connection is broken, so there is nothing to report.
     } finally {
       this.session?.rollback();
       this.stream.end();
@@ -191,7 +193,7 @@ export class Connection {
           await session.execute({ node: { kind: 'use', database: payload.toString('utf8', 1) }, parameters: 0 }),
         );
       case COMMAND.fieldList:
-        // The client completes names with it. It works without.
+        // Clients use the field list only for autocompletion, so an empty list is enough.
         return this.sendEnd(session);
       case COMMAND.statistics:
         await this.packets.send(Buffer.from('TypeKV'));
@@ -235,7 +237,7 @@ export class Connection {
   private async sendResult(session: Session, result: StatementResult, encode: typeof textRow): Promise<void> {
     if (result.kind === 'done') return this.sendDone(session, result);
     const { columns, rows } = result;
-    // The first rows are computed before anything is sent: most errors come here.
+    // Compute the first batch before sending the header, so that most errors are reported instead of a partial result.
     let batch = await rows.next();
     await this.packets.send(new Payload().length(columns.length).toBuffer());
     for (const column of columns) await this.packets.send(columnDefinition(column, session.database));
@@ -263,7 +265,7 @@ export class Connection {
     return (session.isInTransaction ? STATUS.inTransaction : 0) | (session.isAutocommit ? STATUS.autocommit : 0);
   }
 
-  /** Between the parts of an answer, and after its rows. */
+  /** Sends an EOF packet, which ends a list of column definitions or rows. */
   private sendMarker(session: Session): Promise<void> {
     return this.packets.send(new Payload().integer(0xfe, 1).zeros(2).integer(this.statusOf(session), 2).toBuffer());
   }

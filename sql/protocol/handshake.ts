@@ -7,10 +7,10 @@ import { Payload, PayloadReader } from './payload';
 
 export const PASSWORD_PLUGIN = 'mysql_native_password';
 const SALT_BYTES = 20;
-/** utf8mb4_general_ci: every client knows it. */
+/** The id of the collation utf8mb4_general_ci, which every client knows. */
 export const UTF8 = 45;
 
-/** Random bytes for one login. A client would take a zero for the end. */
+/** Random bytes for one login. They contain no zero byte, because clients treat it as a terminator. */
 export function newSalt(): Buffer {
   return Buffer.from(randomBytes(SALT_BYTES).map((byte) => 1 + (byte % 127)));
 }
@@ -44,7 +44,7 @@ export interface Login {
   readonly plugin: string;
 }
 
-/** Before it logs in, a client can ask for encryption with a packet that ends here. */
+/** The length of the packet with which a client requests TLS. The login packet begins with the same fields. */
 const TLS_REQUEST_BYTES = 32;
 
 export function isTlsRequest(payload: Buffer): boolean {
@@ -64,7 +64,9 @@ export function readLogin(payload: Buffer): Login {
   return { capabilities, user, proof, database: database === '' ? undefined : database, plugin };
 }
 
-/** Asks a client that has used another method for the proof that this server understands. */
+/**
+ * An AuthSwitchRequest packet: asks a client that used another authentication plugin to use `mysql_native_password`.
+ */
 export function switchRequest(salt: Buffer): Buffer {
   return new Payload().integer(0xfe, 1).terminated(PASSWORD_PLUGIN).add(salt).zeros(1).toBuffer();
 }

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 /** A longer payload is sent in several packets. The last one is shorter than this, and can be empty. */
 const PACKET_MAX = 0xffffff;
 const HEADER_BYTES = 4;
-/** Packets wait until there are so many bytes, or until the answer is complete. */
+/** Outgoing packets are buffered until they reach this size, or until the response is complete. */
 const FLUSH_BYTES = 64 * 1024;
 
 const EVENTS = ['readable', 'end', 'drain', 'close', 'error'];
@@ -12,7 +12,10 @@ export class PacketTooLarge extends Error {
   override readonly name = 'PacketTooLarge';
 }
 
-/** Packets on a connection. The packets of a command and its answer are numbered. */
+/**
+ * Reads and writes the packets of MySQL's protocol. The packets of a command and its response have consecutive sequence
+ * numbers.
+ */
 export class Packets {
   private sequence = 0;
   private waiting: Buffer[] = [];
@@ -20,29 +23,29 @@ export class Packets {
 
   /** Called when the stream has more data, has ended, or can take more. */
   private wake: () => void = () => undefined;
-  private readonly hear = (): void => this.wake();
+  private readonly onEvent = (): void => this.wake();
 
   constructor(private stream: Duplex) {
     this.listen();
   }
 
-  /** After the client has asked for encryption. */
+  /** Switches to the TLS stream after the client has requested encryption. */
   replaceStream(stream: Duplex): void {
-    for (const event of EVENTS) this.stream.off(event, this.hear);
+    for (const event of EVENTS) this.stream.off(event, this.onEvent);
     this.stream = stream;
     this.listen();
   }
 
-  /** Once, and not for each packet: with data in its buffer, a stream calls every new listener at once. */
+  /** Registers the listeners once, not per packet: a stream with buffered data calls each new listener immediately. */
   private listen(): void {
-    for (const event of EVENTS) this.stream.on(event, this.hear);
+    for (const event of EVENTS) this.stream.on(event, this.onEvent);
   }
 
   private untilWoken(): Promise<void> {
     return new Promise((resolve) => (this.wake = resolve));
   }
 
-  /** For a client: each command begins with number 0. */
+  /** Resets the sequence number, as a client must before each command. */
   startCommand(): void {
     this.sequence = 0;
   }
@@ -67,7 +70,9 @@ export class Packets {
     }
   }
 
-  /** Takes no more than these bytes from the stream: those behind them can be encrypted. */
+  /**
+   * Reads exactly `count` bytes. It must not read ahead, because the following bytes may belong to the TLS handshake.
+   */
   private async read(count: number): Promise<Buffer | undefined> {
     if (count === 0) return Buffer.alloc(0);
     for (;;) {
@@ -78,7 +83,7 @@ export class Packets {
     }
   }
 
-  /** Sends a payload with the next number. It waits until `flush` if there is little to send. */
+  /** Buffers a payload with the next sequence number. It is sent on `flush`, or when the buffer is full. */
   async send(payload: Buffer): Promise<void> {
     for (let at = 0; ; at += PACKET_MAX) {
       const piece = payload.subarray(at, at + PACKET_MAX);
@@ -93,7 +98,10 @@ export class Packets {
     if (this.waitingBytes >= FLUSH_BYTES) await this.flush();
   }
 
-  /** Waits if the client reads slowly, so that a large result does not fill the memory. */
+  /**
+   * Sends the buffered packets. Waits if the client reads slowly (backpressure), so that a large result does not fill
+   * the memory.
+   */
   async flush(): Promise<void> {
     const all = Buffer.concat(this.waiting);
     [this.waiting, this.waitingBytes] = [[], 0];

@@ -23,9 +23,9 @@ export interface SentParameters {
 
 /**
  * Reads the parameters of a prepared statement.
- * @param payload of the command to execute it
+ * @param payload the payload of the execute command
  * @param known the types that the client sent last time
- * @param long values that the client has sent before, in pieces
+ * @param long the long values that the client has sent in advance, by parameter index
  */
 export function readParameters(
   payload: Buffer,
@@ -94,7 +94,7 @@ function parameter(reader: PayloadReader, sent: ParameterType | undefined): Expr
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Clients send text and bytes in the same way. What is no text is bytes. */
+/** Clients send text and binary parameters alike. A value that is not valid UTF-8 is treated as binary. */
 function textParameter(bytes: Buffer): Expression {
   try {
     return constant(decoder.decode(bytes), TEXT);

@@ -16,17 +16,17 @@ export class Payload {
     return this.add(Buffer.alloc(count));
   }
 
-  /** Ends with a zero byte. */
+  /** Appends a text with a terminating zero byte. */
   terminated(text: string): this {
     return this.add(Buffer.from(`${text}\0`));
   }
 
-  /** An integer in 1 to 9 bytes. */
+  /** Appends a length-encoded integer, which takes 1 to 9 bytes. */
   length(value: number | bigint): this {
     return this.add(encodeLength(value));
   }
 
-  /** Text or bytes, after their length. */
+  /** Appends text or bytes, prefixed with their length. */
   text(value: string | Uint8Array): this {
     const piece =
       typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.buffer, value.byteOffset, value.byteLength);

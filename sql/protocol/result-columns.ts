@@ -50,7 +50,7 @@ const LENGTHS: Readonly<Record<TypeKind, number>> = {
 
 const BINARY_CHARACTER_SET = 63;
 const FLAG = { unsigned: 32, binary: 128 } as const;
-/** A double has as many digits as it needs. */
+/** The number of decimals by which the protocol says "not fixed". It is used for doubles. */
 const ANY_DIGITS = 31;
 
 export function columnDefinition({ name, type, table = '' }: ResultColumn, database: string): Buffer {

@@ -25,7 +25,7 @@ export function textRow(columns: readonly ResultColumn[], row: Row): Buffer {
 
 /** A row for prepared statements. */
 export function binaryRow(columns: readonly ResultColumn[], row: Row): Buffer {
-  // The first two bits of the map of NULLs are reserved.
+  // The first two bits of the NULL bitmap are reserved.
   const nulls = Buffer.alloc((columns.length + 9) >> 3);
   const pieces: Buffer[] = [Buffer.of(0), nulls];
   for (const [i, column] of columns.entries()) {

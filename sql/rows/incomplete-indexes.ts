@@ -10,7 +10,7 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 import { isUniqueEntry } from '#labs/lab6a/index-entries';
 import { entryChange } from '#labs/lab6b/index-states';
 
-/** Another row that already has the entry that the change would write. */
+/** Finds another row that already owns the unique index entry that the change would write. */
 export async function conflictIn(
   transaction: SqlTransaction,
   table: Table,
@@ -24,7 +24,7 @@ export async function conflictIn(
   return owner === undefined || equalBytes(owner, old?.handle ?? next.handle) ? undefined : { handle: owner, index };
 }
 
-/** Changes the entries after `conflictIn` has found nothing. */
+/** Writes and deletes the index entries of a change. Call it only after `conflictIn` has found no conflict. */
 export async function writeEntries(
   transaction: SqlTransaction,
   table: Table,

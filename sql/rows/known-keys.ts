@@ -7,11 +7,11 @@ type Reads = SqlTransaction & {
 };
 
 /**
- * A transaction that remembers what it has at some keys. So many keys are read at once, before the functions that need
- * them ask for one after the other.
+ * A read cache in front of a transaction. `load` prefetches many keys in one batch, so that the code of lab6a can then
+ * read them one by one without round trips.
  */
 export class KnownKeys implements SqlTransaction {
-  /** By the key in hexadecimal digits; `undefined`: the key does not exist. */
+  /** The cached values, by hexadecimal key. `undefined` means that the key is known not to exist. */
   private readonly values = new Map<string, Uint8Array | undefined>();
 
   constructor(private readonly transaction: Reads) {}
@@ -22,7 +22,7 @@ export class KnownKeys implements SqlTransaction {
     for (const [i, key] of missing.entries()) this.values.set(toHex(key), values[i]);
   }
 
-  /** @param entries all that exist of `keys`, and maybe others */
+  /** Caches the result of a scan that covered all of `keys`. A key that is not in `entries` is cached as absent. */
   remember(keys: readonly Uint8Array[], entries: readonly KeyValue[]): void {
     for (const key of keys) this.values.set(toHex(key), undefined);
     for (const { key, value } of entries) this.values.set(toHex(key), value);
@@ -32,8 +32,8 @@ export class KnownKeys implements SqlTransaction {
     const id = toHex(key);
     if (this.values.has(id)) return this.values.get(id);
     const value = await this.transaction.get(key);
-    // lab6a may start several reads, and return at the first conflict. So the statement can write the key before this
-    // read is answered.
+    // The statement may have written the key while this read was in flight, because lab6a may start several reads and
+    // return at the first conflict. Do not overwrite the newer value.
     if (!this.values.has(id)) this.values.set(id, value);
     return value;
   }

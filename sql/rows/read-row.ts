@@ -7,8 +7,8 @@ import { handleOf } from '#kit/sql/keys';
 import { decodeRow } from '#labs/lab6a/row-codec';
 
 /**
- * The row of an entry of the store. Columns that did not exist when it was written have the value that `ALTER TABLE`
- * gave them.
+ * Decodes a stored row. A column that was added after the row was written gets the default that it had in
+ * `ALTER TABLE`.
  */
 export function readStoredRow(table: Table, { key, value }: KeyValue): StoredRow {
   return { handle: handleOf(key).slice(), row: readRow(table, value) };
@@ -20,7 +20,7 @@ export function readRow({ columns }: Pick<Table, 'columns'>, value: Uint8Array):
   return row as Value[];
 }
 
-/** The same column has the same value each time, and it is seldom needed. */
+/** Caches the decoded `original` of each column: its value in rows that are older than the column. */
 const originals = new WeakMap<Column, Value>();
 
 function originalOf(column: Column): Value {

@@ -30,14 +30,16 @@ export class RowWriter {
     this.incomplete = table.indexes.filter(({ state }) => state !== 'public');
   }
 
-  /** Reads at once what the changes must know. Without it, each change waits for its own reads. */
+  /**
+   * Prefetches the keys that the changes will read, in one batch. Otherwise each change would wait for its own reads.
+   */
   prepare(changes: readonly RowChange[]): Promise<void> {
     return this.known.load(changes.flatMap((change) => this.keysToRead(change)));
   }
 
   /**
-   * The same for new rows whose handles follow each other. Mostly there are no rows between the first and the last one,
-   * and one request tells that for all of them.
+   * Like `prepare`, for new rows with consecutive handles. Their key range is usually empty, so one scan checks all of
+   * them for duplicates.
    */
   async prepareSequence(rows: readonly StoredRow[]): Promise<void> {
     const keys = rows.map(({ handle }) => rowKey(this.table, handle)).sort(compareBytes);
@@ -67,8 +69,8 @@ export class RowWriter {
   }
 
   /**
-   * @returns the first row that is in the way of the change. Then nothing is written. `undefined`: the change is
-   *   written
+   * Writes the change, unless it would duplicate a unique key.
+   * @returns the first conflicting row, in which case nothing is written; otherwise `undefined`
    */
   async tryToWrite(change: RowChange): Promise<RowConflict | undefined> {
     const conflict = (await this.conflictInIncomplete(change)) ?? (await this.writeComplete(change));
@@ -92,19 +94,19 @@ export class RowWriter {
     return old === undefined ? insertRow(known, complete, stored) : updateRow(known, complete, old, stored);
   }
 
-  /** @throws SqlError 1062 if another row is in the way. Then nothing is written */
+  /** @throws SqlError 1062 if another row has the same unique key. In that case nothing is written */
   async write(change: RowChange): Promise<void> {
     const conflict = await this.tryToWrite(change);
     if (conflict !== undefined) throw this.duplicate(conflict, change.next!.row);
   }
 
   /**
-   * Writes the entries that rows lack in incomplete indexes. If another transaction moves or deletes such an entry
-   * meanwhile, it deletes the same key, also if it finds no entry. So only one of the two commits.
+   * Backfills the entries of the rows in the incomplete indexes. A concurrent transaction that moves or deletes such an
+   * entry deletes its key even if the entry does not exist yet. So the two transactions conflict, and only one commits.
    * @throws SqlError 1062
    */
   async addEntries(rows: readonly StoredRow[]): Promise<void> {
-    // For the index, each row is an insert. For an update to the same values, `entryChange` may return no entry.
+    // Treat each row as an insert. For an update that changes no value, `entryChange` may return no entry.
     const changes = rows.map((next) => ({ next }));
     await this.known.load(changes.flatMap((change) => this.keysToReadInIncomplete(change)));
     for (const change of changes) {
@@ -114,7 +116,7 @@ export class RowWriter {
     }
   }
 
-  /** The place of a dropped column is empty, so its value is not stored again. */
+  /** Clears the values of dropped columns, so that they are not stored again. */
   private withoutDropped(row: Row): Row {
     const { columns } = this.table;
     return columns.some(({ state }) => state === 'dropped')

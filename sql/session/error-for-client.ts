@@ -4,7 +4,7 @@ import { Unavailable } from '#kit/unavailable';
 import { SqlError, conflict } from '#kit/sql/errors';
 
 /**
- * An error of the cluster as MySQL would report it. Clients decide by the number whether they may repeat the
+ * Translates an error of the cluster into a MySQL error. Clients decide by the error code whether they may retry the
  * transaction.
  */
 export function errorForClient(error: unknown): SqlError {
@@ -20,7 +20,10 @@ export function errorForClient(error: unknown): SqlError {
   return new SqlError(1105, 'HY000', `Internal error: ${error instanceof Error ? error.message : String(error)}`);
 }
 
-/** No number of MySQL says this, so it is the one for unknown errors: no client repeats the transaction by itself. */
+/**
+ * The error for a commit with an unknown outcome. MySQL has no code for this. We use 1105 (unknown error), because no
+ * client retries it automatically.
+ */
 export function outcomeUnknown(): SqlError {
   return new SqlError(
     1105,

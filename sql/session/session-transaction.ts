@@ -7,7 +7,7 @@ import { outcomeUnknown } from './error-for-client';
 /** The transaction that stays open between the statements of a session, and its savepoints. */
 export class SessionTransaction {
   private use: TransactionUse | undefined;
-  /** By their names in lower case. */
+  /** The savepoints, by lower-case name. */
   private readonly savepoints = new Map<string, number>();
 
   constructor(private readonly node: SchemaNode) {}
@@ -16,13 +16,16 @@ export class SessionTransaction {
     return this.use !== undefined;
   }
 
-  /** Commits the open transaction first. */
+  /** Begins a transaction. If one is already open, it is committed first, as in MySQL. */
   async begin(): Promise<void> {
     await this.commit();
     this.use = await this.node.begin();
   }
 
-  /** The transaction of the next statement; `undefined` if the statement is one itself. */
+  /**
+   * The transaction for the next statement. `undefined` if the statement runs in autocommit mode, outside of a
+   * transaction.
+   */
   async forStatement(isAutocommit: boolean): Promise<TransactionUse | undefined> {
     this.use?.checkValid();
     if (this.use === undefined && !isAutocommit) this.use = await this.node.begin();
@@ -59,7 +62,7 @@ export class SessionTransaction {
     return found;
   }
 
-  /** @throws SqlError if another transaction was first, or if it is not known whether this one took effect */
+  /** @throws SqlError if the transaction conflicts with another one, or if the outcome of the commit is unknown */
   async commit(): Promise<void> {
     const { use } = this;
     if (use === undefined) return;
@@ -71,7 +74,7 @@ export class SessionTransaction {
   }
 
   /**
-   * Undoes the writes since a savepoint. Without one, ends the transaction without an effect.
+   * Rolls back to a savepoint, or rolls back the whole transaction if no savepoint is given.
    * @throws SqlError if the savepoint does not exist
    */
   rollback(savepoint?: string): void {

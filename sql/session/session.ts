@@ -6,7 +6,7 @@ import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
 import type { TransactionUse } from '#sql/catalogue/transaction-use';
 import { MemoryBudget } from '#sql/executor/memory-budget';
 import { type Execution, collectRows, maxKeysOf } from '#sql/executor/plan-node';
-import { singleRead } from '#sql/executor/single-read';
+import { singleRead } from '#sql/executor/read-table';
 import type { SessionFacts } from '#sql/expressions/compile-context';
 import { compile } from '#sql/expressions/compile';
 import type { Expression } from '#sql/expressions/expression';
@@ -17,12 +17,11 @@ import type { PlannedQuery, Planner, ResultColumn } from '#sql/planner/planner';
 import { QueryPlanner } from '#sql/planner/query-planner';
 import { define } from '#sql/statements/definitions';
 import { deleteRows } from '#sql/statements/delete';
-import { explain } from '#sql/statements/explain';
 import { planRowsToChange } from '#sql/statements/found-rows';
 import { INFORMATION_SCHEMA, informationTable } from '#sql/statements/information-schema';
 import { insert } from '#sql/statements/insert';
 import { planKnownTable } from '#sql/statements/known-table';
-import { planShow } from '#sql/statements/show';
+import { explain, planShow } from '#sql/statements/show';
 import type { StatementContext, WriteResult } from '#sql/statements/statement-context';
 import { update } from '#sql/statements/update';
 import type { Row, Value } from '#kit/sql/value';
@@ -44,7 +43,9 @@ export interface SharedState {
 
 export type StatementResult =
   | (WriteResult & { readonly kind: 'done' })
-  /** The rows can have more values than there are columns. They must be read to the end, or `return` called. */
+  /**
+   * A row can have extra values after the result columns. The caller must read `rows` to the end, or call its `return`.
+   */
   | { readonly kind: 'rows'; readonly columns: readonly ResultColumn[]; readonly rows: AsyncGenerator<readonly Row[]> };
 
 const DONE: StatementResult = { kind: 'done', affectedRows: 0 };
@@ -207,8 +208,8 @@ export class Session implements SessionFacts {
   }
 
   /**
-   * A query outside of a transaction. If it reads at most one key, it needs no snapshot, and so no timestamp from the
-   * scheduler.
+   * Runs a query in autocommit mode. A query that reads at most one key needs no snapshot, so it skips fetching a
+   * timestamp from the scheduler.
    */
   private queryAlone(
     parameters: readonly Expression[],
@@ -216,13 +217,13 @@ export class Session implements SessionFacts {
   ): Promise<StatementResult> {
     const { node: schemaNode } = this.shared;
     return schemaNode.withSchema(async (schema) => {
-      // Subqueries need it only when the plan runs.
+      // The execution is created after planning. Subqueries need it only when the plan runs.
       const started: { execution?: Execution } = {};
       const planner = this.planner(schema, parameters, () => started.execution!);
       const { columns, node } = plan(planner);
       const memory = new MemoryBudget();
       if (!planner.hasSubqueries && maxKeysOf(node) <= 1) {
-        // The read must have ended before the schema is checked again.
+        // Read the rows now instead of streaming them, so that `withSchema` checks the schema after the read.
         const found = await collectRows(node, { transaction: singleRead(schemaNode.client), memory });
         return { kind: 'rows', columns, rows: inOneBatch(found) };
       }
@@ -251,14 +252,14 @@ export class Session implements SessionFacts {
     for (const { name, isSystem, value } of assignments) {
       const isWord = value.kind === 'column' && value.table === undefined;
       const context = this.planner(this.shared.node.current, parameters).context(new Scope([]));
-      // `SET sql_mode = ANSI`: a word stands for itself.
+      // In `SET sql_mode = ANSI`, the bare word is a text, not a column.
       this.variables.set(name, isSystem, isWord ? value.name : compile(value, context).evaluate([]));
     }
     if (this.isAutocommit && assignments.some(({ name }) => name === 'autocommit')) await this.transaction.commit();
     return DONE;
   }
 
-  /** Ends the transaction without an effect. Also when the connection ends. */
+  /** Rolls back the open transaction. Also called when the connection closes. */
   rollback(): void {
     this.transaction.rollback();
   }

@@ -4,10 +4,10 @@ import { COLLATION } from '#sql/parser/parse-type';
 import { toText } from '#sql/values/convert';
 import type { Value } from '#kit/sql/value';
 
-/** The greatest statement and the greatest row, in bytes. */
+/** The maximum size of a statement or a row, in bytes. */
 export const PACKET_BYTES_MAX = 64 * 1024 * 1024;
 
-/** What clients ask for. Their values are facts of this server. */
+/** The read-only system variables that clients query. */
 const FIXED: Readonly<Record<string, Value>> = {
   version: SERVER_VERSION,
   version_comment: 'TypeKV',
@@ -37,7 +37,7 @@ const FIXED: Readonly<Record<string, Value>> = {
   have_ssl: 'DISABLED',
 };
 
-/** Those that a session can change. The first value is the default. */
+/** The system variables that a session can set, with their defaults. */
 const CHANGEABLE: Readonly<Record<string, Value>> = {
   autocommit: 1n,
   time_zone: 'SYSTEM',
@@ -57,14 +57,17 @@ const CHANGEABLE: Readonly<Record<string, Value>> = {
   warning_count: 0n,
 };
 
-/** The modes that this server has, or that change nothing here. Others would change what a statement means. */
+/**
+ * The accepted SQL modes: those that this server implements or that have no effect here. Other modes would change the
+ * meaning of statements.
+ */
 const MODES =
   `STRICT_TRANS_TABLES STRICT_ALL_TABLES NO_ENGINE_SUBSTITUTION ERROR_FOR_DIVISION_BY_ZERO NO_ZERO_DATE NO_ZERO_IN_DATE NO_AUTO_CREATE_USER
   NO_AUTO_VALUE_ON_ZERO ONLY_FULL_GROUP_BY TRADITIONAL`.split(/\s+/);
 
 /** The variables of a session. */
 export class Variables {
-  /** Every statement asks for it. */
+  /** A cached copy of the variable `autocommit`, because every statement reads it. */
   isAutocommit = true;
   private readonly changed = new Map<string, Value>();
   private readonly users = new Map<string, Value>();

@@ -5,8 +5,8 @@ import { conflict, SqlError } from '#kit/sql/errors';
 
 import { outcomeUnknown } from './error-for-client';
 
-/** How long a statement is repeated after conflicts, in milliseconds. */
-const REPEAT_MS = 20_000;
+/** How long a statement is retried after conflicts, in milliseconds. */
+const RETRY_MS = 20_000;
 
 export interface WriteEnvironment {
   readonly node: SchemaNode;
@@ -14,15 +14,12 @@ export interface WriteEnvironment {
   readonly now: () => number;
 }
 
-/**
- * Runs a statement outside of a transaction, which is one itself. After a conflict it is repeated: the client need not
- * know.
- */
+/** Runs an autocommit statement in its own transaction. After a conflict, the statement is retried transparently. */
 export async function writeAlone<Result>(
   { node, now }: WriteEnvironment,
   work: (use: TransactionUse) => Promise<Result>,
 ): Promise<Result> {
-  const deadline = now() + REPEAT_MS;
+  const deadline = now() + RETRY_MS;
   const backoff = new Backoff(node.runtime);
   for (;;) {
     const use = await node.begin();
@@ -33,8 +30,8 @@ export async function writeAlone<Result>(
       if (outcome.kind === 'unknown') throw outcomeUnknown();
       if (now() > deadline) throw conflict(outcome.reason);
     } catch (error) {
-      const isRepeatable = error instanceof SqlError && error.code === 1412 && now() <= deadline;
-      if (!isRepeatable) throw error;
+      const isRetryable = error instanceof SqlError && error.code === 1412 && now() <= deadline;
+      if (!isRetryable) throw error;
       await node.refresh();
     } finally {
       node.end(use);

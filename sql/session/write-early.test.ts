@@ -11,7 +11,8 @@ let [own, other]: TestSession[] = [];
 
 beforeAll(async () => {
   const { options, ...parts } = await memoryParts();
-  // An early timestamp expires after 200 ms, which a busy machine can need between two statements.
+  // Freeze the clock. A prefetched timestamp expires after 200 ms, and a busy machine can take that long between two
+  // statements.
   jest.spyOn(options.runtime, 'now').mockReturnValue(options.runtime.now());
   const send = options.requests.send.bind(options.requests);
   jest
@@ -29,7 +30,7 @@ beforeAll(async () => {
   await own.run('INSERT INTO t VALUES (1, 10, 100), (2, 20, 200)');
 });
 
-/** Afterwards, the first server has a timestamp that is older than everything that follows. */
+/** Makes the first server prefetch a timestamp, which is older than all later writes of the test. */
 async function haveTimestamp(): Promise<void> {
   await own!.run('UPDATE t SET v = v + 1 WHERE id = 2');
   await new Promise((resolve) => setTimeout(resolve, 5));

@@ -7,13 +7,17 @@ import type { WriteResult } from '#sql/statements/statement-context';
 
 import { outcomeUnknown } from './error-for-client';
 
-/** Statements that read more than they write. They are not tried again. */
+/**
+ * Statements that failed with `TimestampTooEarly`, because they read keys that they do not write. They always take the
+ * normal path from then on.
+ */
 const tooEarly = new WeakSet<WriteNode>();
 
 /**
- * Runs a statement as an `EarlyTransaction`: it does not wait for a timestamp.
- * @returns `undefined` if it had no effect, and must be repeated in another transaction
- * @throws SqlError 1105 if it is not known whether it has an effect
+ * Runs an autocommit statement with a prefetched timestamp (see `EarlyTransaction`), which saves a round trip to the
+ * scheduler.
+ * @returns `undefined` if the statement had no effect, and must be retried in a normal transaction
+ * @throws SqlError 1105 if the outcome of the commit is unknown
  */
 export async function writeEarly(
   node: SchemaNode,
@@ -29,7 +33,8 @@ export async function writeEarly(
   } catch (error) {
     if (error instanceof Unavailable) throw error;
     if (error instanceof TimestampTooEarly) tooEarly.add(statement);
-    // Any other error may come from old data. If not, it comes again.
+    // The error may be caused by a stale snapshot, so retry in a normal transaction. A real error will occur there
+    // again.
     return undefined;
   } finally {
     node.end(use);

@@ -7,8 +7,8 @@ import { formatDateTime, fromMilliseconds } from '#sql/values/dates';
 import { defaultOfNode, defineColumn, isWider } from './define-table';
 
 /**
- * A change of the definition alone: no row and no index entry has to change.
- * @returns `undefined` if the change needs more than that
+ * Applies a metadata-only change, which rewrites no row and no index entry.
+ * @returns `undefined` if the change needs a schema job
  */
 export function changeDefinition(table: Table, change: TableChange): Table | undefined {
   switch (change.kind) {
@@ -70,7 +70,10 @@ export function withHiddenColumn(table: Table, node: ColumnNode, nowMs: number):
   return { ...table, columns: [...table.columns, { ...column, original, state: 'hidden' }] };
 }
 
-/** @throws SqlError if the column is needed */
+/**
+ * Hides a column, as the first step of dropping it.
+ * @throws SqlError if the column does not exist, belongs to an index or the primary key, or is the last one
+ */
 export function withoutColumn(table: Table, name: string): Table {
   const id = findColumn(table, name);
   if (id === undefined) throw new SqlError(1091, '42000', `Can't DROP '${name}'; check that column/key exists`);

@@ -28,7 +28,10 @@ export function checkNotNull(table: Table, row: Row): void {
       throw new SqlError(1048, '23000', `Column '${table.columns[id]!.name}' cannot be null`);
 }
 
-/** @param rowId of a table without a primary key */
+/**
+ * The handle of a row: its encoded primary key.
+ * @param rowId the generated id that is used instead if the table has no primary key
+ */
 export function handleFor(table: Table, row: Row, rowId = 0n): Uint8Array {
   return table.primaryKey.length > 0 ? encodeColumns(table, table.primaryKey, row) : encodeUint64(rowId);
 }

@@ -7,7 +7,7 @@ import type { ExpressionNode } from '#sql/parser/ast';
 import type { ColumnNode, CreateTableNode, IndexNode } from '#sql/parser/definition-nodes';
 import { toText } from '#sql/values/convert';
 
-/** As in MySQL: the greatest number of bytes that the columns of an index can have. */
+/** The maximum total size of an index's columns, in bytes, as in MySQL. */
 const INDEX_BYTES_MAX = 3072;
 
 const NOW = ['NOW', 'CURRENT_TIMESTAMP', 'LOCALTIMESTAMP', 'LOCALTIME'];
@@ -144,7 +144,7 @@ function hasIndex({ indexes }: Table, name: string): boolean {
   return indexes.some((index) => index.name.toLowerCase() === name.toLowerCase());
 }
 
-/** An index without a name has that of its first column, with a number if necessary. */
+/** Chooses the name of an unnamed index: the name of its first column, with a number appended if that name is taken. */
 function freeName(table: Table, column: string): string {
   for (let number = 2, name = column; ; name = `${column}_${number++}`) if (!hasIndex(table, name)) return name;
 }

@@ -16,10 +16,10 @@ import { defineTable, withIndex } from './define-table';
 export interface DefinitionContext {
   readonly node: SchemaNode;
   readonly ids: IdAllocator;
-  /** The database of names without one. */
+  /** Resolves the database of a table name. An unqualified name is in the session's current database. */
   readonly databaseOf: (name: TableName) => string;
   readonly nowMs: number;
-  /** Works on jobs. */
+  /** Runs the jobs of multi-step schema changes. */
   readonly upkeep: SchemaUpkeep;
 }
 
@@ -106,7 +106,10 @@ function withJobs(schema: Schema, jobs: readonly SchemaJob[]): Schema {
   return { ...schema, jobs: [...schema.jobs, ...jobs] };
 }
 
-/** The table is replaced by an empty one, so this takes no longer for many rows. */
+/**
+ * Replaces the table with an empty copy, and deletes the old rows in the background. So the statement is fast even for
+ * a large table.
+ */
 async function truncate({ node, databaseOf, upkeep }: DefinitionContext, name: TableName): Promise<void> {
   let job: SchemaJob | undefined;
   await changeSchema(node, (schema) => {
@@ -164,7 +167,9 @@ async function alterTable(context: DefinitionContext, name: TableName, change: T
       await alterTable(context, name, { kind: 'addIndex', index, ifNotExists: false });
 }
 
-/** Another server may have finished the job, and only that one knows why there is no index. */
+/**
+ * Fails if the index is missing after its job. Another server may have run the job, so we do not know the exact reason.
+ */
 function checkAdded({ current }: SchemaNode, job: IndexJob): void {
   if (indexOf(current, job) === undefined)
     throw new SqlError(

@@ -14,7 +14,7 @@ import type { Row } from '#kit/sql/value';
 
 import type { StatementContext } from './statement-context';
 
-/** The rows that an `UPDATE` or `DELETE` concerns. */
+/** The plan that finds the rows that an `UPDATE` or `DELETE` changes. */
 export interface RowsToChange {
   readonly built: BuiltSources;
   readonly node: PlanNode;
@@ -31,7 +31,7 @@ export function planRowsToChange(
     expression: compile(expression, planner.context(scope)),
     isDescending,
   }));
-  // Every column is needed to write the row, so no index is enough.
+  // Writing a row needs all of its columns, so mark them all as used.
   for (let slot = 0; slot < width; slot++) scope.usedSlots.add(slot);
   let { node } = planSources(built.tree, conditions, { width, usedSlots: scope.usedSlots });
   const limits = planner.limitOf(limit);
@@ -53,18 +53,21 @@ function valueAt(slot: number): Expression {
   return { type: { kind: 'null' }, evaluate: (row) => row[slot]!, uses: 0, isConstant: false, subqueries: [] };
 }
 
-/** All rows are read before the first one is written: otherwise a statement could find its own rows. */
+/**
+ * Reads all rows before the first one is written. Otherwise the scan could find rows that the statement itself has
+ * changed.
+ */
 export function findRows({ execution }: StatementContext, { node }: RowsToChange): Promise<Row[]> {
   return collectRows(node, execution);
 }
 
-/** The row of one table in a row of the query; `undefined`: an outer join has found none. */
+/** Extracts one table's row from a joined row. `undefined` if an outer join found no match in that table. */
 export function storedRowOf({ offset, table }: QuerySource, row: Row): StoredRow | undefined {
   const handle = row[offset + table!.columns.length];
   return handle instanceof Uint8Array ? { handle, row: row.slice(offset, offset + table!.columns.length) } : undefined;
 }
 
-/** A join can find the same row of a table several times. */
+/** Deduplicates rows by their handles, because a join can find the same row of a table several times. */
 export class SeenRows {
   private readonly handles = new Set<string>();
 

@@ -8,7 +8,10 @@ import type { KnownTable, Plain } from './known-table';
 
 export const INFORMATION_SCHEMA = 'information_schema';
 
-/** A table of `information_schema`, as far as clients ask for it. @returns `undefined` if there is no such table */
+/**
+ * Computes a table of `information_schema`. Only the tables and columns that common clients query exist.
+ * @returns `undefined` if there is no such table
+ */
 export function informationTable(schema: Schema, name: string): KnownTable | undefined {
   return TABLES[name.toLowerCase()]?.(schema);
 }

@@ -23,7 +23,7 @@ import type { StatementContext, WriteResult } from './statement-context';
 /** A value and its type; `undefined`: the default of the column. */
 type Given = { readonly value: Value; readonly type: SqlType } | undefined;
 
-/** How many rows look for duplicates at the same time. */
+/** How many rows are checked for duplicate keys in one batch of reads. */
 const BATCH_ROWS = 256;
 
 /** `INSERT` and `REPLACE` */
@@ -38,7 +38,7 @@ export async function insert(context: StatementContext, node: InsertNode): Promi
 }
 
 interface NewRow extends StoredRow {
-  /** Whether the server has chosen the handle. Those of a statement follow each other. */
+  /** Whether the server generated the row's handle. The generated handles of one statement are usually consecutive. */
   readonly isGenerated: boolean;
 }
 
@@ -134,7 +134,10 @@ class Inserter {
     return { row, handle, isGenerated: hasKey ? isGenerated && table.primaryKey[0] === automatic : true };
   }
 
-  /** Programs that copy tables want a 0 to stay a 0. */
+  /**
+   * Whether the SQL mode has `NO_AUTO_VALUE_ON_ZERO`: an inserted 0 is then stored instead of generating an id. Dump
+   * tools set this mode.
+   */
   private keepsZero(): boolean {
     return String(this.context.planner.environment.session.variable('sql_mode', true)).includes(
       'NO_AUTO_VALUE_ON_ZERO',
@@ -152,7 +155,7 @@ class Inserter {
     for (;;) {
       const conflict = await this.writer.tryToWrite({ next });
       if (conflict === undefined) break;
-      // Another server has used the number before this one took it.
+      // The generated id is taken, because another server inserted it explicitly. Retry with the next id.
       if (next.isGenerated && conflict.index === undefined) return this.insertRow(await this.withNextNumber(next));
       if (this.node.isReplace) await this.remove(conflict.handle);
       else if (this.node.onDuplicate.length > 0) return this.updateInstead(next, conflict.handle);

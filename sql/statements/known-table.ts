@@ -3,7 +3,7 @@ import type { PlannedQuery } from '#sql/planner/planner';
 import { INTEGER, type SqlType, TEXT } from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
 
-/** A value that a program writes down: numbers are integers. */
+/** A value in a computed table. Numbers must be integers. */
 export type Plain = string | number | null;
 
 /** A table that is computed: the names of its columns, and its rows. */

@@ -5,7 +5,7 @@ import { COLLATION } from '#sql/parser/parse-type';
 const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 const literal = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 
-/** The statement that makes the same table, empty. */
+/** The `CREATE TABLE` statement for the table's definition. */
 export function printCreateTable(table: Table): string {
   const columns = table.order.map((id) => printColumn(table.columns[id]!));
   const named = (ids: readonly number[]): string => `(${ids.map((id) => quoted(table.columns[id]!.name)).join(',')})`;

@@ -8,7 +8,6 @@ import { Scope } from '#sql/expressions/scope';
 import type { ShowNode } from '#sql/parser/definition-nodes';
 import { COLLATION } from '#sql/parser/parse-type';
 import type { PlannedQuery, Planner } from '#sql/planner/planner';
-
 import {
   INFORMATION_SCHEMA,
   extraOf,
@@ -18,8 +17,9 @@ import {
   shownDefault,
   tablesIn,
 } from './information-schema';
-import { type KnownTable, planKnownTable } from './known-table';
+import { type KnownTable, planKnownTable, type Plain } from './known-table';
 import { printCreateTable } from './show-create-table';
+import type { PlanNode } from '#sql/executor/plan-node';
 
 /** Plans a `SHOW` statement, or `DESCRIBE`. @param variables of the session: names and values */
 export function planShow(planner: Planner, node: ShowNode, variables: () => KnownTable['rows']): PlannedQuery {
@@ -120,4 +120,19 @@ function describeTable(planner: Planner, schema: Schema, { what, table: name, is
       return [...all, ...(isFull ? [COLLATION, 'select,insert,update,references', column.comment ?? ''] : [])];
     }),
   };
+}
+
+/** `EXPLAIN`: the steps of the plan. The inputs of a step are below it, and further to the right. */
+export function explain(node: PlanNode): PlannedQuery {
+  return planKnownTable({ columns: ['step', 'table', 'access', 'runs at'], rows: rowsOf(node, 0) });
+}
+
+function rowsOf({ line, stages = [], inputs }: PlanNode, depth: number): readonly (readonly Plain[])[] {
+  const own = [line, ...stages].map(({ step, table = null, access = null, isAtStores = false }, i) => [
+    `${'  '.repeat(depth + i)}${step}`,
+    table,
+    access,
+    isAtStores ? 'stores' : 'server',
+  ]);
+  return [...own, ...inputs.flatMap((input) => rowsOf(input, depth + own.length))];
 }

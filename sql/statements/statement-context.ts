@@ -4,7 +4,7 @@ import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { Execution } from '#sql/executor/plan-node';
 import type { Planner } from '#sql/planner/planner';
 
-/** What a statement that reads or writes rows works with. */
+/** The context of a statement that reads or writes rows. */
 export interface StatementContext {
   readonly node: SchemaNode;
   readonly use: TransactionUse;
@@ -19,7 +19,7 @@ export interface WriteResult {
   readonly affectedRows: number;
   /** Rows that an UPDATE found, also those that it did not change. */
   readonly matchedRows?: number;
-  /** The first number that `AUTO_INCREMENT` gave. */
+  /** The first id that `AUTO_INCREMENT` generated for the statement. */
   readonly insertId?: bigint;
   readonly info?: string;
 }

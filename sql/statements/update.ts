@@ -18,7 +18,7 @@ import type { StatementContext, WriteResult } from './statement-context';
 interface CompiledAssignment {
   readonly source: QuerySource & { readonly table: Table };
   readonly column: number;
-  /** `undefined`: `DEFAULT` */
+  /** The new value. `undefined` stands for `DEFAULT`. */
   readonly value: Expression | undefined;
 }
 

@@ -40,7 +40,7 @@ async function main([ownPort, otherPort, queries = '1000', firstSeed = '1']: rea
     await SqlClient.connect(Number(otherPort), { database: 'test' }),
   ];
   for (const client of [own, other]) await client.query('SET NAMES utf8mb4 COLLATE utf8mb4_nopad_bin');
-  // A new installation has created this database with its own defaults.
+  // A fresh MariaDB installation creates the database `test` with another collation.
   await other.query('ALTER DATABASE test COLLATE utf8mb4_nopad_bin');
   let [different, compared, refused] = [0, 0, 0];
   for (let seed = Number(firstSeed); compared < Number(queries); seed++) {

@@ -13,7 +13,8 @@ function fail(error: unknown): never {
 }
 
 /**
- * What a server or a node needs on data in memory, with the code of lab4 that is imported. Several can share the data.
+ * The options for a SQL server or node whose data is in memory. They use the imported solution of lab4. Several nodes
+ * can share the data.
  */
 export async function memoryParts(): Promise<
   Omit<SqlNodeOptions, 'client'> & { readonly options: TransactionOptions }

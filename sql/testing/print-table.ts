@@ -5,7 +5,7 @@ export function printTable({ columns, rows }: Answer): string {
   if (columns.length === 0) return '';
   const texts = rows.map((row) => row.map((value) => value ?? 'NULL'));
   const widths = columns.map((name, i) => Math.max(name.length, ...texts.map((row) => row[i]!.length)));
-  // Numbers are on the right.
+  // Numbers are right-aligned.
   const isNumber = columns.map((_, i) => rows.every((row) => row[i] !== null && /^-?\d+(\.\d+)?$/.test(row[i]!)));
   const line = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
   const cell = (text: string, i: number, isRight: boolean): string => {

@@ -47,7 +47,7 @@ export class SqlClient {
     this.packets = new Packets(socket);
   }
 
-  /** The last numbers and texts of the greeting. */
+  /** Extracts the salt from the server's greeting, where it is split into two parts. */
   private static saltIn(greeting: Buffer): Buffer {
     const reader = new PayloadReader(greeting, 1);
     reader.terminated();

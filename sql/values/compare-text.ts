@@ -13,8 +13,8 @@ export function compareText(left: string, right: string): number {
 }
 
 /**
- * JavaScript writes the greatest code points as two units from 0xd800 to 0xdfff, which are less than the units after
- * them.
+ * Maps a UTF-16 code unit so that units sort like code points. Surrogates (0xd800 to 0xdfff) encode the highest code
+ * points, so they must sort after all other units.
  */
 function inOrderOfCodePoints(unit: number): number {
   if (unit < 0xd800) return unit;

@@ -7,7 +7,7 @@ import { compareText } from './compare-text';
 import { convert } from './convert';
 import { BINARY, DOUBLE, INTEGER, type SqlType, TEXT, decimalType, isExact, isTemporal } from './sql-type';
 
-/** As which type MySQL compares two values. */
+/** The type to which MySQL converts two values before it compares them. */
 export function comparisonType(left: SqlType, right: SqlType): SqlType {
   if (left.kind === 'null') return right;
   if (right.kind === 'null') return left;
@@ -35,7 +35,7 @@ export function compareValues(left: Value, right: Value): number {
   return first < second ? -1 : first > second ? 1 : 0;
 }
 
-/** Times have different lengths and signs, so their texts are not in order. */
+/** Compares `TIME` values numerically. Their texts do not sort correctly, because they differ in sign and length. */
 function compareTimes(left: Value, right: Value): number {
   return (parseTime(left as string) ?? 0) - (parseTime(right as string) ?? 0);
 }
@@ -73,7 +73,10 @@ export function orderOfRows(keys: readonly SortKey[]): (left: Row, right: Row) =
   };
 }
 
-/** Compares values of two types; `undefined` if one is NULL, or no date where a date is expected. */
+/**
+ * Returns a comparator for values of two types. It returns `undefined` if a value is NULL, or is not a valid date where
+ * a date is expected.
+ */
 export function comparison(left: SqlType, right: SqlType): (left: Value, right: Value) => number | undefined {
   const type = comparisonType(left, right);
   const compare = type.kind === 'time' ? compareTimes : compareValues;
@@ -87,7 +90,7 @@ export function comparison(left: SqlType, right: SqlType): (left: Value, right: 
   };
 }
 
-/** A text that is equal for equal values of one type. */
+/** A key for hash tables: two values of one type have the same key if they are equal. */
 export function hashKey(value: Value): string {
   if (value === null) return 'n';
   if (typeof value === 'string') return `${value.length}:${value}`;

@@ -2,9 +2,7 @@ import { bytesOf } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
 import { formatTime, parseTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
-
 import { formatDate, formatDateTime, parseDateTime, toMilliseconds } from './dates';
-import { formatDouble } from './format-number';
 import type { SqlType } from './sql-type';
 
 const decoder = new TextDecoder();
@@ -32,7 +30,7 @@ export function toDouble(value: Exclude<Value, null>, type?: SqlType): number {
   return Number(NUMBER_AT_START.exec(digitsOf(toText(value), type))?.[0] ?? 0);
 }
 
-/** A date is the number of its digits: 2024-02-29 is 20240229. */
+/** In arithmetic, a date counts as the number that its digits form: 2024-02-29 is 20240229. */
 function digitsOf(text: string, type?: SqlType): string {
   return type?.kind === 'date' || type?.kind === 'datetime' || type?.kind === 'time'
     ? text.replace(/(?!^)[-: ]/g, '')
@@ -46,14 +44,14 @@ export function toDecimal(value: Exclude<Value, null>, type?: SqlType): Decimal 
   return Decimal.parse(NUMBER_AT_START.exec(digitsOf(toText(value), type))?.[0].trim() ?? '0') ?? new Decimal(0n, 0);
 }
 
-/** Rounded to a whole number, without a limit. */
+/** Rounds a value to an integer, without a range check. */
 export function toInteger(value: Exclude<Value, null>, type?: SqlType): bigint {
   if (typeof value === 'bigint') return value;
   if (typeof value === 'number') return Number.isFinite(value) ? BigInt(roundHalfEven(value)) : 0n;
   return toDecimal(value, type).round(0).unscaled;
 }
 
-/** Doubles are rounded to the nearest even number. */
+/** Rounds to the nearest integer. A tie goes to the even one. */
 function roundHalfEven(value: number): number {
   const rounded = Math.round(value);
   return Math.abs(value % 1) === 0.5 && rounded % 2 !== 0 ? rounded - 1 : rounded;
@@ -79,7 +77,7 @@ export function toTime(value: Exclude<Value, null>, scale: number): string | nul
   return us === undefined ? null : formatTime(us, scale);
 }
 
-/** Converts a value to the type, if MySQL does so silently, as in `CASE` and `UNION`. */
+/** Converts a value as MySQL does implicitly, for example in `CASE` and `UNION`. */
 export function convert(value: Value, from: SqlType, to: SqlType): Value {
   if (value === null) return null;
   switch (to.kind) {
@@ -102,4 +100,20 @@ export function convert(value: Value, from: SqlType, to: SqlType): Value {
     case 'null':
       return null;
   }
+}
+
+/**
+ * A double as MySQL prints it: the fewest digits that give the same number again; `1e20`, not `1e+20`.
+ * @param scale a fixed number of digits after the point
+ */
+function formatDouble(value: number, scale?: number): string {
+  if (scale !== undefined)
+    return Math.abs(value) < 1e21 ? value.toFixed(scale) : Decimal.parse(String(value))!.toString();
+  if (value === 0) return '0';
+  const [digits, exponent] = value.toExponential().split('e') as [string, string];
+  const power = Number(exponent);
+  if (power >= 15 || power < -15) return `${digits}e${power}`;
+  const text = String(value);
+  // JavaScript switches to exponent notation for small numbers sooner than MySQL does.
+  return text.includes('e') ? value.toFixed(Math.max(0, digits.replace(/^-?\d\.?/, '').length - power)) : text;
 }

@@ -37,14 +37,16 @@ export function daysInMonth(year: number, month: number): number {
   return new Date(dayNumber({ year, month: month + 1, day: 0 }) * MS_PER_DAY).getUTCDate();
 }
 
-/** Days since 1970-01-01. Months and days outside of their ranges count on from there. */
+/**
+ * Days since 1970-01-01. A month or day outside of its range carries over: day 0 is the last day of the previous month.
+ */
 export function dayNumber({ year, month, day }: Pick<DateTime, 'year' | 'month' | 'day'>): number {
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
   return Math.round(date.getTime() / MS_PER_DAY);
 }
 
-/** Milliseconds since 1970, without the microseconds below one. */
+/** Milliseconds since 1970, rounded down. */
 export function toMilliseconds(date: DateTime): number {
   const { hour, minute, second, microsecond } = date;
   return dayNumber(date) * MS_PER_DAY + ((hour * 60 + minute) * 60 + second) * 1_000 + Math.floor(microsecond / 1_000);

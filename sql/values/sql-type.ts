@@ -28,7 +28,10 @@ export function decimalType(scale: number): SqlType {
   return { kind: 'decimal', scale: Math.min(scale, SCALE_MAX) };
 }
 
-/** The double that is computed from some numbers. It shows a fixed number of digits if all of them do. */
+/**
+ * The type of a double that is computed from operands of these types. It has a fixed number of fractional digits only
+ * if all operands have one.
+ */
 export function doubleOf(types: readonly SqlType[], digitsOf: (scales: readonly number[]) => number): SqlType {
   const scales = types.flatMap((type) => (type.kind === 'integer' ? 0 : (type.scale ?? [])));
   return scales.length < types.length ? DOUBLE : { kind: 'double', scale: Math.min(SCALE_MAX, digitsOf(scales)) };

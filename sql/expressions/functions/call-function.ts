@@ -38,13 +38,16 @@ const SESSION_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   UUID: { count: none, call: () => changing(TEXT, () => crypto.randomUUID()) },
 };
 
-/** At least 0, and less than 1. A process that has loaded a solution has no `Math.random`. */
+/**
+ * A random number that is at least 0 and less than 1. `Math.random` is not available in a process that has loaded a
+ * solution.
+ */
 function randomFraction(): number {
   const [high, low] = crypto.getRandomValues(new Uint32Array(2));
   return ((high! >>> 5) * 2 ** 26 + (low! >>> 6)) / 2 ** 53;
 }
 
-/** Another value for each row. */
+/** A non-deterministic expression, which is evaluated again for each row. */
 function changing(type: Expression['type'], evaluate: Expression['evaluate']): Expression {
   return { type, evaluate, uses: 0, isConstant: false, subqueries: [] };
 }

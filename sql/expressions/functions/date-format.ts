@@ -9,8 +9,8 @@ function weekday(date: Pick<DateTime, 'year' | 'month' | 'day'>): number {
 
 /**
  * The week of a date, and the year to which the week belongs.
- * @param mode MySQL's: bit 0: weeks begin on Monday; bit 1: week 1 and not 0 for the first days; bit 2: the other rule
- *   for the first week
+ * @param mode the mode of MySQL's `WEEK`. Bit 0: weeks begin on Monday. Bit 1: weeks count from 1, not from 0. Bit 2:
+ *   inverts the rule for the first week
  */
 export function weekOf(date: DateTime, mode: number): { readonly week: number; readonly year: number } {
   const isMondayFirst = (mode & 1) !== 0;

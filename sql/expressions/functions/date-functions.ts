@@ -29,7 +29,7 @@ function ofDate(type: SqlType, compute: (date: DateTime) => Value): SqlFunction 
 
 const part = (read: (date: DateTime) => number): SqlFunction => ofDate(INTEGER, (date) => BigInt(read(date)));
 
-/** Hours, minutes and seconds can also be those of a `TIME`. */
+/** `HOUR`, `MINUTE` and `SECOND`, which accept a `TIME` as well as a date. */
 function partOfTime(read: (date: DateTime) => number, unit: RegExp): SqlFunction {
   return strict(['text'], INTEGER, (text) => {
     const date = parseDateTime(text);

@@ -7,14 +7,14 @@ import type { Value } from '#kit/sql/value';
 import type { SessionFacts } from '../compile-context';
 import { type Expression, derived } from '../expression';
 
-/** Makes the expression of a call. */
+/** A built-in SQL function. `call` builds the expression for one call. */
 export interface SqlFunction {
   /** The minimum and the maximum number of arguments. */
   readonly count: readonly [min: number, max: number];
   call(operands: readonly Expression[], session: SessionFacts): Expression;
 }
 
-/** As what a function takes an argument. `count`: a whole number such as a length. */
+/** The kinds to which a function's arguments can be converted. `count` is a small integer, such as a length. */
 interface Parameters {
   readonly text: string;
   readonly count: number;
@@ -39,9 +39,9 @@ type Kinds = readonly (keyof Parameters)[];
 type ParametersOf<Names extends Kinds> = { -readonly [I in keyof Names]: Parameters[Names[I]] };
 
 /**
- * A function that is NULL if one of its arguments is.
- * @param kinds of the arguments. If there are more arguments than kinds, the last one is repeated
- * @param compute gets the converted arguments; those that are optional can be missing
+ * Defines a function that returns NULL if any argument is NULL.
+ * @param kinds the kinds of the arguments. If there are more arguments than kinds, the last kind is repeated
+ * @param compute receives the converted arguments; optional ones can be missing
  */
 export function strict<const Names extends Kinds>(
   kinds: Names,

@@ -32,7 +32,7 @@ function addTime(date: DateTime, count: number, unit: string): DateTime {
   return fromMilliseconds(toMilliseconds(date) + whole * ms, date.microsecond % 1_000);
 }
 
-/** The last day of a shorter month stands for days that it does not have. */
+/** If the resulting month is too short, the day is clamped to its last day. */
 function addMonths(date: DateTime, months: number): DateTime {
   const all = date.year * 12 + date.month - 1 + months;
   const [year, month] = [Math.floor(all / 12), (((all % 12) + 12) % 12) + 1];

@@ -14,7 +14,7 @@ function ofDouble(compute: (value: number) => number): SqlFunction {
   });
 }
 
-/** A function of one number whose result has the type of the number. */
+/** `CEIL` and `FLOOR`. The result is a double for a double, and otherwise an integer. */
 function rounding(
   ofDecimal: (value: ReturnType<typeof toDecimal>) => bigint,
   ofNumber: (value: number) => number,
@@ -35,7 +35,7 @@ function rounding(
   };
 }
 
-/** `ROUND` and `TRUNCATE`: the digits after the point can be negative. */
+/** `ROUND` and `TRUNCATE`. The number of digits can be negative: `ROUND(123, -1)` is 120. */
 function toDigits(method: 'round' | 'truncate', ofNumber: (value: number) => number): SqlFunction {
   return {
     count: [1, 2],
@@ -79,8 +79,8 @@ function roundDouble(value: number, digits: number, ofNumber: (value: number) =>
   return Number.isFinite(found) ? found : value;
 }
 
-function awayFromZero(value: number): number {
-  // As the C function rint, which MySQL uses: half goes to the even number.
+function roundHalfEven(value: number): number {
+  // Round half to even, like the C function rint, which MySQL uses.
   const rounded = Math.round(value);
   return Math.abs(value % 1) === 0.5 && rounded % 2 !== 0 ? rounded - 1 : rounded;
 }
@@ -138,7 +138,7 @@ export const NUMBER_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   CEIL: ceiling,
   CEILING: ceiling,
   FLOOR: floor,
-  ROUND: toDigits('round', awayFromZero),
+  ROUND: toDigits('round', roundHalfEven),
   TRUNCATE: toDigits('truncate', Math.trunc),
   MOD: { count: [2, 2], call: ([left, right]: readonly Expression[]) => calculation('%', left!, right!) },
   POW: power,

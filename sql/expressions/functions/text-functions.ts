@@ -8,12 +8,15 @@ import type { Value } from '#kit/sql/value';
 import { derived } from '../expression';
 import { type SqlFunction, strict } from './define-function';
 
-/** The longest text that a function makes. A longer one is NULL, as with MySQL's `max_allowed_packet`. */
+/**
+ * The maximum length of a text that a function returns. A longer result becomes NULL, as with MySQL's
+ * `max_allowed_packet`.
+ */
 const LENGTH_MAX = 16 * 1024 * 1024;
 
 const many: SqlFunction['count'] = [1, Infinity];
 
-/** Positions begin with 1, and with -1 at the end. */
+/** Positions start at 1. Negative positions count from the end. */
 function substring(text: string, position: number, length = Infinity): string {
   const characters = [...text];
   const start = position > 0 ? position - 1 : characters.length + position;

@@ -78,7 +78,7 @@ export class RandomExpressions {
     ])();
   }
 
-  /** Any value, and whether it is exact: sums of doubles depend on their order. */
+  /** A random expression of any type: a number, a text, a date or a condition. */
   value(depth: number): string {
     return this.random.of([
       () => this.number(depth),

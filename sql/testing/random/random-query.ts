@@ -2,7 +2,7 @@ import type { Random } from './random';
 import { type NamedColumn, RandomExpressions } from './random-expressions';
 import type { RandomTable } from './random-tables';
 
-/** A random `SELECT`. If it has a `LIMIT`, its order is complete: otherwise several answers would be right. */
+/** A random `SELECT`. A query with a `LIMIT` also has a total order, so that only one answer is correct. */
 export function randomQuery(random: Random, tables: readonly RandomTable[]): string {
   return random.once(12) ? union(random, tables) : select(random, tables);
 }
@@ -52,7 +52,7 @@ function plain(
   const output = random.once(6) ? '*' : random.list(1, 4, (i) => `${expressions.value(2)} AS o${i}`).join(', ');
   const isDistinct = output !== '*' && random.once(6);
   const direction = random.of(['', ' DESC']);
-  // An index can have the order if all columns have the same direction.
+  // Often sort all columns in the same direction, because only then can an index deliver the order.
   const idDirection = random.of(['', direction]);
   const ids = sources.map(({ alias }) => `${alias}.id${idDirection}`).join(', ');
   const order =
@@ -69,7 +69,7 @@ function plain(
 function grouped(random: Random, expressions: RandomExpressions, from: string, where: string): string {
   const keys = random.list(0, 2, () => expressions.column(['integer', 'text', 'date']) ?? 't0.id');
   const aggregates = random.list(1, 3, (i) => {
-    // MariaDB rounds quotients before it adds them, but only if its plan has a temporary table.
+    // Avoid divisions: MariaDB rounds quotients before it sums them, but only if its plan has a temporary table.
     let argument = expressions.number(1);
     while (argument.includes('/')) argument = expressions.number(1);
     const name = random.of(['COUNT', 'SUM', 'AVG', 'MIN', 'MAX', 'COUNT', 'SUM']);

@@ -27,7 +27,7 @@ const TYPES: Readonly<Record<Kind, readonly string[]>> = {
 
 const WORDS = ['a', 'A', 'ab', 'abc', 'b', 'B', 'é', 'zoo', '12', '3 cats', '-5', '', 'a b', '%', 'a_b', '日本'];
 
-/** A literal of a kind. Few different ones, so that equal values meet. */
+/** A random literal of a kind. There are few distinct values, so that comparisons and joins often match. */
 export function literal(random: Random, kind: Kind): string {
   switch (kind) {
     case 'integer':

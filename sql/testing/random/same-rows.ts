@@ -1,6 +1,6 @@
 type Rows = readonly (readonly (string | null)[])[];
 
-/** The last digits of a double depend on the order of a sum. */
+/** How many significant digits of a double are compared. The last digits depend on the order of summation. */
 const PRECISION_DIGITS = 11;
 
 /** Whether two answers have the same rows. @param isOrdered whether the order counts */
