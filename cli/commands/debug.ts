@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { renderDebugger } from '#browser/debugger/html/page';
+import { SUITES } from '#grader/catalogue/suite-list';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
@@ -58,7 +59,7 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
 
 function selectRun(part: string | undefined, flags: DebugFlags): Selection | Promise<Selection> {
   const { stores, clients, seed, replay, solution } = flags;
-  const selection = select({ ...flags, parts: part === undefined ? [] : [part] });
+  const selection = select({ ...flags, parts: part === undefined ? [] : [part] }, SUITES);
   if (stores !== undefined) return withFreeRun(selection, stores, clients);
   return seed === undefined && replay === undefined ? withFailingRun(selection, solution) : selection;
 }

@@ -9,7 +9,7 @@ import { assumeOption, integer, positiveInteger, solutionOption, testOption, wor
 
 export function define(command: Command): Action {
   command
-    .argument('[parts...]', 'labs or parts (default: all but optional ones)')
+    .argument('[parts...]', 'labs or parts, or production (default: all but optional ones)')
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(testOption())

@@ -1,9 +1,10 @@
 import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
+import { SUITES, isWithoutPoints } from '#grader/catalogue/suite-list';
 import { UsageError } from '#grader/usage-error';
 import { type Selection, select } from '#grader/run/plan/plan';
-import type { GradeResults, TestResult } from '#grader/run/results';
+import type { Coverage, GradeResults, TestResult } from '#grader/run/results';
 import type * as LaterStubs from '#grader/run/plan/later-stubs';
 import type { MadeFolders } from '#grader/run/plan/later-stubs';
 import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -36,7 +37,7 @@ interface SoakFlags {
 
 export function define(command: Command): Action {
   command
-    .requiredOption('--part <part>', 'the part, or the lab')
+    .requiredOption('--part <part>', 'the part, the lab, or production')
     .option('--minutes <n>', 'how long', Number.parseFloat, 20)
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
@@ -62,7 +63,9 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 async function soak(flags: SoakFlags): Promise<ExitCode> {
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);
-  const selection = select({ parts: [flags.part], assume: flags.assume });
+  const selection = select({ parts: [flags.part], assume: flags.assume }, SUITES);
+  if (isWithoutPoints(flags.part) && (flags.queue !== undefined || flags.laterStubs === true))
+    throw new UsageError(`--queue and --later-stubs are for parts. Soak ${flags.part} without them.`);
   if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to soak.`);
   const solution = findSolution(flags.solution);
   const { folders, discard } = await foldersOf(solution, selection, flags);
@@ -128,6 +131,7 @@ class SoakSession {
     this.addRound();
     await this.rounds.close();
     const results = this.results();
+    for (const test of this.totals.values()) process.stdout.write(printCoverage(test));
     process.stdout.write(printResults(results, { typeErrors: [], ...styleFor(process.stdout) }));
     const idle = this.selection.tests.filter(({ test }) => !this.totals.has(test.id)).map(({ test }) => test.id);
     if (idle.length > 0) process.stdout.write(`The time was too short to run: ${idle.join(', ')}.\n`);
@@ -217,5 +221,24 @@ function add(before: TestResult | undefined, more: TestResult): TestResult {
     events: before.events + more.events,
     virtualSeconds: before.virtualSeconds + more.virtualSeconds,
     cpuSeconds: before.cpuSeconds + more.cpuSeconds,
+    ...(before.coverage && more.coverage && { coverage: addCoverage(before.coverage, more.coverage) }),
   };
+}
+
+function addCoverage(before: Coverage, more: Coverage): Coverage {
+  return {
+    covered: [...new Set([...before.covered, ...more.covered])],
+    missing: before.missing.filter((point) => more.missing.includes(point)),
+  };
+}
+
+function printCoverage({ id, coverage }: TestResult): string {
+  if (coverage === undefined) return '';
+  const { covered, missing } = coverage;
+  return [
+    `\n${id} covered ${covered.length} of ${quantity(covered.length + missing.length, 'coverage point')}:`,
+    ...covered.map((point) => `  covered  ${point}`),
+    ...missing.map((point) => `  MISSING  ${point}`),
+    '\n',
+  ].join('\n');
 }

@@ -4,12 +4,11 @@ import { join } from 'node:path';
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
+import { testsOf } from '#grader/catalogue/suites';
 import { printShrinking, printUse, printZoo, printZooResult } from '#grader/output/print-zoo';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
 import { makePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
-import { LABS } from '#kit/parts';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import type { ZooResult } from '#grader/zoo/kill-mutant';
 import { killMutants } from '#grader/zoo/kill-mutants';
@@ -20,7 +19,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { repeatable, workersOption } from '#cli/options';
 import { printError } from '#cli/print';
 import { rebaseZoo, type Rename } from '#cli/zoo/rebase';
-import { selectMutants } from '#cli/zoo/select-mutants';
+import { selectMutants, selectSuites } from '#cli/zoo/select-mutants';
 
 interface ZooFlags {
   readonly quick?: boolean;
@@ -38,7 +37,7 @@ interface ZooFlags {
 
 export function define(command: Command): Action {
   command
-    .argument('[parts...]', 'labs or parts (default: all)')
+    .argument('[parts...]', 'labs or parts, or production (default: all)')
     .option('--quick', 'replay only the test and the seed that killed each mutant before')
     .option('--shrink', 'find the shrunk run of each mutant, and count its events')
     .addOption(
@@ -106,7 +105,7 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
 }
 
 function testIds(parts: readonly string[]): readonly string[] {
-  return select({ parts: parts.length === 0 ? LABS : parts }).tests.map(({ test }) => test.id);
+  return selectSuites(parts).flatMap(testsOf).map(({ id }) => id);
 }
 
 async function grade(

@@ -13,6 +13,8 @@ const FIRST = PARTS.findIndex(({ name }) => name === 'lab2ac');
 /** A selection of stores and clients instead of a test. @throws UsageError if the part has no stores */
 export function withFreeRun(selection: Selection, stores: number, clients = 2): Selection {
   const part = selection.parts.at(-1)!;
+  if (part.loads !== undefined)
+    throw new UsageError(`--stores: the suite ${part.name} chooses its stores itself. Use --seed, or name a part.`);
   if (PARTS.indexOf(part) < FIRST)
     throw new UsageError(`--stores: ${part.name} has no replication that runs by itself. Use lab2ac or a later part.`);
   if (Math.max(stores, clients) > SIZE_MAX)

@@ -1,3 +1,4 @@
+import { SUITES } from '#grader/catalogue/suite-list';
 import { gradeBudget } from '#grader/run/budgets';
 import { runTests } from '#grader/run/run-tests';
 import { collect } from '#grader/run/collect';
@@ -19,6 +20,7 @@ import { checkWritable, writeResults } from '#grader/output/write-results';
 import { type TypeCheck, startTypeCheck } from '#grader/run/type-check';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import type { PartFolders } from '#grader/worker/task';
+import { PARTS } from '#kit/parts';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
@@ -56,7 +58,7 @@ export async function gradeParts(
   flags: GradeFlags,
   takePool: () => GradePool,
 ): Promise<ExitCode> {
-  const selection = select({ parts, ...flags });
+  const selection = select({ parts, ...flags }, SUITES);
   const solution = findSolution(flags.solution);
   checkWritable(flags);
   const run = (): Promise<ExitCode> => new Grading(selection, solution, flags, takePool()).run();
@@ -129,7 +131,11 @@ class Grading {
 
   private startTypeCheck(): void {
     const { selection, flags } = this;
-    const graded = selection.parts.filter((part) => !selection.assumed.has(part.name));
+    // A suite that is not a part has no code of its own: the parts that it loads are checked.
+    const parts = selection.parts.flatMap((suite) =>
+      suite.loads === undefined ? [suite] : PARTS.filter(({ folder }) => folder in this.folders),
+    );
+    const graded = parts.filter((part) => !selection.assumed.has(part.name));
     if (flags.inProcess !== true && flags.typeCheck && !this.known.hasNoTypeErrors)
       this.types = startTypeCheck(this.folders, graded);
   }
@@ -167,7 +173,7 @@ class Grading {
     process.stdout.write(
       printResults(results, { typeErrors, remembered: this.known.ids, ...styleFor(process.stdout) }),
     );
-    if (this.flags.inProcess === true && this.flags.seed !== undefined && results.earned < results.possible)
+    if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))
       process.stdout.write(NOT_SHRUNK);
     this.known.save(results, this.types);
     if (this.hasDefaultSeeds)
@@ -218,5 +224,10 @@ function exitCode(results: GradeResults): ExitCode {
   if (results.interrupted) return EXIT.interrupted;
   const verdicts = results.parts.flatMap((part) => part.tests.map((test) => test.verdict));
   if (verdicts.includes('unknown')) return EXIT.internalError;
-  return results.earned < results.possible ? EXIT.pointsLost : EXIT.pass;
+  return hasFailure(results) ? EXIT.pointsLost : EXIT.pass;
+}
+
+/** A test of a suite without points can fail, too. */
+function hasFailure({ earned, possible, parts }: GradeResults): boolean {
+  return earned < possible || parts.some(({ tests }) => tests.some(({ verdict }) => verdict !== 'pass'));
 }

@@ -1,3 +1,4 @@
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { type PlannedTest, isSeedless } from '#grader/run/plan/plan';
 
 /** A grade runs few seeds, so that it is fast. A round of a soak runs this many times as many. */
@@ -28,5 +29,7 @@ function planRound(plan: PlannedTest, seedBase: number, round: number): PlannedT
     (total, seeds) => total + seeds,
     0,
   );
-  return { ...plan, firstSeed: seedBase + before, seeds: seedsOf(round) };
+  const next = { ...plan, firstSeed: seedBase + before, seeds: seedsOf(round) };
+  // The soak of such a suite reports the coverage of all its rounds at the end.
+  return isWithoutPoints(plan.test.part) ? { ...next, isCoverageOptional: true } : next;
 }

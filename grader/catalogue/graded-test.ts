@@ -31,6 +31,11 @@ export interface SimulatedTest extends About, Scenario {
    * `ScenarioContext.cover`.
    */
   readonly coveragePoints: readonly string[];
+  /**
+   * The coverage points that are only required if the solution has an optional part, by the folder of that part. See
+   * `ScenarioContext.hasPart`. Default: none.
+   */
+  readonly coverageOfParts?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** A test on real sockets and clocks: it has no seed and no trace hash. */

@@ -1,10 +1,12 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type * as FreeRunFile from '#grader/scenarios/free-run/free-run';
 import type { FreeRun } from '#grader/scenarios/free-run/free-run-size';
-import { PARTS, type Part } from '#kit/parts';
+import type { Part } from '#kit/parts';
+
+import { suiteOfTest } from './suite-list';
 
 /** The exports of `grader/suites/<folder>/tests.ts`. */
-interface Suite {
+interface SuiteFile {
   /** The tests of the parts in that folder, in the order of the parts. */
   readonly tests: readonly GradedTest[];
   /**
@@ -18,11 +20,11 @@ export function suiteOf(folder: string): readonly GradedTest[] {
   return loadSuite(folder).tests;
 }
 
-function loadSuite(folder: string): Suite {
+function loadSuite(folder: string): SuiteFile {
   // The names come from the list of parts, so that a new part needs no change here. A path and not a name, so that
   // esbuild finds the files.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return require(`../suites/${folder}/tests.ts`) as Suite;
+  return require(`../suites/${folder}/tests.ts`) as SuiteFile;
 }
 
 /** Loads only the suite that contains the tests of the part, so that a grade of one part starts fast. */
@@ -44,7 +46,7 @@ function freeRun(id: string, { folder }: Part): GradedTest | undefined {
  * @throws Error for an id that is not in the catalogue
  */
 export function testById(id: string): GradedTest {
-  const part = PARTS.find(({ name }) => id.startsWith(`${name}/`));
+  const part = suiteOfTest(id);
   const test = part && (suiteOf(part.folder).find((candidate) => candidate.id === id) ?? freeRun(id, part));
   if (test === undefined) throw new Error(`unknown graded test ${id}`);
   return test;

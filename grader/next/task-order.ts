@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { suiteOfTest } from '#grader/catalogue/suite-list';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import { PARTS } from '#kit/parts';
 
 import { taskOf } from './page-tasks';
 
@@ -11,7 +11,7 @@ const pages = new Map<string, string>();
 
 /** The position of the test's task on the page of its part: see `taskOf`. */
 export function taskOfTest(id: string): number {
-  const { page } = PARTS.find(({ name }) => id.startsWith(`${name}/`))!;
+  const { page } = suiteOfTest(id)!;
   if (!pages.has(page)) pages.set(page, readPage(page));
   return taskOf(pages.get(page)!, id);
 }

@@ -1,5 +1,6 @@
 import pc from 'picocolors';
 
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import type { TextStyle } from '#grader/output/terminal';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import { wrap } from '#harness/report/text/wrap';
@@ -59,10 +60,8 @@ const REMEMBERED = 'remembered: passed before with the same code; --fresh runs a
 function printSum(results: GradeResults, failed: readonly TestResult[], paint: Paint): string[] {
   const { colors, columns, remembered } = paint;
   const graded = results.parts.filter((part) => !part.assumed);
-  const parts = graded.map((part) => `${part.part} ${part.earned}/${part.possible}`);
-  const all = results.earned === results.possible && !results.interrupted;
-  const sum = `${results.earned} of ${results.possible} points`;
-  const details = `(${parts.join(', ')}) in ${results.wallSeconds} s${countRemembered(results, remembered)}`;
+  const { sum, of, all } = graded.some(({ part }) => isWithoutPoints(part)) ? passOrFail(results) : points(results);
+  const details = `(${of}) in ${results.wallSeconds} s${countRemembered(results, remembered)}`;
   const fits = `${sum}  ${details}`.length <= columns;
   const dim = (text: string): string[] => wrap(text, columns).map((line) => colors.dim(line));
   return [
@@ -74,6 +73,27 @@ function printSum(results: GradeResults, failed: readonly TestResult[], paint: P
     ...(remembered.size === 0 || failed.length > 0 ? [] : dim(REMEMBERED)),
     colors.dim(printCpu(results)),
   ];
+}
+
+interface Summary {
+  readonly sum: string;
+  /** What the sum consists of. */
+  readonly of: string;
+  readonly all: boolean;
+}
+
+function points({ earned, possible, parts, interrupted }: GradeResults): Summary {
+  const of = parts.filter((part) => !part.assumed).map((part) => `${part.part} ${part.earned}/${part.possible}`);
+  return { sum: `${earned} of ${possible} points`, of: of.join(', '), all: earned === possible && !interrupted };
+}
+
+/** The summary of a suite without points, which always runs alone. */
+function passOrFail({ parts, interrupted }: GradeResults): Summary {
+  const { part, tests } = parts[0]!;
+  const hasFailed = tests.some(({ verdict }) => verdict !== 'pass' && verdict !== 'unknown');
+  const all = tests.length > 0 && tests.every(({ verdict }) => verdict === 'pass') && !interrupted;
+  const seeds = tests.reduce((total, { seedsRun }) => total + seedsRun, 0);
+  return { sum: `${part}: ${hasFailed ? 'fail' : all ? 'pass' : 'no result'}`, of: quantity(seeds, 'seed'), all };
 }
 
 /** `passed: 7 of 21 tests`, for several parts `passed: lab1 21 of 21 tests, lab2aa 3 of 14`. */

@@ -1,6 +1,7 @@
 import Table from 'cli-table3';
 import type { createColors } from 'picocolors';
 
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import type { GradeResults, PartResult } from '#grader/run/results';
 
 export interface TableStyle {
@@ -31,7 +32,7 @@ function partRows(part: PartResult, { colors, remembered }: TableStyle): string[
   if (part.assumed) return [[part.part, '', 'assumed', '', '']];
   return part.tests.map((test) => [
     test.id,
-    `${test.earned}/${test.points}`.padStart(5),
+    (isWithoutPoints(part.part) ? 'none' : `${test.earned}/${test.points}`).padStart(5),
     test.verdict === 'pass' ? colors.green(remembered.has(test.id) ? 'remembered' : 'pass') : colors.red(test.verdict),
     test.traceHash === null ? 'real' : String(test.seedsRun),
     String(test.events),

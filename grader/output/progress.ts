@@ -4,6 +4,7 @@ import type { WriteStream } from 'node:tty';
 
 import { createColors } from 'picocolors';
 
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import type { Selection } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
 
@@ -154,7 +155,11 @@ class TerminalProgress implements GradeProgress {
   }
 
   private shrinkingText(): string {
-    return `shrinking ${quantity(this.failuresLeft, 'failure')}, ${quantity(this.earned, 'point')}`;
+    return `shrinking ${quantity(this.failuresLeft, 'failure')}${this.pointsText()}`;
+  }
+
+  private pointsText(): string {
+    return this.plan.tests.some(({ test }) => isWithoutPoints(test.part)) ? '' : `, ${quantity(this.earned, 'point')}`;
   }
 
   private seedsText(): string {
@@ -164,7 +169,7 @@ class TerminalProgress implements GradeProgress {
     const left = share > ESTIMATE_SHARE_MIN ? `, ${Math.ceil((seconds / share) * (1 - share))} s left` : '';
     const failed = this.failed.size === 0 ? '' : ` (${this.failed.size} failed)`;
     const tests = `${this.testsDone}/${this.plan.tests.length} tests${failed}`;
-    return `${bar(share)} ${tests}, ${done}/${this.seedsPlanned} seeds, ${quantity(this.earned, 'point')}${left}`;
+    return `${bar(share)} ${tests}, ${done}/${this.seedsPlanned} seeds${this.pointsText()}${left}`;
   }
 }
 

@@ -9,13 +9,15 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
   if (!isRecord(value) || value.kind !== task.kind) return false;
   if (task.kind === 'explain')
     return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
-  const { runs, failure, covered, output } = value;
+  const { runs, failure, covered, output, overlaid = [] } = value;
   if (!Array.isArray(runs) || runs.length > task.seeds || !runs.every((run, i) => isRun(run, task.firstSeed + i)))
     return false;
   return (
     (failure === undefined || isFailure(failure)) &&
     Array.isArray(covered) &&
     covered.every(isShortText) &&
+    Array.isArray(overlaid) &&
+    overlaid.every(isShortText) &&
     isOutput(output)
   );
 }

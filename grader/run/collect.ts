@@ -1,9 +1,10 @@
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { VERSION } from '#grader/version';
 
 import { docsOf } from './explain/docs-of';
 import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
-import type { GradeResults, PartResult, TestFailure, TestResult } from './results';
+import type { Coverage, GradeResults, PartResult, TestFailure, TestResult } from './results';
 import type { Selection } from './plan/plan';
 
 export interface CollectOptions {
@@ -72,9 +73,14 @@ export function testResult(run: TestRun, options: AboutRun): TestResult {
     verdict,
     ...run.summary(),
     cpuSeconds: inHundredths(run.budget.usedSeconds),
+    ...(isWithoutPoints(run.test.part) && { coverage: coverageOf(run) }),
   };
   const failure = failureOf(run, options);
   return failure === undefined ? result : { ...result, failure };
+}
+
+function coverageOf(run: TestRun): Coverage {
+  return { covered: run.coveragePoints.filter((point) => run.covered.has(point)), missing: run.uncovered() };
 }
 
 function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFailure | undefined {

@@ -1,8 +1,18 @@
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import type { PartFolders } from '#grader/worker/task';
+
 import { type PlannedTest, isSeedless } from './plan/plan';
 import type { TestRun } from './test-run';
 
 /** So often a test runs its number of seeds before a missing coverage point costs points. */
 const ROUNDS_MAX = 10;
+
+/** The coverage points of a test, without those of optional parts that are not in `folders`. */
+export function requiredCoverage(test: GradedTest, folders: PartFolders): readonly string[] {
+  if (test.kind === 'real') return [];
+  const ofAbsent = Object.entries(test.coverageOfParts ?? {}).flatMap(([folder, points]) => folder in folders ? [] : points);
+  return test.coveragePoints.filter((point) => !ofAbsent.includes(point));
+}
 
 /**
  * The seeds that follow when all seeds so far have passed: the next ones, as many as before, while coverage points are
@@ -25,7 +35,8 @@ export function checkCoverage(run: TestRun, plan: PlannedTest): void {
 }
 
 /** Fewer seeds than in the catalogue need not cover anything. */
-function lacksCoverage(run: TestRun, { test, seeds }: PlannedTest): boolean {
+function lacksCoverage(run: TestRun, { test, seeds, isCoverageOptional }: PlannedTest): boolean {
+  if (isCoverageOptional === true) return false;
   const hasEnoughSeeds = test.kind === 'simulated' && seeds >= test.seeds;
   return hasEnoughSeeds && run.smallestFailure === undefined && run.uncovered().length > 0;
 }

@@ -48,6 +48,14 @@ export interface TestResult {
   /** CPU time of all its runs and of the search for a shrunk run. It differs from grade to grade. */
   readonly cpuSeconds: number;
   readonly failure?: TestFailure;
+  /** Only for a suite without points. */
+  readonly coverage?: Coverage;
+}
+
+/** The coverage points that are required of the solution, in the order of the test. */
+export interface Coverage {
+  readonly covered: readonly string[];
+  readonly missing: readonly string[];
 }
 
 export interface TestFailure {

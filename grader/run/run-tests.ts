@@ -9,7 +9,7 @@ import type { TaskEnd } from '#harness/workers/pool/pool-worker';
 import { assert } from '#kit/assert';
 
 import { testBudget } from './budgets';
-import { checkCoverage, seedsToCover } from './coverage';
+import { checkCoverage, requiredCoverage, seedsToCover } from './coverage';
 import { describeDeath, pathOf, stackOfLoop } from './explain/describe-death';
 import { explainFailures } from './explain/explain-failures';
 import { KnownSpins } from './known-spins';
@@ -71,7 +71,7 @@ class RunningTest {
     private readonly spins: KnownSpins,
   ) {
     this.budget = testBudget(plan, options.budget);
-    this.test = new TestRun(plan.test, plan.seeds, this.budget);
+    this.test = new TestRun(plan.test, plan.seeds, this.budget, requiredCoverage(plan.test, folders));
   }
 
   async run(): Promise<TestRun> {

@@ -14,6 +14,8 @@ export class TestRun {
   private readonly runs = new Map<number, SeedResult>();
   /** What its seeds covered, among others its coverage points. */
   readonly covered = new Set<string>();
+  /** The files of the overlay that its runs loaded. See `OVERLAY`. */
+  readonly overlaid = new Set<string>();
   private failedAt = Infinity;
   private failure: Failure | undefined;
   /** The failing run, for the report. */
@@ -27,11 +29,14 @@ export class TestRun {
     readonly test: GradedTest,
     private readonly seeds: number,
     readonly budget: CpuBudget,
+    /** The coverage points that the seeds must cover. Default: all of the test. */
+    readonly coveragePoints: readonly string[] = test.kind === 'simulated' ? test.coveragePoints : [],
   ) {}
 
   add(chunk: Chunk, result: SeedsResult): void {
     for (const run of result.runs) this.runs.set(run.seed, run);
     for (const point of result.covered) this.covered.add(point);
+    for (const file of result.overlaid ?? []) this.overlaid.add(file);
     this.output = result.output;
     const lastSeed = result.runs.at(-1)?.seed ?? chunk.firstSeed;
     if (result.failure !== undefined) this.fail(lastSeed, result.failure);
@@ -73,8 +78,7 @@ export class TestRun {
 
   /** The coverage points that no seed covered. Only meaningful if every seed passed. */
   uncovered(): string[] {
-    const points = this.test.kind === 'simulated' ? this.test.coveragePoints : [];
-    return points.filter((point) => !this.covered.has(point));
+    return this.coveragePoints.filter((point) => !this.covered.has(point));
   }
 
   /** The runs that the result covers, in the order of their seeds, up to and including the smallest failing seed. */

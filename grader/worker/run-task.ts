@@ -27,6 +27,7 @@ import {
   type ExplainedFailure,
   type GradeTask,
   NO_OUTPUT,
+  OVERLAY,
   type PartFolders,
   type SeedResult,
   type SeedsResult,
@@ -75,7 +76,7 @@ export async function runTask(task: GradeTask, control: TaskControl<number>): Pr
 
 async function runSeeds(
   test: SimulatedTest,
-  code: CodeSource,
+  code: ModuleLoader,
   task: SeedsTask,
   control: TaskControl<number>,
 ): Promise<SeedsResult> {
@@ -102,7 +103,7 @@ async function runSeeds(
     output = outputOf(run.trace);
     control.report(runs.length);
   }
-  return { kind: 'seeds', runs, failure, covered: [...covered], output };
+  return { kind: 'seeds', runs, failure, covered: [...covered], overlaid: [...code.overlaid], output };
 }
 
 async function explain(
@@ -183,20 +184,21 @@ function forStudent(
   return { ...failure, message: studentView(failure.message, options) };
 }
 
-const loaders = new Map<string, CodeSource>();
+const loaders = new Map<string, ModuleLoader>();
 
 /** The zoo has one folder per mutant. The oldest loaders are discarded. */
 const MAX_LOADERS = 32;
 
 /** One loader per set of folders, so that a worker compiles a solution once. */
-export function loaderFor(folders: PartFolders): CodeSource {
+export function loaderFor(folders: PartFolders): ModuleLoader {
   const key = JSON.stringify(folders);
   let loader = loaders.get(key);
   if (loader === undefined) {
-    const parts = new Map(Object.entries(folders));
+    const { [OVERLAY]: overlay, ...parts } = folders;
     loader = new ModuleLoader({
       root: PROJECT_ROOT,
-      parts,
+      parts: new Map(Object.entries(parts)),
+      overlay,
       requireShared: (name) => (name.startsWith('#kit/') ? freezeShared(loadShared(name)) : loadShared(name)),
     });
     loaders.set(key, loader);

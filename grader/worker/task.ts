@@ -4,8 +4,11 @@ import type { RunVariation } from '#harness/scenario/context';
 import type { TraceEvent } from '#harness/trace/trace';
 import type { Failure } from '#harness/scenario/verdict';
 
-/** The folder of each part that the graded code may import. */
+/** The folder of each part that the graded code may import, and possibly an `OVERLAY`. */
 export type PartFolders = Readonly<Record<string, string>>;
+
+/** The key in `PartFolders` of a folder with mutated given code. See `ModuleLoaderOptions.overlay`. */
+export const OVERLAY = 'overlay';
 
 /** A task for a worker. */
 export type GradeTask = SeedsTask | ExplainTask;
@@ -52,6 +55,8 @@ export interface SeedsResult {
   /** The failure of the last run. */
   readonly failure: Failure | undefined;
   readonly covered: readonly string[];
+  /** The files of the overlay that were loaded. See `ModuleLoader.overlaid`. */
+  readonly overlaid?: readonly string[];
   /** Empty if the task does not ask for it. */
   readonly output: RunOutput;
 }

@@ -1,14 +1,15 @@
-import { readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
 import { PROJECT_ROOT } from '#grader/root';
 
-import type { Mutant } from './mutants';
-import { type Files, PatchRefused, applyPatch, writeFiles } from './patch';
+import { type Mutant, isGivenCode } from './mutants';
+import { type Files, PatchRefused, applyPatch, pathsOf, writeFiles } from './patch';
 
 /**
- * Copies the reference to `folder`, with the mutant's patch applied to the copy.
+ * Copies the reference to `folder`, with the mutant's patch applied to the copy. Of the given code, only the files
+ * that the patch changes are copied.
  *
  * @returns why the patch does not apply; `undefined` if it does
  */
@@ -20,12 +21,22 @@ export function injectMutant({ file }: Pick<Mutant, 'file'>, folder: string): st
       'git diff shows only changes to committed files.'
     );
   try {
-    writeFiles(folder, applyPatch(patch, referenceFiles()));
+    writeFiles(folder, applyPatch(patch, new Map([...referenceFiles(), ...givenFiles(patch)])));
     return undefined;
   } catch (error) {
     if (error instanceof PatchRefused) return `The patch does not apply: ${error.message}`;
     throw error;
   }
+}
+
+/** The paths of the given code that a mutant changes. */
+export function givenPathsOf({ file }: Pick<Mutant, 'file'>): readonly string[] {
+  return pathsOf(decodeText(readFileSync(file))).filter(isGivenCode);
+}
+
+function givenFiles(patch: string): Files {
+  const paths = pathsOf(patch).filter((path) => isGivenCode(path) && existsSync(join(PROJECT_ROOT, path)));
+  return new Map(paths.map((path) => [path, decodeText(readFileSync(join(PROJECT_ROOT, path)))]));
 }
 
 let files: Files | undefined;

@@ -1,10 +1,14 @@
+import { join } from 'node:path';
+
+import { SUITES } from '#grader/catalogue/suite-list';
 import type { GradePool } from '#grader/run/make-pool';
 import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestRun } from '#grader/run/test-run';
-import { partsNamed } from '#kit/parts';
+import { OVERLAY } from '#grader/worker/task';
 
+import { givenPathsOf } from './inject-mutant';
 import type { KnownKill } from './known-kills';
 import type { Mutant } from './mutants';
 
@@ -47,7 +51,7 @@ export function survived({ part, name }: Mutant): ZooResult {
 
 export interface KillOptions {
   readonly pool: GradePool;
-  /** The reference with the mutant injected. */
+  /** The folder that `injectMutant` has written. */
   readonly folder: string;
   /** Run only this test and seed. */
   readonly known: KnownKill | undefined;
@@ -62,19 +66,29 @@ export async function killMutant(
   mutant: Mutant,
   { pool, folder, known, all, shrink }: KillOptions,
 ): Promise<ZooResult> {
-  const folders = foldersFor({ name: folder, folder }, partsNamed(mutant.part)!, new Set());
+  const { parts, tests } = select({ parts: [mutant.part] }, SUITES);
+  const reference = join(folder, 'reference');
+  const unloaded = new Set(givenPathsOf(mutant));
+  const folders = {
+    ...foldersFor({ name: reference, folder: reference }, parts, new Set()),
+    ...(unloaded.size > 0 && { [OVERLAY]: folder }),
+  };
   let result = survived(mutant);
-  for (const plan of plansFor(mutant, known)) {
+  for (const plan of plansFor(tests, known)) {
     // Only shrinking needs a confirmation in another process: `--quick` confirms every kill in another process anyway.
     const [run] = await runTests(pool, folders, [plan], { confirm: shrink });
+    for (const path of run!.overlaid) unloaded.delete(path);
     if (run!.verdict() !== 'pass') result = withFailure(result, run!);
     if (result.broken !== undefined || (result.caught && !all)) break;
   }
-  return result;
+  if (result.caught || result.broken !== undefined || unloaded.size === 0) return result;
+  const broken =
+    `No store and no SQL node loads ${[...unloaded].join(', ')} in this suite, so the change has no effect. ` +
+    'Mutate a file that they load.';
+  return { ...result, broken };
 }
 
-function plansFor(mutant: Mutant, known: KnownKill | undefined): readonly PlannedTest[] {
-  const all = select({ parts: [mutant.part] }).tests;
+function plansFor(all: readonly PlannedTest[], known: KnownKill | undefined): readonly PlannedTest[] {
   if (known === undefined) return all;
   const plans = all.filter(({ test }) => test.id === known.test);
   return plans.map((plan) => (known.seed === null ? plan : { ...plan, firstSeed: known.seed, seeds: 1 }));

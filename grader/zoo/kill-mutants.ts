@@ -40,7 +40,7 @@ async function injectAndKill(mutant: Mutant, { folder, known, ...options }: Kill
     const home = join(folder, mutant.part, mutant.name);
     const problem = injectMutant(mutant, home);
     if (problem !== undefined) return broken(mutant, problem);
-    return await killMutant(mutant, { ...options, folder: join(home, 'reference'), known: kill });
+    return await killMutant(mutant, { ...options, folder: home, known: kill });
   } catch (error) {
     return broken(mutant, String((error as Error).stack ?? error));
   }

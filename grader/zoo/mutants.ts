@@ -1,15 +1,26 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { SUITES } from '#grader/catalogue/suite-list';
 import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
-import { PART_FOLDERS } from '#kit/parts';
 
-/** A small change to the reference that makes it wrong. A student could make the same mistake. */
+/** The folders with given code that the mutants of the production suite change. */
+export const GIVEN_FOLDERS: readonly string[] = ['cluster', 'sql'];
+
+/** @param path relative to the project's root, with `/` */
+export function isGivenCode(path: string): boolean {
+  return GIVEN_FOLDERS.some((folder) => path.startsWith(`${folder}/`));
+}
+
+/**
+ * A small change to the reference that makes it wrong. A student could make the same mistake. A mutant of the
+ * production suite changes given code instead.
+ */
 export interface Mutant {
   /** `lab1/delete-does-nothing` */
   readonly id: string;
-  /** The part's folder. */
+  /** The folder of the part, or of the suite. */
   readonly part: string;
   readonly name: string;
   /** Describes the bug, and how a student might write it: the lines above the patch. */
@@ -20,7 +31,7 @@ export interface Mutant {
 
 /** All mutants of the zoo, in the order of parts and names. */
 export function findMutants(): readonly Mutant[] {
-  return PART_FOLDERS.flatMap(mutantsOf);
+  return [...new Set(SUITES.map(({ folder }) => folder))].flatMap(mutantsOf);
 }
 
 function mutantsOf(part: string): Mutant[] {

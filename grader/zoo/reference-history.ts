@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 
 import { type GitResult, git, gitEnvironment } from './git';
+import { GIVEN_FOLDERS } from './mutants';
 
 /** Two states of the project: a revision at which patches and reference agree, and the working tree. */
 export class ReferenceHistory {
@@ -51,10 +52,11 @@ export class ReferenceHistory {
    */
   private findMoved(): ReadonlyMap<string, string> {
     const folder = mkdtempSync(join(tmpdir(), 'typekv-index-'));
+    const mutable = ['reference', ...GIVEN_FOLDERS].filter((name) => existsSync(join(this.root, name)));
     try {
       const index = { ...gitEnvironment(), GIT_INDEX_FILE: join(folder, 'index') };
       this.required(git(this.root, index, 'read-tree', this.base));
-      this.required(git(this.root, index, 'add', '--all', '--', 'reference'));
+      this.required(git(this.root, index, 'add', '--all', '--', ...mutable));
       const names = git(
         this.root,
         index,
@@ -65,7 +67,7 @@ export class ReferenceHistory {
         '--name-status',
         this.base,
         '--',
-        'reference',
+        ...mutable,
       );
       return new Map([...this.required(names).matchAll(/^R\d*\t(.+)\t(.+)$/gm)].map(([, from, to]) => [from!, to!]));
     } finally {

@@ -5,6 +5,7 @@ import ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
 
+import { isGivenCode } from './mutants';
 import type { Files } from './patch';
 
 /**
@@ -20,6 +21,8 @@ export class MutantTypeCheck {
    * checked.
    */
   private readonly imports: ReadonlyMap<string, readonly string[]>;
+  /** The files of given code that any mutant so far has changed. Their importers are not checked. */
+  private readonly givenCode = new Set<string>();
   private readonly service: ts.LanguageService;
   /** The files of the current mutant, keyed by absolute path. */
   private mutated: ReadonlyMap<string, string> = new Map();
@@ -56,6 +59,7 @@ export class MutantTypeCheck {
    * @returns `reference/lab1/raw-api.ts:33: Property 'x' does not exist …`
    */
   errorsOfMutant(files: Files): readonly string[] {
+    for (const path of [...files.keys()].filter(isGivenCode)) this.givenCode.add(posix.join(this.root, path));
     this.setMutant(new Map([...files].map(([path, text]) => [posix.join(this.root, path), text])));
     return this.errorsOf(this.withImporters([...this.mutated.keys()]));
   }
@@ -112,7 +116,7 @@ export class MutantTypeCheck {
 
   private host(): ts.LanguageServiceHost {
     return {
-      getScriptFileNames: () => [...this.reference],
+      getScriptFileNames: () => [...this.reference, ...this.givenCode],
       getScriptVersion: (file) => String(this.versions.get(file) ?? 0),
       getScriptSnapshot: (file) => this.snapshotOf(file),
       getCurrentDirectory: () => this.root,

@@ -1,17 +1,18 @@
 /** Goal: each mutant of the zoo has a description and a known kill. */
 import { readFileSync } from 'node:fs';
 
-import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import { testById } from '#grader/catalogue/suites';
 
 import { readKnownKills } from './known-kills';
-import { findMutants } from './mutants';
+import { findMutants, isGivenCode } from './mutants';
 
 const mutants = findMutants();
 
 /** In characters. A shorter text cannot say what is wrong and how a student comes to write it. */
 const DESCRIPTION_LENGTH_MIN = 60;
 
-test('every mutant has a description of at most four lines, and changes only its own part of the reference', () => {
+test('every mutant has a description of at most four lines, and changes only its own part or given code', () => {
   for (const { id, part, description, file } of mutants) {
     const lines = description.split('\n');
     expect([
@@ -22,7 +23,8 @@ test('every mutant has a description of at most four lines, and changes only its
     const changed = [...readFileSync(file, 'utf8').matchAll(/^diff --git a\/(\S+) b\/(\S+)$/gm)].flatMap(
       ([, from, to]) => [from!, to!],
     );
-    expect([id, changed.length > 0 && changed.every((path) => path.startsWith(`reference/${part}/`))]).toEqual([
+    const isOwn = (path: string): boolean => isWithoutPoints(part) ? isGivenCode(path) : path.startsWith(`reference/${part}/`);
+    expect([id, changed.length > 0 && changed.every(isOwn)]).toEqual([
       id,
       true,
     ]);
@@ -33,7 +35,7 @@ test('the test that killed each mutant is recorded, with a seed that a grade run
   const kills = readKnownKills();
   expect(Object.keys(kills)).toEqual(mutants.map(({ id }) => id));
   for (const [mutant, { test: id, seed }] of Object.entries(kills)) {
-    const graded = CATALOGUE.find((candidate) => candidate.id === id)!;
+    const graded = testById(id);
     expect(seed === null).toBe(graded.kind === 'real');
     if (graded.kind === 'simulated') expect([mutant, seed! >= 1 && seed! <= graded.seeds]).toEqual([mutant, true]);
   }

@@ -18,7 +18,8 @@ export interface TestedRun {
  */
 export function savedTest({ replay, title, end, did }: TestedRun): NamedFile {
   const [part = '', name = ''] = replay.test.split('/');
-  const { folder } = PARTS.find((candidate) => candidate.name === part)!;
+  // The production suite has no folder in labs/.
+  const { folder } = PARTS.find((candidate) => candidate.name === part) ?? PARTS[0]!;
   const { decisions = [], ...variation } = replay.variation;
   const file = `${name}-debugged.test.ts`;
   const lines = decisions.flatMap((decision, i) => [`  // ${inComment(did[i]!)}`, `  ${literal(decision)},`]);

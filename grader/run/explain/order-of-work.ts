@@ -1,6 +1,6 @@
+import { SUITES } from '#grader/catalogue/suite-list';
 import { testById, testsOf } from '#grader/catalogue/suites';
 import { taskOfTest } from '#grader/next/task-order';
-import { PARTS } from '#kit/parts';
 
 import { type FailureKind, levelOf } from './basic-first';
 import { docsOf } from './docs-of';
@@ -37,7 +37,7 @@ type Place = readonly number[];
 
 function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>): Place {
   const test = testById(failure.testId);
-  const part = PARTS.findIndex(({ name }) => name === test.part);
+  const part = SUITES.findIndex(({ name }) => name === test.part);
   // What throws says nothing about the title.
   const isAbout = failure.verdict !== 'violation' || docsOf(test, failure.property).endsWith(`#${test.docsAnchor}`);
   const task = unfinished.has(test.part) ? taskOfTest(test.id) : 0;
@@ -47,7 +47,7 @@ function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>): Place {
     test.kind === 'real' ? 1 : 0,
     levelOf(failure),
     isAbout ? 0 : 1,
-    testsOf(PARTS[part]!).indexOf(test),
+    testsOf(SUITES[part]!).indexOf(test),
   ];
 }
 

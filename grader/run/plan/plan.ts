@@ -1,4 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import type { Suite } from '#grader/catalogue/suite-list';
 import { testById, testsOf } from '#grader/catalogue/suites';
 import { UsageError } from '#grader/usage-error';
 import type { RunVariation } from '#harness/scenario/context';
@@ -18,11 +19,13 @@ export interface PlannedTest {
   readonly failedSeed?: number;
   /** How the run differs from the seed's own run: the shrunk run of a replay file. */
   readonly variation?: RunVariation;
+  /** A missing coverage point does not fail the test. Default: false. */
+  readonly isCoverageOptional?: boolean;
 }
 
 export interface Selection {
   /** The parts that are shown, including the assumed ones. */
-  readonly parts: readonly Part[];
+  readonly parts: readonly Suite[];
   readonly assumed: ReadonlySet<string>;
   readonly tests: readonly PlannedTest[];
 }
@@ -46,11 +49,17 @@ export interface SelectOptions {
   readonly seedBase?: number;
 }
 
-/** @throws UsageError that lists the valid names */
-export function select(options: SelectOptions): Selection {
+/**
+ * @param available the suites that the command can run. Default: those of the parts
+ * @throws UsageError that lists the valid names
+ */
+export function select(options: SelectOptions, available: readonly Suite[] = PARTS): Selection {
   const replayed = options.replay === undefined ? undefined : readReplay(options.replay);
   const parts =
-    options.parts.length === 0 ? partsWith([replayed?.test ?? options.test ?? []].flat()) : namedParts(options.parts);
+    options.parts.length === 0 ? partsWith([replayed?.test ?? options.test ?? []].flat(), available) : namedParts(options.parts, available);
+  const alone = parts.find(({ loads }) => loads !== undefined);
+  if (alone !== undefined && parts.length > 1)
+    throw new UsageError(`The suite ${alone.name} has no points, so it cannot run together with parts. Run it alone.`);
   const assumed = assumedParts(options.assume);
   const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap(testsOf);
   if (replayed !== undefined) return { parts, assumed, tests: [planReplay(inParts, replayed)] };
@@ -67,16 +76,16 @@ export function assumedParts(list = ''): ReadonlySet<string> {
   return assumed;
 }
 
-function namedParts(names: readonly string[]): readonly Part[] {
-  const named = new Set(names.flatMap(resolve));
-  return PARTS.filter((part) => named.has(part));
+function namedParts(names: readonly string[], available: readonly Suite[] = PARTS): readonly Suite[] {
+  const named = new Set(names.flatMap((name) => available.find((suite) => suite.loads !== undefined && suite.name === name) ?? resolve(name)));
+  return available.filter((part) => named.has(part));
 }
 
 /** The parts if nobody names any. The id of a test names its part, too. */
-function partsWith(texts: readonly string[]): readonly Part[] {
+function partsWith(texts: readonly string[], available: readonly Suite[]): readonly Suite[] {
   const isNamed = (part: Part, text: string): boolean => part.optional === true && text.startsWith(`${part.name}/`);
-  const optional = PARTS.filter((part) => texts.some((text) => isNamed(part, text)));
-  const needsOthers = texts.some((text) => !PARTS.some((part) => isNamed(part, text)));
+  const optional = available.filter((part) => texts.some((text) => isNamed(part, text)));
+  const needsOthers = texts.some((text) => !available.some((part) => isNamed(part, text)));
   return optional.length > 0 ? [...(needsOthers ? COURSE_PARTS : []), ...optional] : COURSE_PARTS;
 }
 

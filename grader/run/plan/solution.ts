@@ -1,7 +1,9 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 
-import { thisEdition } from '#grader/edition';
+import type { LoadedParts, Suite } from '#grader/catalogue/suite-list';
+import { hasReferenceOf, thisEdition } from '#grader/edition';
+import { hasStubs } from '#grader/next/find-stub';
 import { findFile } from '#harness/workers/loader/find-file';
 import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
 import { UsageError } from '#grader/usage-error';
@@ -72,11 +74,13 @@ export function referenceFolder(what: string, instead: string, root = PROJECT_RO
 
 /**
  * The folder of each part when `parts` are graded: assumed parts are in the reference, graded parts and the parts
- * before them in the solution.
+ * before them in the solution. A suite that is not a part gets the folders that it loads.
  *
- * @throws UsageError if a folder is missing and another one was probably meant
+ * @throws UsageError if a folder is missing and another one was probably meant, or such a suite lacks a part
  */
-export function foldersFor(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): PartFolders {
+export function foldersFor(solution: Solution, parts: readonly Suite[], assumed: ReadonlySet<string>): PartFolders {
+  const [first] = parts;
+  if (first?.loads !== undefined) return foldersOfSuite(solution, first.name, first.loads, assumed);
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
   // An edition may have the reference of one optional lab, and not that of an earlier one.
   const isLeftOut = (part: Part): boolean =>
@@ -90,6 +94,31 @@ export function foldersFor(solution: Solution, parts: readonly Part[], assumed: 
       ? referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.')
       : folderIn(solution, folder);
   return Object.fromEntries(needed.map((part) => [part.folder, folderOf(part)]));
+}
+
+function foldersOfSuite(
+  solution: Solution,
+  suite: string,
+  { required, optional }: LoadedParts,
+  assumed: ReadonlySet<string>,
+): PartFolders {
+  const finished = (folder: string): string | undefined => {
+    if (PARTS.some((part) => part.folder === folder && assumed.has(part.name)))
+      return referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.');
+    const found = findFile(solution.folder, join(solution.folder, folder));
+    return found === undefined || hasStubs(found) ? undefined : found;
+  };
+  const needed = required.map(({ folder }) => folder);
+  const missing = needed.find((folder) => finished(folder) === undefined);
+  if (missing !== undefined) {
+    const otherwise = hasReferenceOf([missing]) ? `, or use its reference with --assume ${missing}` : '';
+    throw new UsageError(
+      `The suite ${suite} needs ${missing}, which is missing in ${solution.name} or still has stubs. ` +
+        `Write it first${otherwise}.`,
+    );
+  }
+  const complete = optional.filter((group) => group.every((folder) => finished(folder) !== undefined));
+  return Object.fromEntries([...needed, ...complete.flat()].map((folder) => [folder, finished(folder)!]));
 }
 
 /** The reference of one part. An edition may have that of some parts only. */

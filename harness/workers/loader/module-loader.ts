@@ -23,6 +23,11 @@ export interface ModuleLoaderOptions {
   readonly parts: ReadonlyMap<string, string>;
   /** The folders with given code of which each instance has its own modules. Default: `cluster` and `sql`. */
   readonly ownFolders?: readonly string[];
+  /**
+   * A folder with the layout of `root`. If it has a file of `ownFolders`, the loader compiles that text instead of the
+   * original. Imports and stacks still use the original's path. Default: none.
+   */
+  readonly overlay?: string | undefined;
   /** Gives modules that all stores share, which have no state: `#kit/…`, and the packages that given code uses. */
   readonly requireShared: (name: string) => unknown;
 }
@@ -37,6 +42,8 @@ const OF_STORES = ['cluster', 'sql'];
  * every run fresh instances of the solution's modules and of the given code around them. Files are compiled once.
  */
 export class ModuleLoader implements CodeSource {
+  /** The files that were taken from the overlay so far: `cluster/store/store.ts`. */
+  readonly overlaid = new Set<string>();
   private readonly compiled = new Map<string, ModuleFunction>();
   private readonly shared = new Map<string, unknown>();
   /** The resolved files, keyed by importer and name; `undefined` for a shared module. */
@@ -131,13 +138,21 @@ export class ModuleLoader implements CodeSource {
     let compiled = this.compiled.get(file);
     if (compiled === undefined) {
       const home = this.partOf(file);
-      const source = home === undefined ? decodeText(readFileSync(file)) : readSolutionFile(file, home);
+      const source = home === undefined ? this.readGiven(file) : readSolutionFile(file, home);
       const parameterNames = [...PARAMETERS, ...this.capabilityNames];
       compiled = compileModule({ file, source, parameterNames, restricted: home !== undefined });
       if (home !== undefined && this.isOfFirstRelease) compiled = adapted(nameOf(file, home), source, compiled);
       this.compiled.set(file, compiled);
     }
     return compiled;
+  }
+
+  private readGiven(file: string): string {
+    const { root, overlay } = this.options;
+    const path = relative(root, file);
+    if (overlay === undefined || !existsSync(join(overlay, path))) return decodeText(readFileSync(file));
+    this.overlaid.add(path.split(sep).join('/'));
+    return decodeText(readFileSync(join(overlay, path)));
   }
 
   /** The file behind a name; `undefined` for a module that is shared. */

@@ -1,0 +1,45 @@
+import { PARTS, type Part } from '#kit/parts';
+
+/**
+ * A list of tests with a name on the command line, a folder in `grader/suites/` and in `grader/zoo/`, and a page. Each
+ * part has a suite with its own name. A suite that is not a part has no code in `labs/` and no points: it passes or
+ * fails.
+ */
+export interface Suite extends Part {
+  /** The parts of a solution that the tests load. Only for a suite that is not a part. */
+  readonly loads?: LoadedParts;
+}
+
+export interface LoadedParts {
+  /** The parts that a solution must have. */
+  readonly required: readonly Part[];
+  /** Groups of folders. A group is loaded if the solution has all its folders without stubs. */
+  readonly optional: readonly (readonly string[])[];
+}
+
+/** Simulates the whole system as `typekv cluster` runs it. */
+const PRODUCTION: Suite = {
+  name: 'production',
+  lab: 'production',
+  folder: 'production',
+  title: 'The production suite',
+  page: 'production-suite',
+  optional: true,
+  loads: {
+    required: PARTS.filter(({ optional }) => optional !== true),
+    optional: [['lab5a'], ['lab5b'], ['lab5c'], ['lab6a', 'lab6b'], ['lab6c']],
+  },
+};
+
+/** The suites of all parts, in the order of the course, and then the other suites. */
+export const SUITES: readonly Suite[] = [...PARTS, PRODUCTION];
+
+/** @param testId `lab1/delete` */
+export function suiteOfTest(testId: string): Suite | undefined {
+  return SUITES.find(({ name }) => testId.startsWith(`${name}/`));
+}
+
+/** Whether this is the name of a suite that is not a part. */
+export function isWithoutPoints(name: string): boolean {
+  return SUITES.some((suite) => suite.name === name && suite.loads !== undefined);
+}
