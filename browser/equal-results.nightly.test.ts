@@ -35,7 +35,9 @@ describeInBrowser('the grader', () => {
   });
 
   // A test without a seed has real connections. A browser cannot load mutated given code.
-  const kills = Object.entries(readKnownKills()).flatMap(([name, { seed }]) => (seed === null || name.startsWith('production/') ? [] : [name]));
+  const kills = Object.entries(readKnownKills()).flatMap(([name, { seed }]) =>
+    seed === null || name.startsWith('production/') ? [] : [name],
+  );
   const samples = Array.from({ length: SAMPLES }, (_, i) => kills[Math.floor((i * kills.length) / SAMPLES)]!);
 
   test.each(samples)('%s has the same verdict and events', async (name) => {

@@ -105,7 +105,9 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
 }
 
 function testIds(parts: readonly string[]): readonly string[] {
-  return selectSuites(parts).flatMap(testsOf).map(({ id }) => id);
+  return selectSuites(parts)
+    .flatMap(testsOf)
+    .map(({ id }) => id);
 }
 
 async function grade(

@@ -10,7 +10,9 @@ const ROUNDS_MAX = 10;
 /** The coverage points of a test, without those of optional parts that are not in `folders`. */
 export function requiredCoverage(test: GradedTest, folders: PartFolders): readonly string[] {
   if (test.kind === 'real') return [];
-  const ofAbsent = Object.entries(test.coverageOfParts ?? {}).flatMap(([folder, points]) => folder in folders ? [] : points);
+  const ofAbsent = Object.entries(test.coverageOfParts ?? {}).flatMap(([folder, points]) =>
+    folder in folders ? [] : points,
+  );
   return test.coveragePoints.filter((point) => !ofAbsent.includes(point));
 }
 

@@ -23,11 +23,9 @@ test('every mutant has a description of at most four lines, and changes only its
     const changed = [...readFileSync(file, 'utf8').matchAll(/^diff --git a\/(\S+) b\/(\S+)$/gm)].flatMap(
       ([, from, to]) => [from!, to!],
     );
-    const isOwn = (path: string): boolean => isWithoutPoints(part) ? isGivenCode(path) : path.startsWith(`reference/${part}/`);
-    expect([id, changed.length > 0 && changed.every(isOwn)]).toEqual([
-      id,
-      true,
-    ]);
+    const isOwn = (path: string): boolean =>
+      isWithoutPoints(part) ? isGivenCode(path) : path.startsWith(`reference/${part}/`);
+    expect([id, changed.length > 0 && changed.every(isOwn)]).toEqual([id, true]);
   }
 });
 

@@ -56,7 +56,9 @@ export interface SelectOptions {
 export function select(options: SelectOptions, available: readonly Suite[] = PARTS): Selection {
   const replayed = options.replay === undefined ? undefined : readReplay(options.replay);
   const parts =
-    options.parts.length === 0 ? partsWith([replayed?.test ?? options.test ?? []].flat(), available) : namedParts(options.parts, available);
+    options.parts.length === 0
+      ? partsWith([replayed?.test ?? options.test ?? []].flat(), available)
+      : namedParts(options.parts, available);
   const alone = parts.find(({ loads }) => loads !== undefined);
   if (alone !== undefined && parts.length > 1)
     throw new UsageError(`The suite ${alone.name} has no points, so it cannot run together with parts. Run it alone.`);
@@ -77,7 +79,11 @@ export function assumedParts(list = ''): ReadonlySet<string> {
 }
 
 function namedParts(names: readonly string[], available: readonly Suite[] = PARTS): readonly Suite[] {
-  const named = new Set(names.flatMap((name) => available.find((suite) => suite.loads !== undefined && suite.name === name) ?? resolve(name)));
+  const named = new Set(
+    names.flatMap(
+      (name) => available.find((suite) => suite.loads !== undefined && suite.name === name) ?? resolve(name),
+    ),
+  );
   return available.filter((part) => named.has(part));
 }
 
