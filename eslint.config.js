@@ -5,7 +5,7 @@ const typekv = require('./tools/lint');
 
 /** Generated files, and files of others. */
 const IGNORED = [
-  'grader/checks/cheats/',
+  'tests/grader/cheats/',
   'releases/*/',
   '**/node_modules/',
   '**/gen/',
@@ -19,7 +19,14 @@ const IGNORED = [
 const TESTS = ['**/*.test.ts', '**/*.bench.ts'];
 
 /** Code that runs in the simulation: it reaches time, randomness, disk and network through the interfaces of kit. */
-const SIMULATED = ['kit/**/*.ts', 'reference/**/*.ts', 'labs/**/*.ts', 'cluster/**/*.ts', 'harness/**/*.ts'];
+const SIMULATED = [
+  'kit/**/*.ts',
+  'reference/**/*.ts',
+  'labs/**/*.ts',
+  'cluster/**/*.ts',
+  'harness/**/*.ts',
+  'tests/harness/**/*.ts',
+];
 
 /** The files that implement a runtime. They may use the API of Node. */
 const RUNTIMES = [
@@ -29,7 +36,7 @@ const RUNTIMES = [
   'cluster/client/transactions/testing/virtual-clock.ts',
   'harness/workers/**',
   'harness/report/testing/chromium.ts',
-  'harness/self-tests/etcd-raft/record.ts',
+  'tests/harness/etcd-raft/record.ts',
   'harness/simulation/yield.ts',
   'harness/scenario/print-object.ts',
 ];
@@ -127,7 +134,7 @@ module.exports = [
     rules: { '@typescript-eslint/no-unused-vars': ['error', { ...UNUSED, args: 'none' }], 'require-yield': 'off' },
   },
   {
-    files: ['*.js', 'tools/**/*.js', 'typekv'],
+    files: ['*.js', 'harness/typescript/*.js', 'tools/**/*.js', 'typekv'],
     languageOptions: { sourceType: 'commonjs', globals: NODE_GLOBALS },
     plugins: { typekv },
     rules: { ...MISTAKES, 'no-undef': 'error', 'no-unused-vars': ['error', UNUSED], 'typekv/layout': 'error' },

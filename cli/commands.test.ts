@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 
-import { commandsIn, whyNotInProject } from './commands';
+import { commandsIn, fileOf, whyNotInProject } from './commands';
 
 const ofProject = Object.keys(commandsIn('project'));
 const others = Object.keys(commandsIn('checkout')).filter((name) => !ofProject.includes(name));
@@ -24,8 +24,8 @@ test('the package leaves out the files of exactly the commands that a project do
   const { files } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
     files: readonly string[];
   };
-  const [, names = ''] = /!cli\/commands\/\{(.*?)\}\.ts/.exec(files.join('\n')) ?? [];
-  expect(names.split(',').sort()).toEqual([...others].sort());
+  const isPacked = (name: string): boolean => files.some((folder) => fileOf(name).startsWith(`#${folder}/`));
+  expect([...ofProject, ...others].filter(isPacked)).toEqual(ofProject);
 });
 
 test('docs/grading.md names the commands that only a checkout has', () => {

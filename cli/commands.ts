@@ -6,8 +6,8 @@ import { IS_INSTALLED } from '#grader/root';
 import type { ExitCode } from './exit-codes';
 
 /**
- * All commands, in the order of the help: name and description. The command NAME is in the file `cli/commands/NAME.ts`,
- * so a new command is one new file and one line here.
+ * All commands, in the order of the help: name and description. The command NAME is in the file `commands/NAME.ts` of
+ * `cli/`, `teach/` or `tools/`, so a new command is one new file and one line here.
  */
 const ALL: Readonly<Record<string, string>> = {
   init: 'Make a project of your own, with TypeKV as a package.',
@@ -69,9 +69,15 @@ interface CommandFile {
   readonly define: (command: Command) => Action;
 }
 
+/** The import name of the file of a command. */
+export function fileOf(name: string): string {
+  if (OF_INSTRUCTORS.includes(name)) return `#teach/commands/${name}`;
+  return OF_DEVELOPERS.includes(name) ? `#tools/commands/${name}` : `#cli/commands/${name}`;
+}
+
 /** Loads the file of a command. Only the command that runs is loaded, so that grading starts fast. */
 export function loadCommand(name: string): CommandFile {
   // Uses `require`, because the compiler hook does not see a dynamic `import()`.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return require(`./commands/${name}`) as CommandFile;
+  return require(fileOf(name)) as CommandFile;
 }

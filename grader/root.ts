@@ -10,4 +10,4 @@ export const PROJECT_ROOT = join(__dirname, '..');
 export const IS_INSTALLED = PROJECT_ROOT.split(sep).includes('node_modules');
 
 /** Loaded before a program (`node -r`), so that Node can load TypeScript. */
-export const TYPESCRIPT_HOOK = join(PROJECT_ROOT, 'tools', 'typescript', 'register.js');
+export const TYPESCRIPT_HOOK = join(PROJECT_ROOT, 'harness', 'typescript', 'register.js');

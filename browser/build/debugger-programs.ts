@@ -3,29 +3,21 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
 import { replaceFile } from '#server/system/files';
+import type { DebuggerPrograms } from '#cli/checkout';
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
-import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
-import type * as BundleFile from './bundle';
+import { bundle } from './bundle';
 
 /** The folders with the sources of both programs. */
-const SOURCES = ['browser', 'cluster', 'grader', 'harness', 'kit', 'releases', 'server', 'sql'];
-
-export interface DebuggerPrograms {
-  readonly page: string;
-  readonly worker: string;
-}
-
-/** The files of the npm package that have the programs. */
-export const BUILT = { page: 'debugger-page.js', worker: 'debugger-worker.js' } as const;
+const SOURCES = ['browser', 'cli/debug', 'cluster', 'grader', 'harness', 'kit', 'releases', 'server', 'sql'];
 
 /**
  * The scripts of the debugger. They are built at first use, in a few seconds, and kept in `.cache/` under a hash of
- * their sources. The npm package has them built.
+ * their sources.
  */
 export async function debuggerPrograms(): Promise<DebuggerPrograms> {
-  if (IS_INSTALLED) return { page: built(BUILT.page), worker: built(BUILT.worker) };
   const folder = cacheFolder('debugger');
   const file = join(folder, `${sourceHash()}.json`);
   try {
@@ -41,18 +33,11 @@ export async function debuggerPrograms(): Promise<DebuggerPrograms> {
 }
 
 async function buildPrograms(): Promise<DebuggerPrograms> {
-  // Loaded here, because the npm package is without it.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { bundle } = require('./bundle') as typeof BundleFile;
   const [page, worker] = await Promise.all([
     bundle('browser/debugger/page/main.ts'),
     bundle('browser/debugger/worker/worker.ts'),
   ]);
   return { page, worker };
-}
-
-function built(name: string): string {
-  return decodeText(readFileSync(join(PROJECT_ROOT, 'dist', name)));
 }
 
 function sourceHash(): string {

@@ -1,10 +1,9 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { below, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-
-import { below, sourcesIn } from './solution-files';
 
 /** The declarations of the language, without those of browsers. */
 const LANGUAGE = /^lib\.(?:es\d+(?:\..+)?|decorators(?:\.legacy)?)\.d\.ts$/;

@@ -10,12 +10,11 @@ import { pathToFileURL } from 'node:url';
 import { type BrowserContext, type Page, chromium } from 'playwright-core';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
-import { below, givenSources, sourcesIn } from '#browser/build/solution-files';
+import { renderDebugger } from '#cli/debug/html/page';
+import type { DebuggedRun } from '#cli/debug/messages';
+import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
-
-import { renderDebugger } from './html/page';
-import type { DebuggedRun } from './messages';
 
 const FOLDER = '/typekv/labs/lab2a';
 

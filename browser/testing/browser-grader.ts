@@ -5,12 +5,11 @@ import { pathToFileURL } from 'node:url';
 
 import { type Page, chromium } from 'playwright-core';
 
+import { bundle } from '#browser/build/bundle';
+import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM } from '#harness/report/testing/chromium';
 import { PART_FOLDERS } from '#kit/parts';
-
-import { bundle } from '#browser/build/bundle';
-import { below, givenSources, sourcesIn } from '#browser/build/solution-files';
 
 import type { GradingRequest, GradingResult, PlannedSeeds } from './grading';
 

@@ -3,8 +3,8 @@ import { dirname, join, resolve } from 'node:path';
 
 import type { Command } from 'commander';
 
-import { debuggerPrograms } from '#browser/build/debugger-programs';
-import { renderDebugger } from '#browser/debugger/html/page';
+import { renderDebugger } from '#cli/debug/html/page';
+import { loadPrograms } from '#cli/debug/programs';
 import { SUITES } from '#grader/catalogue/suite-list';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type Selection, select } from '#grader/run/plan/plan';
@@ -51,7 +51,7 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
   const { solution, output, open } = flags;
   const run = debuggedRun(await selectRun(part, flags), solution);
   const file = output ?? join('reports', `debug-${run.testId.replace('/', '-')}-${run.seed}.html`);
-  write(file, renderDebugger({ run, ...(await debuggerPrograms()) }));
+  write(file, renderDebugger({ run, ...(await loadPrograms()) }));
   print(`Wrote ${file}. Open it in a browser.`);
   if (open && process.stdout.isTTY) openInBrowser(resolve(file));
   return EXIT.pass;

@@ -4,20 +4,19 @@ import { pathToFileURL } from 'node:url';
 
 import type { Command } from 'commander';
 
-import { projectSite } from '#docs/site/project-site';
-import { filesOfSite, writeSite } from '#docs/site/write-site';
+import { type RenderOptions, fromCheckout, requireCheckout } from '#cli/checkout';
+import { projectSite } from '#cli/docs/project-site';
+import { filesOfSite, writeSite } from '#cli/docs/write-site';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { findPage } from '#cli/docs/find-page';
-import type * as RenderSite from '#cli/docs/render-site';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { checkoutOption } from '#cli/options';
 import { print } from '#cli/print';
-import { requireCheckout } from '#cli/require-checkout';
 
-interface DocsFlags extends RenderSite.RenderOptions {
+interface DocsFlags extends RenderOptions {
   readonly open: boolean;
 }
 
@@ -50,9 +49,7 @@ async function docsOfCheckout(page: string | undefined, flags: DocsFlags): Promi
   const { output, check } = flags;
   if (check === true && page !== undefined)
     throw new UsageError(`--check checks all pages, and opens none. Leave out ${page}.`);
-  // Loaded only here: the package does not have it.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const pages = await (require('#cli/docs/render-site') as typeof RenderSite).renderSite(flags);
+  const pages = await fromCheckout('renderSite')(flags);
   if (pages === undefined) return EXIT.failed;
   print(check === true ? `No problems found in ${pages} pages.` : `Wrote ${pages} pages to ${output}.`);
   return check === true ? EXIT.pass : show(findPage(page ?? 'index', filesOfSite(output)), flags);

@@ -2,13 +2,12 @@ import Table from 'cli-table3';
 import type { Command } from 'commander';
 
 import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
+import { fromCheckout, requireCheckout } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { checkoutOption } from '#cli/options';
-import type * as CheckParts from '#cli/parts/check-parts';
 import { loadSuite } from '#cli/parts/load-suite';
 import { printError } from '#cli/print';
-import { requireCheckout } from '#cli/require-checkout';
 import { IS_INSTALLED } from '#grader/root';
 
 interface PartsFlags {
@@ -52,10 +51,7 @@ function row({ name, title, folder, page, optional }: Part): string[] {
 
 async function reportFindings(): Promise<ExitCode> {
   requireCheckout('--check');
-  // Loaded only here: it loads a compiler.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { checkParts } = require('#cli/parts/check-parts') as typeof CheckParts;
-  const findings = await checkParts(PARTS);
+  const findings = await fromCheckout('checkParts')(PARTS);
   for (const { where, problem, action } of findings) printError(`${where}: ${problem}: ${action}.`);
   if (findings.length > 0) return EXIT.failed;
   process.stdout.write(`All ${PARTS.length} parts are complete.\n`);

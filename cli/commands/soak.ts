@@ -1,12 +1,11 @@
 import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
+import { type MadeFolders, fromCheckout, requireCheckout } from '#cli/checkout';
 import { SUITES, isWithoutPoints } from '#grader/catalogue/suite-list';
 import { UsageError } from '#grader/usage-error';
 import { type Selection, select } from '#grader/run/plan/plan';
 import type { Coverage, GradeResults, TestResult } from '#grader/run/results';
-import type * as LaterStubs from '#grader/run/plan/later-stubs';
-import type { MadeFolders } from '#grader/run/plan/later-stubs';
 import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
 import { printResults } from '#grader/output/print-results';
 import { styleFor } from '#grader/output/terminal';
@@ -15,13 +14,10 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { assumeOption, checkoutOption, integer, solutionOption, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
-import { requireCheckout } from '#cli/require-checkout';
-import type * as QueuedRoundsFile from '#cli/soak/queued-rounds';
 import { roundOf } from '#cli/soak/round-of';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
 import { VERSION } from '#grader/version';
 import type { PartFolders } from '#grader/worker/task';
-import type { Part } from '#kit/parts';
 
 interface SoakFlags {
   readonly part: string;
@@ -95,10 +91,7 @@ async function roundsFor(
   const options = { workers, loadsLaterParts: laterStubs, reportFolder: REPORT_FOLDER };
   if (queue === undefined) return new LocalRounds(folders, { solution, assumed: selection.assumed }, options);
   requireCheckout('--queue');
-  // Loaded only here: the npm package does not have it.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { QueuedRounds } = require('#cli/soak/queued-rounds') as typeof QueuedRoundsFile;
-  return QueuedRounds.connect(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
+  return fromCheckout('queuedRounds')(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
 }
 
 /** The sums over all rounds, and the round in flight. */
@@ -197,20 +190,9 @@ async function foldersOf(
 ): Promise<MadeFolders> {
   if (laterStubs !== true) return { folders: foldersFor(solution, parts, assumed), discard: () => undefined };
   requireCheckout('--later-stubs');
-  const made = await makeLaterStubs(solution, parts, assumed);
+  const made = await fromCheckout('withLaterStubs')(solution, parts, assumed);
   process.once('exit', made.discard);
   return made;
-}
-
-/** Loaded only here: the generator of stubs loads a compiler. */
-function makeLaterStubs(
-  solution: Solution,
-  parts: readonly Part[],
-  assumed: ReadonlySet<string>,
-): Promise<MadeFolders> {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { withLaterStubs } = require('#grader/run/plan/later-stubs') as typeof LaterStubs;
-  return withLaterStubs(solution, parts, assumed);
 }
 
 function add(before: TestResult | undefined, more: TestResult): TestResult {

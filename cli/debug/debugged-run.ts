@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 
-import { below, givenSources, sourcesIn } from '#browser/build/solution-files';
-import type { DebuggedRun } from '#browser/debugger/messages';
-import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { PROJECT_ROOT } from '#grader/root';
+import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
+
+import { below, givenSources, sourcesIn } from './solution-files';
+import type { DebuggedRun } from './messages';
 
 /** Where the page has its files. */
 const HOME = '/typekv';

@@ -1,7 +1,8 @@
-import { DOCUMENTS } from '#docs/site/navigation';
-import { outputPath } from '#docs/site/output-path';
 import { UsageError } from '#grader/usage-error';
 import { partsNamed } from '#kit/parts';
+
+import { DOCUMENTS } from './navigation';
+import { outputPath } from './output-path';
 
 /**
  * The address of a page in the site: `lab1.html#durability`.

@@ -2,14 +2,14 @@ import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
+import { fromCheckout } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
-import { pageFor } from '#docs/site/edition-page';
+import { pageFor } from '#cli/docs/edition-page';
 import { type Edition, thisEdition } from '#grader/edition';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 
-import type * as BuildDist from './build-dist';
 import { stubTexts } from './stub-texts';
 
 /**
@@ -27,8 +27,7 @@ export async function packEdition(file: string, reference = thisEdition().refere
     const files = IS_INSTALLED ? installedFiles() : checkoutFiles();
     for (const path of files.filter((name) => isIncluded(name, edition))) copy(path, folder, edition);
     // The package cannot build: it has these files already.
-    // eslint-disable-next-line @typescript-eslint/no-require-imports
-    if (!IS_INSTALLED) await (require('./build-dist') as typeof BuildDist).buildDist(join(folder, 'dist'), edition);
+    if (!IS_INSTALLED) await fromCheckout('buildDist')(join(folder, 'dist'), edition);
     for (const [path, text] of stubs) write(join(folder, path), text);
     writeFileSync(join(folder, 'package.json'), packageFile());
     makeFolder(dirname(resolve(file)));

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { fromCheckout } from '#cli/checkout';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import type * as Generator from '#tools/stubs/generate-stubs';
-import { treeFiles } from '#tools/stubs/tree-files';
+import { treeFiles } from '#server/system/tree-files';
 
 /**
  * The stubs by their paths: `labs/lab1/raw-api.ts`. In a checkout, `labs/` may have somebody's work, so they are
@@ -21,8 +21,5 @@ async function readOrGenerate(): Promise<ReadonlyMap<string, string>> {
     return new Map(
       treeFiles(PROJECT_ROOT, 'labs').map((name) => [name, decodeText(readFileSync(join(PROJECT_ROOT, name)))]),
     );
-  // The package does not have the generator.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { generateStubs } = require('#tools/stubs/generate-stubs') as typeof Generator;
-  return (await generateStubs({ check: true, root: PROJECT_ROOT })).files;
+  return (await fromCheckout('generateStubs')({ check: true, root: PROJECT_ROOT })).files;
 }

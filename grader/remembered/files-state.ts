@@ -33,24 +33,16 @@ export function partState(folder: string): FilesState | undefined {
 }
 
 /** Folders of TypeKV whose files a test can load, or that decide its verdict. */
-const OWN_FOLDERS = ['kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader'];
+const OWN_FOLDERS = ['kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader', 'teach'];
 
 /**
  * The names and versions of packages, and the settings of the compiler. npm writes the second one: it lists the
  * installed packages.
  */
-const OWN_FILES = [
-  'package-lock.json',
-  'node_modules/.package-lock.json',
-  'package.json',
-  'tsconfig.json',
-  'typekv',
-  'tools/typescript/find-own-file.js',
-  'tools/typescript/register.js',
-];
+const OWN_FILES = ['package-lock.json', 'node_modules/.package-lock.json', 'package.json', 'tsconfig.json', 'typekv'];
 
 /** Our own tests and the solutions that they grade. */
-const IS_TEST = /\.test\.ts$|^(?:zoo|checks)[\\/]/;
+const IS_TEST = /\.test\.ts$|^zoo[\\/]/;
 
 /**
  * The files of TypeKV that a test can load or that decide its verdict, with the packages.

@@ -94,9 +94,9 @@ test('the folders of TypeKV whose code a worker loads are those that count', () 
   expect(folders.filter((name) => !counted.has(name)).sort()).toEqual([
     'browser',
     'cli',
-    'docs',
     'lab*',
     'labs',
+    'tests',
     'tools',
   ]);
 });

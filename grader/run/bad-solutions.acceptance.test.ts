@@ -2,7 +2,7 @@
  * Goal: if a solution does something forbidden, only the tests that run this code fail, and they say why. Method: break
  * `rawDelete` of the reference, and run the test of deletes beside another test. Tests of the pool cover code that has
  * escaped from the loader (harness/workers/pool/misbehaving-worker.acceptance.test.ts); dishonest solutions are in
- * grader/checks/cheats.
+ * tests/grader/cheats.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -4,13 +4,14 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
 
-import { showPath } from '#harness/workers/loader/show-path';
-import type { Part } from '#kit/parts';
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
-import { compilerCommand } from '#tools/typescript/compiler';
-import { isOfFirstRelease } from '#releases/first-release';
 import type { PartFolders } from '#grader/worker/task';
+import { showPath } from '#harness/workers/loader/show-path';
+import type { Part } from '#kit/parts';
+import { isOfFirstRelease } from '#releases/first-release';
+
+import { compilerCommand } from './compiler';
 
 export interface TypeCheck {
   /** The compiler's errors in the graded parts, one per line. Empty if the compiler could not run. */

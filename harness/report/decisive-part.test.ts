@@ -4,10 +4,11 @@
  */
 import { decisivePart, omittedEvents } from '#harness/report/decisive-part';
 import { omission } from '#harness/report/omission';
-import { tinyReport } from '#harness/report/sample/tiny-report';
 import { shortHistory } from '#harness/report/short-history';
 import { printReport } from '#harness/report/text';
 import type { TraceData, TraceEvent } from '#harness/trace/trace';
+
+import { tinyReport } from './testing/tiny-report';
 
 const event = (at: number, actor: string, kind: TraceEvent['kind'], data: TraceData = {}): TraceEvent => ({
   at,

@@ -3,9 +3,10 @@
  * whole text of one small run, then check single properties.
  */
 import type { ReportEvent } from '#harness/report/report-data';
-import { sampleReport } from '#harness/report/sample/sample-report';
-import { tinyReport } from '#harness/report/sample/tiny-report';
 import { printReport } from '#harness/report/text';
+
+import { sampleReport } from './testing/sample-report';
+import { tinyReport } from './testing/tiny-report';
 
 const EVENTS: ReportEvent[] = [
   { at: 0, actor: 'store 1', kind: 'start', data: { incarnation: 1 } },

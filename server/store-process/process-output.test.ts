@@ -32,7 +32,7 @@ const PROGRAM = `
  */
 function run(command: string): readonly unknown[] {
   const env = { ...process.env, node: process.execPath, code: PROGRAM, file: join(folder, 'file') };
-  const script = `set -o pipefail; program() { "$node" -r ./tools/typescript/register.js -e "$code"; }; ${command}`;
+  const script = `set -o pipefail; program() { "$node" -r ./harness/typescript/register.js -e "$code"; }; ${command}`;
   const { status, stdout, stderr } = spawnSync('bash', ['-c', script], { encoding: 'utf8', env });
   return [status, stdout.trim(), stderr];
 }

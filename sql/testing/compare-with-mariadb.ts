@@ -1,7 +1,7 @@
 /**
  * Sends the same random queries to two servers, and prints those with different answers:
  *
- *     node -C reference -r ./tools/typescript/register.js sql/testing/compare-with-mariadb.ts OWN_PORT MARIADB_PORT
+ *     node -C reference -r ./harness/typescript/register.js sql/testing/compare-with-mariadb.ts OWN_PORT MARIADB_PORT
  *     [QUERIES] [FIRST_SEED]
  *
  * Both servers must be on this machine, and let root in without a password. MariaDB needs the collation of TypeKV:

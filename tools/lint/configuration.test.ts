@@ -42,7 +42,7 @@ describe('no-node-api', () => {
     'harness/simulation/simulation.bench.ts',
     'grader/runner.ts',
     'tools/stubs/generate-stubs.ts',
-    'docs/render.ts',
+    'teach/class.ts',
     'eslint.config.js',
   ])('does not cover %s', async (file) => expect(await applies('typekv/no-node-api', file)).toBe(false));
 
@@ -66,7 +66,7 @@ describe('layout', () => {
     'labs/lab1/a.ts',
     'reference/lab1/a.test.ts',
     'grader/a.ts',
-    'docs/a.ts',
+    'teach/a.ts',
     'tools/stubs/generate-stubs.ts',
     'tools/lint/layout.js',
   ])('covers %s', async (file) => expect(await applies('typekv/layout', file)).toBe(true));

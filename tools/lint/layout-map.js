@@ -10,6 +10,11 @@ const PARTS = [...new Set(LISTED)];
 /** Folders that contain the parts, one folder each. Both have the same import names, `#labs/lab1/…`. */
 const PART_FOLDERS = ['labs', 'reference'];
 
+/** The folders above `sql` and `releases`, from the bottom up. Each may import itself and all folders below it. */
+const UPPER = ['harness', 'grader', 'cli', 'browser', 'tools', 'teach', 'tests'];
+
+const LOWER = ['kit', 'part', 'cluster', 'server', 'sql', 'releases'];
+
 /** The folders that each folder may import besides packages. `part` means every `#labs/…` name. */
 const MAY_IMPORT = {
   kit: ['kit'],
@@ -18,12 +23,7 @@ const MAY_IMPORT = {
   server: ['kit', 'part', 'cluster', 'server'],
   sql: ['kit', 'part', 'cluster', 'sql'],
   releases: ['kit', 'releases'],
-  harness: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness'],
-  tools: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools'],
-  grader: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader'],
-  browser: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser'],
-  docs: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser', 'docs'],
-  cli: ['kit', 'part', 'cluster', 'server', 'sql', 'releases', 'harness', 'tools', 'grader', 'browser', 'docs', 'cli'],
+  ...Object.fromEntries(UPPER.map((folder, i) => [folder, [...LOWER, ...UPPER.slice(0, i + 1)]])),
 };
 
 /**
@@ -32,6 +32,6 @@ const MAY_IMPORT = {
 const TESTS_MAY_USE_HARNESS = ['part', 'cluster', 'server'];
 
 /** Folders whose code may read files in the root folder, for example package.json. Tests may do so everywhere. */
-const MAY_READ_ROOT = ['harness', 'tools', 'grader', 'browser', 'docs', 'cli'];
+const MAY_READ_ROOT = UPPER;
 
 module.exports = { PARTS, PART_FOLDERS, MAY_IMPORT, TESTS_MAY_USE_HARNESS, MAY_READ_ROOT };

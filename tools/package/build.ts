@@ -6,7 +6,8 @@
  * - `kit/` is for projects of students, who import it as `typekv/kit/…`.
  * - `kv.js` is the command `kv`, and `report-page.js` and `status-page.js` are the scripts of pages.
  *
- * `cli/pack/build-dist.ts` adds the debugger and the pages. Everything else runs from its sources, as in a checkout.
+ * `tools/package/build-dist.ts` adds the debugger and the pages. Everything else runs from its sources, as in a
+ * checkout.
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, writeFileSync } from 'node:fs';
@@ -15,14 +16,13 @@ import { join } from 'node:path';
 import { type BuildOptions, buildSync } from 'esbuild';
 
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
-import { compilerCommand } from '#tools/typescript/compiler';
-
-import { bundleProgram } from '../typescript/bundled-program.js';
+import { bundleProgram } from '#harness/typescript/bundled-program';
+import { compilerCommand } from '#grader/run/compiler';
 
 /** The scripts of pages, by the names that `htmlBundle` uses. */
 const PAGES = {
   'report-page': BUNDLE_OPTIONS.entryPoints[0],
-  'status-page': 'cli/cluster/status-page/client/main.ts',
+  'status-page': 'browser/status-page/main.ts',
 };
 
 const ROOT = join(__dirname, '..', '..');

@@ -13,7 +13,7 @@ const ROOT = realpathSync(join(__dirname, '..', '..'));
 
 const isOfCheckout = `${realpathSync(process.env.INIT_CWD ?? '.')}${sep}`.startsWith(`${ROOT}${sep}`);
 if (!isOfCheckout)
-  execFileSync(process.execPath, ['-r', './tools/typescript/register.js', 'cli/pack/prepack.ts'], {
+  execFileSync(process.execPath, ['-r', './harness/typescript/register.js', 'tools/package/prepack.ts'], {
     cwd: ROOT,
     stdio: 'inherit',
   });

@@ -1,11 +1,12 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { decodeText } from '#kit/decode-text';
 import { assert } from '#kit/assert';
+import { decodeText } from '#kit/decode-text';
+import { treeFiles } from '#server/system/tree-files';
+
 import { checkStub } from './check-stub';
 import { UnsavedWork, UnstubbableReference } from './errors';
 import { stubFile } from './stub-file';
-import { treeFiles } from './tree-files';
 import { unsavedWork } from './unsaved-work';
 
 export interface StubOptions {

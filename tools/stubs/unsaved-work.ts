@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { treeFiles } from './tree-files';
+import { treeFiles } from '#server/system/tree-files';
 
 /**
  * The files of `root`/labs that git could not restore if they were overwritten: changed, new or ignored ones. Without

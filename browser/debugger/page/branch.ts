@@ -1,4 +1,4 @@
-import type { End, StepEvent } from '#browser/debugger/messages';
+import type { End, StepEvent } from '#cli/debug/messages';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 
 /** A run with the decisions of a person. */

@@ -1,4 +1,4 @@
-import type { StepEvent } from '#browser/debugger/messages';
+import type { StepEvent } from '#cli/debug/messages';
 import { isClientActor } from '#harness/report/model/event-data';
 import type { ClientOperation } from '#harness/scenario/verdict';
 

@@ -1,5 +1,5 @@
-import type { LinkState, Offer, PendingEvent, StoreState } from '#browser/debugger/messages';
-import { button, element } from '#harness/report/html/client/element';
+import type { LinkState, Offer, PendingEvent, StoreState } from '#cli/debug/messages';
+import { button, element } from '#browser/report/element';
 import type { Decision } from '#harness/simulation/decisions/decision';
 
 import { textOf } from './family';

@@ -1,4 +1,4 @@
-import type { StepEvent } from '#browser/debugger/messages';
+import type { StepEvent } from '#cli/debug/messages';
 
 /** A field of a store's state that two branches do not have in common. */
 export interface Difference {

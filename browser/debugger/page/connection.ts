@@ -1,4 +1,4 @@
-import type { Answer, FromDebugger, Question, ToDebugger } from '#browser/debugger/messages';
+import type { Answer, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 
 /** A worker, or what answers like one in a test. */
 export interface DebuggerThread {

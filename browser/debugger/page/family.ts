@@ -1,4 +1,4 @@
-import type { PendingEvent } from '#browser/debugger/messages';
+import type { PendingEvent } from '#cli/debug/messages';
 import { isClientActor } from '#harness/report/model/event-data';
 import { messageFamily } from '#harness/trace/vocabulary';
 

@@ -1,5 +1,5 @@
 import { fit, textWidth } from '#browser/figures/picture/text-width';
-import { colorOfRole } from '#harness/report/html/client/palette';
+import { colorOfRole } from '#browser/report/palette';
 import { escapeMarkup } from '#harness/report/html/escape';
 import { type ActorTimeline, type TimelineSpan, peerExists } from '#harness/report/model/actor-timelines';
 import { shortLabel, type Transmission } from '#harness/report/model/messages';

@@ -1,4 +1,4 @@
-import type { PendingEvent } from '#browser/debugger/messages';
+import type { PendingEvent } from '#cli/debug/messages';
 import { textWidth } from '#browser/figures/picture/text-width';
 
 /** Steps of the test itself. */

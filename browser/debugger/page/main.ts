@@ -1,9 +1,8 @@
 /** The program of the debugger's page. */
-import type { DebuggedRun, FromDebugger, NamedFile } from '#browser/debugger/messages';
-import { enableTabs, enableTheme } from '#harness/report/html/client/controls';
-import { button, byId } from '#harness/report/html/client/element';
-
-import { START_ID, WORKER_ID } from '../html/ids';
+import { enableTabs, enableTheme } from '#browser/report/controls';
+import { button, byId } from '#browser/report/element';
+import { START_ID, WORKER_ID } from '#cli/debug/html/ids';
+import type { DebuggedRun, FromDebugger, NamedFile } from '#cli/debug/messages';
 
 import { ChoiceBar } from './choice-bar';
 import { Connection, type DebuggerThread } from './connection';

@@ -1,4 +1,4 @@
-import type { StepEvent } from '#browser/debugger/messages';
+import type { StepEvent } from '#cli/debug/messages';
 import { describeOperation } from '#harness/report/model/operations';
 import type { ClientOperation } from '#harness/scenario/verdict';
 import { END_KINDS, SIMULATION_ACTOR } from '#harness/trace/vocabulary';

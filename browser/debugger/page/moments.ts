@@ -1,4 +1,4 @@
-import type { Moment } from '#browser/debugger/messages';
+import type { Moment } from '#cli/debug/messages';
 
 import type { Branch } from './branch';
 import type { Connection } from './connection';

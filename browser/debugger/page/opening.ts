@@ -1,4 +1,4 @@
-import type { End } from '#browser/debugger/messages';
+import type { End } from '#cli/debug/messages';
 
 import type { Marks } from './marks';
 

@@ -1,5 +1,5 @@
-import type { PendingEvent } from '#browser/debugger/messages';
-import { button, element } from '#harness/report/html/client/element';
+import type { PendingEvent } from '#cli/debug/messages';
+import { button, element } from '#browser/report/element';
 import { isClientActor } from '#harness/report/model/event-data';
 import { actorsOf } from '#harness/report/report-events';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';

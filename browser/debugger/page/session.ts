@@ -8,7 +8,7 @@ import type {
   PendingEvent,
   Saved,
   StoreState,
-} from '#browser/debugger/messages';
+} from '#cli/debug/messages';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import { quantity } from '#kit/quantity';
 

@@ -1,5 +1,5 @@
 /** Goal: in a run without progress, the marks say what is missing, and where. */
-import type { StepEvent } from '#browser/debugger/messages';
+import type { StepEvent } from '#cli/debug/messages';
 
 import { Marks } from './marks';
 

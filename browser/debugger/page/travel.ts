@@ -1,4 +1,4 @@
-import { button, byId } from '#harness/report/html/client/element';
+import { button, byId } from '#browser/report/element';
 
 import type { Mark } from './mark';
 import type { Session } from './session';

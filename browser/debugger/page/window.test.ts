@@ -1,4 +1,4 @@
-import type { StepEvent } from '#browser/debugger/messages';
+import type { StepEvent } from '#cli/debug/messages';
 
 import { recentSteps } from './window';
 

@@ -1,4 +1,4 @@
-import type { StepEvent } from '#browser/debugger/messages';
+import type { StepEvent } from '#cli/debug/messages';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import type { FailureReport } from '#harness/report/report-data';
 import { STEP_LENGTH } from '#harness/report/model/step-axis';

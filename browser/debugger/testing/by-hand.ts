@@ -10,7 +10,7 @@ import type {
   StepEvent,
   StoreState,
   ToDebugger,
-} from '#browser/debugger/messages';
+} from '#cli/debug/messages';
 import { Connection, type DebuggerThread } from '#browser/debugger/page/connection';
 import { Session as PageSession } from '#browser/debugger/page/session';
 import { Session } from '#browser/debugger/worker/session';

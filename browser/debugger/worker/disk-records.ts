@@ -1,5 +1,5 @@
 import { entriesIn } from '#browser/figures/scenes/disk-entries';
-import type { DiskRecord } from '#browser/debugger/messages';
+import type { DiskRecord } from '#cli/debug/messages';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import { toHex } from '#kit/bytes';

@@ -1,5 +1,5 @@
 /** Goal: a person lets the store win an election that would not win it. */
-import type { Moment } from '#browser/debugger/messages';
+import type { Moment } from '#cli/debug/messages';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';

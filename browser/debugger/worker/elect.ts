@@ -1,4 +1,4 @@
-import type { ElectedRole } from '#browser/debugger/messages';
+import type { ElectedRole } from '#cli/debug/messages';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { RaftHost } from '#harness/scenario/raft/raft-host';
 import type { Channel } from '#harness/simulation/decisions/decided-events';

@@ -1,4 +1,4 @@
-import type { End } from '#browser/debugger/messages';
+import type { End } from '#cli/debug/messages';
 import { PROJECT_ROOT } from '#grader/root';
 import { studentView } from '#grader/worker/student-view';
 import type { RunResult } from '#harness/scenario/run-scenario';

@@ -1,4 +1,4 @@
-import type { Goal } from '#browser/debugger/messages';
+import type { Goal } from '#cli/debug/messages';
 import type { TraceEvent } from '#harness/trace/trace';
 
 /** What a store does all the time, and its state, of which other events say why it changed. */

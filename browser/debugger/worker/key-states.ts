@@ -1,5 +1,5 @@
 import { entriesIn } from '#browser/figures/scenes/disk-entries';
-import type { KeyState } from '#browser/debugger/messages';
+import type { KeyState } from '#cli/debug/messages';
 import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { describeLock, describeWrite } from '#kit/mvcc/describe-mvcc';

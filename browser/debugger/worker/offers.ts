@@ -1,4 +1,4 @@
-import type { LinkState, Offer, PendingEvent, StoreState } from '#browser/debugger/messages';
+import type { LinkState, Offer, PendingEvent, StoreState } from '#cli/debug/messages';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { actorName, isClient } from '#harness/simulation/address';
 import type { Channel, DecidedEvents } from '#harness/simulation/decisions/decided-events';

@@ -1,5 +1,5 @@
 import { entriesIn } from '#browser/figures/scenes/disk-entries';
-import type { LogEntry, PeerState } from '#browser/debugger/messages';
+import type { LogEntry, PeerState } from '#cli/debug/messages';
 import type { KvStoreService } from '#harness/scenario/store/store-group';
 import { describePeer, storeOf } from '#harness/scenario/store/describe-peer';
 import { describeState } from '#harness/scenario/raft/describe-state';

@@ -1,4 +1,4 @@
-import type { End, NamedFile } from '#browser/debugger/messages';
+import type { End, NamedFile } from '#cli/debug/messages';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { PARTS } from '#kit/parts';
 

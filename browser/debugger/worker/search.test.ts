@@ -1,12 +1,11 @@
 /** Goal: the search finds a bug that the run of a seed does not show, and finds nothing in correct code. */
-import { codeOf } from '#harness/self-tests/primary-backup/code-of';
-import { DoesNotAwaitDisk } from '#harness/self-tests/primary-backup/mistaken-primaries';
-import type { Protocol } from '#harness/self-tests/primary-backup/protocol';
-import { primaryBackup } from '#harness/self-tests/primary-backup/scenario';
+import type { Searched } from '#cli/debug/messages';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
-
-import type { Searched } from '#browser/debugger/messages';
+import { codeOf } from '#harness/testing/primary-backup/code-of';
+import { DoesNotAwaitDisk } from '#harness/testing/primary-backup/mistaken-primaries';
+import type { Protocol } from '#harness/testing/primary-backup/protocol';
+import { primaryBackup } from '#harness/testing/primary-backup/scenario';
 
 import { Session } from './session';
 import { shorten } from './shorten';

@@ -1,4 +1,4 @@
-import type { Searched } from '#browser/debugger/messages';
+import type { Searched } from '#cli/debug/messages';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import { actorName } from '#harness/simulation/address';
 import { type DecidedEvents, actorOf } from '#harness/simulation/decisions/decided-events';

@@ -1,8 +1,8 @@
 /** Goal: the debugger shows the run that is graded, and what a person decides makes a run that can be repeated. */
-import type { Goal, Moment, Opened } from '#browser/debugger/messages';
-import { codeOf } from '#harness/self-tests/primary-backup/code-of';
-import { AnswersBeforeReplication } from '#harness/self-tests/primary-backup/mistaken-primaries';
-import { primaryBackup } from '#harness/self-tests/primary-backup/scenario';
+import type { Goal, Moment, Opened } from '#cli/debug/messages';
+import { codeOf } from '#harness/testing/primary-backup/code-of';
+import { AnswersBeforeReplication } from '#harness/testing/primary-backup/mistaken-primaries';
+import { primaryBackup } from '#harness/testing/primary-backup/scenario';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';

@@ -11,7 +11,7 @@ import type {
   Searched,
   StepEvent,
   StoreState,
-} from '#browser/debugger/messages';
+} from '#cli/debug/messages';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { reportEvents } from '#harness/report/report-events';
 import type { CodeSource } from '#harness/scenario/code-source';

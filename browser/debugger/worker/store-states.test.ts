@@ -1,5 +1,5 @@
 /** Goal: the debugger shows what stores have in memory and on their disks, also while they are down. */
-import type { Moment } from '#browser/debugger/messages';
+import type { Moment } from '#cli/debug/messages';
 import { testById } from '#grader/catalogue/suites';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';

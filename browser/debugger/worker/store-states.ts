@@ -1,4 +1,4 @@
-import type { StoreState } from '#browser/debugger/messages';
+import type { StoreState } from '#cli/debug/messages';
 import type { ScenarioContext } from '#harness/scenario/context';
 
 import { diskRecords } from './disk-records';

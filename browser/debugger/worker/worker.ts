@@ -1,5 +1,5 @@
 /** The program of the debugger's worker. It has the simulation and the student's code. */
-import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#browser/debugger/messages';
+import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 import { writeFiles } from '#browser/host/file-system';
 import { prepareWorker } from '#browser/worker/prepare-worker';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';

@@ -1,8 +1,8 @@
 import type { Frame, FrameButton, ToFigure } from '#browser/figures/messages';
 import { drawPicture } from '#browser/figures/picture/draw';
 import { MovingPicture } from '#browser/figures/picture/moving-picture';
-import { button, element } from '#harness/report/html/client/element';
-import { oncePerFrame } from '#harness/report/html/client/once-per-frame';
+import { button, element } from '#browser/report/element';
+import { oncePerFrame } from '#browser/report/once-per-frame';
 
 /** A run that a figure shows: in a worker, or recorded. */
 export interface FigureRun {

@@ -1,7 +1,7 @@
 import { loadScript } from '#browser/host/load-script';
 import { strFromU8, unzlibSync } from 'fflate';
 
-import { element } from '#harness/report/html/client/element';
+import { element } from '#browser/report/element';
 import { PARTS, type Part } from '#kit/parts';
 
 import type { Files } from '../program/interface';

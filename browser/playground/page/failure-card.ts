@@ -1,9 +1,8 @@
+import { button, element } from '#browser/report/element';
 import { aboutFailure } from '#grader/output/about-failure';
 import type { TestResult } from '#grader/run/results';
-import { button, element } from '#harness/report/html/client/element';
-import { visibleText } from '#kit/visible-text';
-
 import type { FailureReport } from '#harness/report/report-data';
+import { visibleText } from '#kit/visible-text';
 
 import type { FailedRun, FailureDetails, FailureHelp } from '../program/interface';
 import { type Place, linkedText } from './linked-text';

@@ -1,4 +1,4 @@
-import { byId } from '#harness/report/html/client/element';
+import { byId } from '#browser/report/element';
 import type { Part } from '#kit/parts';
 
 import type { FailedRun, Files, GradeEvents, PlaygroundGrader, RunningGrade } from '../program/interface';

@@ -1,4 +1,4 @@
-import { element } from '#harness/report/html/client/element';
+import { element } from '#browser/report/element';
 import type { Part } from '#kit/parts';
 
 /** What to do, in the place of the results as long as there are none. */

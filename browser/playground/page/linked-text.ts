@@ -1,4 +1,4 @@
-import { button } from '#harness/report/html/client/element';
+import { button } from '#browser/report/element';
 
 /**
  * A place in the solution, as messages name it: `labs/lab1/raw-api.ts:33:5`, and in type errors

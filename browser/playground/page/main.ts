@@ -1,5 +1,5 @@
 /** The program of the playground's page. */
-import { byId, element } from '#harness/report/html/client/element';
+import { byId, element } from '#browser/report/element';
 import { PARTS } from '#kit/parts';
 
 import { Playground } from './playground';

@@ -1,4 +1,4 @@
-import type { DebuggedRun } from '#browser/debugger/messages';
+import type { DebuggedRun } from '#cli/debug/messages';
 import { PARTS } from '#kit/parts';
 
 import type { FailedRun, Files } from '../program/interface';

@@ -1,4 +1,4 @@
-import { button, byId } from '#harness/report/html/client/element';
+import { button, byId } from '#browser/report/element';
 import { PARTS, type Part } from '#kit/parts';
 
 import type { Files } from '../program/interface';

@@ -1,4 +1,4 @@
-import { button, element } from '#harness/report/html/client/element';
+import { button, element } from '#browser/report/element';
 import type { FailureReport } from '#harness/report/report-data';
 
 /** Shows the report of a failure in the place of the results. */

@@ -1,6 +1,6 @@
 import { isEndless } from '#grader/output/about-failure';
 import type { TestResult } from '#grader/run/results';
-import { button, element } from '#harness/report/html/client/element';
+import { button, element } from '#browser/report/element';
 import { PARTS, type Part } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 

@@ -1,4 +1,4 @@
-import { element } from '#harness/report/html/client/element';
+import { element } from '#browser/report/element';
 import { quantity } from '#kit/quantity';
 
 import type { TypeError } from '../types/messages';

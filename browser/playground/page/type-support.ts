@@ -3,7 +3,7 @@ import { localCompletionSource } from '@codemirror/lang-javascript';
 import { type Diagnostic, linter } from '@codemirror/lint';
 import { type Extension, StateEffect, type StateEffectType } from '@codemirror/state';
 import { EditorView, closeHoverTooltips, hoverTooltip, tooltips } from '@codemirror/view';
-import { element } from '#harness/report/html/client/element';
+import { element } from '#browser/report/element';
 
 import type { TypeChecker } from './type-checker';
 

@@ -1,4 +1,4 @@
-import type { DebuggedRun } from '#browser/debugger/messages';
+import type { DebuggedRun } from '#cli/debug/messages';
 import type { PartResult, TestResult } from '#grader/run/results';
 import type { FailureReport } from '#harness/report/report-data';
 

@@ -15,7 +15,7 @@ addEventListener('message', ({ data }: MessageEvent<ShownReport>) => {
   if (data.theme !== undefined) document.documentElement.dataset['theme'] = data.theme;
   document.body.innerHTML = reportBody(data.report, undefined, SITE);
   // It reads the page when it is loaded.
-  void import('#harness/report/html/client/main');
+  void import('#browser/report/main');
 });
 // A page that was opened from disk has no origin that could be named.
 parent.postMessage('ready', '*');

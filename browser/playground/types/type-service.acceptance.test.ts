@@ -1,7 +1,7 @@
 /** Goal: the playground shows the type errors that the command line shows. */
 import { join } from 'node:path';
 
-import { below, sourcesIn } from '#browser/build/solution-files';
+import { below, sourcesIn } from '#cli/debug/solution-files';
 import { typeFiles } from '#browser/build/type-files';
 import { PROJECT_ROOT } from '#grader/root';
 

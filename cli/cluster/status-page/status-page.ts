@@ -11,8 +11,8 @@ import { StoreWatch } from './store-watch';
 
 const SCRIPT = {
   name: 'status-page',
-  entryPoint: 'cli/cluster/status-page/client/main.ts',
-  sources: ['cli/cluster/status-page', 'harness/report/html/client', 'kit'],
+  entryPoint: 'browser/status-page/main.ts',
+  sources: ['browser/status-page', 'cli/cluster/status-page', 'browser/report', 'kit'],
 };
 
 /**

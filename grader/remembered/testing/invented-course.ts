@@ -19,6 +19,7 @@ export const GIVEN_FILES = [
   'releases/renamed.ts',
   'grader/suites/lab1/tests.ts',
   'grader/run/check-answer.ts',
+  'teach/class/results.ts',
   'package.json',
   'package-lock.json',
   'node_modules/.package-lock.json',
@@ -31,7 +32,7 @@ export const OTHER_FILES = [
   'docs/lab1.md',
   'kit/engine.test.ts',
   'grader/zoo/lab1/bug.patch',
-  'grader/checks/requirements.ts',
+  'tests/grader/requirements.ts',
   'README.md',
 ];
 

@@ -34,7 +34,7 @@ export function chunksOf({ test, firstSeed, seeds, failedSeed }: PlannedTest): r
   return failedSeed === undefined ? chunks : beginWith(failedSeed, chunks);
 }
 
-/** Ids of tests. Those that find most mistakes in the least time come first. Made by `grader/zoo/order-tests.ts`. */
+/** Ids of tests. Those that find most mistakes in the least time come first. Made by `tools/zoo/order-tests.ts`. */
 const FIRST_TESTS: readonly string[] = firstTests;
 
 /**

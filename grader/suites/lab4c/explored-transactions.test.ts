@@ -1,4 +1,4 @@
-/** The numbers of states of the reference with all disturbances are in grader/checks/two-sided.acceptance.test.ts. */
+/** The numbers of states of the reference with all disturbances are in tests/grader/two-sided.acceptance.test.ts. */
 import type { TransactionExploration } from '#harness/exploration/transactions/explore-transactions';
 import type { Disturbances } from '#harness/exploration/transactions/group-steps';
 import { printPath } from '#harness/exploration/transactions/step';

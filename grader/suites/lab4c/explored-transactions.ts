@@ -18,7 +18,7 @@ import { violation } from '#harness/scenario/verdict';
 import { type ExploredPair, PAIRS } from './explored-pairs';
 import { regionRunner, regionWith } from './explored-regions';
 
-/** The numbers of states of the reference are lower: see grader/checks/two-sided.acceptance.test.ts. */
+/** The numbers of states of the reference are lower: see tests/grader/two-sided.acceptance.test.ts. */
 const STATES_MAX = 50_000;
 
 /** First only the steps of the clients, because a failure is easier to understand without anything else. */

@@ -16,7 +16,7 @@ function groupOf(
 
 /**
  * In the first group, a new configuration can decide while a node with the old one is elected: twelve steps are enough to see the result. In the
- * second one, a leader leaves the group. The numbers of states of the reference are in grader/checks/two-sided.acceptance.test.ts.
+ * second one, a leader leaves the group. The numbers of states of the reference are in tests/grader/two-sided.acceptance.test.ts.
  */
 const GROUPS: readonly ExploredGroup[] = [
   { ...groupOf([1, 2, 3], learn(2), remove(3)), bounds: { ...NO_INPUTS, inputs: 12, campaigns: 2, changes: 1, proposals: 1 } },

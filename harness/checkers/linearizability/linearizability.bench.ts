@@ -1,12 +1,13 @@
 /**
  * Measures the linearizability checker on published histories (`etcd/` and `kv/` of a folder; skipped without a folder)
- * and on large random histories. To run it separately: `node -r ./tools/typescript/register.js
+ * and on large random histories. To run it separately: `node -r ./harness/typescript/register.js
  * harness/checkers/linearizability/linearizability.bench.ts [FOLDER]`.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 import { TypeKVError } from '#kit/errors';
+
 import type { Operation } from './history';
 import { checkLinearizability } from './linearizability';
 import type { SequentialModel } from './model';

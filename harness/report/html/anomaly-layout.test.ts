@@ -2,7 +2,7 @@
  * Goal: the picture of an anomaly fits on a wide and on a narrow screen, and its lanes are in the order of the
  * timestamps.
  */
-import { sampleAnomaly } from '#harness/report/sample/sample-anomaly';
+import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
 
 import { type AnomalyLayout, type PlacedText, layOutAnomaly } from './anomaly-layout';
 

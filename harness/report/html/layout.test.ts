@@ -1,6 +1,6 @@
 import { runModelOf } from '#harness/report/model/run-model';
-import { sampleReport } from '#harness/report/sample/sample-report';
-import { tinyReport } from '#harness/report/sample/tiny-report';
+import { sampleReport } from '#harness/report/testing/sample-report';
+import { tinyReport } from '#harness/report/testing/tiny-report';
 
 import { operationRowsOf, layOut } from './layout';
 

@@ -12,8 +12,8 @@ import { buildSync } from 'esbuild';
 import { type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
 
 import type { FailureReport } from '#harness/report/report-data';
-import { hostileReport } from '#harness/report/sample/hostile-report';
-import { largeSampleReport, sampleReport } from '#harness/report/sample/sample-report';
+import { hostileReport } from '#harness/report/testing/hostile-report';
+import { largeSampleReport, sampleReport } from '#harness/report/testing/sample-report';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BUNDLE_OPTIONS, renderReport } from './page';

@@ -2,8 +2,9 @@
  * Goal: text of a solution is always text on the page, and the page sends no requests. Method: put markup into every
  * field of a report and search for it in the page. `page.browser.acceptance.test.ts` opens the same page in a browser.
  */
-import { hostileReport } from '#harness/report/sample/hostile-report';
-import { sampleReport } from '#harness/report/sample/sample-report';
+import { hostileReport } from '#harness/report/testing/hostile-report';
+import { sampleReport } from '#harness/report/testing/sample-report';
+
 import { codeForScript, escapeMarkup, jsonForScript } from './escape';
 import { renderReport } from './page';
 

@@ -11,7 +11,7 @@ import { DATA_ID, type FailureReport, type ReportFault } from '#harness/report/r
 
 /**
  * The page of a failing run. It is one self-contained file that opens from disk and sends no requests.
- * @param bundle the script of the page: `harness/report/html/client/main.ts`, bundled
+ * @param bundle the script of the page: `browser/report/main.ts`, bundled
  */
 export function renderReport(report: FailureReport, bundle: string): string {
   const data = jsonForScript(report);
@@ -145,7 +145,7 @@ is red if no order of the operations explains its result.</p>`;
 
 /** The options with which esbuild bundles the script of a page: one file, for browsers of 2022 and later. */
 export const BUNDLE_OPTIONS = {
-  entryPoints: ['harness/report/html/client/main.ts'],
+  entryPoints: ['browser/report/main.ts'],
   bundle: true,
   minify: true,
   format: 'iife',

@@ -7,8 +7,8 @@ import { onStepAxis } from '#harness/report/model/step-axis';
 import { runModelOf } from '#harness/report/model/run-model';
 import { statesAt } from '#harness/report/model/state-at';
 import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
-import { largeSampleReport, sampleReport } from '#harness/report/sample/sample-report';
-import { tinyReport } from '#harness/report/sample/tiny-report';
+import { largeSampleReport, sampleReport } from '#harness/report/testing/sample-report';
+import { tinyReport } from '#harness/report/testing/tiny-report';
 
 const event = (at: number, actor: string, kind: string, data: ReportEventData = {}): ReportEvent => ({
   at,

@@ -1,4 +1,4 @@
-import { sampleAnomaly } from '#harness/report/sample/sample-anomaly';
+import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
 
 import { printAnomaly } from './anomaly-table';
 

@@ -12,7 +12,7 @@ import { WorkerProcess } from './worker-process';
 
 const options = {
   script: join(__dirname, 'testing', 'misbehaving-worker.ts'),
-  execArgv: ['-r', join(__dirname, '..', '..', '..', 'tools', 'typescript', 'register.js')],
+  execArgv: ['-r', join(__dirname, '..', '..', 'typescript', 'register.js')],
   maxMemoryMegabytes: 200,
   cpuSecondsPerTask: 60,
   silentChecksMax: 10,

@@ -10,7 +10,7 @@ type Pool = WorkerPool<Order, number, string>;
 
 const options = {
   script: join(__dirname, 'testing', 'obedient-worker.ts'),
-  execArgv: ['-r', join(__dirname, '..', '..', '..', 'tools', 'typescript', 'register.js')],
+  execArgv: ['-r', join(__dirname, '..', '..', 'typescript', 'register.js')],
   maxMemoryMegabytes: 200,
   cpuSecondsPerTask: 60,
   isProgress: (value: unknown): value is number => typeof value === 'number',

@@ -1,5 +1,5 @@
-import type { DiskRecord, StoreState } from '#browser/debugger/messages';
-import { element } from '#harness/report/html/client/element';
+import type { DiskRecord, StoreState } from '#cli/debug/messages';
+import { element } from '#browser/report/element';
 
 const STATES: Readonly<Record<DiskRecord['state'], string>> = {
   durable: '',

@@ -1,6 +1,6 @@
-import type { KeyState, PeerState, StoreState } from '#browser/debugger/messages';
-import { element } from '#harness/report/html/client/element';
-import { colorOfRole } from '#harness/report/html/client/palette';
+import type { KeyState, PeerState, StoreState } from '#cli/debug/messages';
+import { element } from '#browser/report/element';
+import { colorOfRole } from '#browser/report/palette';
 
 /** The regions of each store on the line of keys, and the locks and versions of transactions. */
 export function keyPanel(stores: readonly StoreState[]): readonly HTMLElement[] {

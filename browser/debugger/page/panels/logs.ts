@@ -1,5 +1,5 @@
-import type { LogEntry, StoreState } from '#browser/debugger/messages';
-import { element } from '#harness/report/html/client/element';
+import type { LogEntry, StoreState } from '#cli/debug/messages';
+import { element } from '#browser/report/element';
 
 /** The number of colours for terms. */
 const COLORS = 6;

@@ -1,4 +1,4 @@
-import { button, element } from '#harness/report/html/client/element';
+import { button, element } from '#browser/report/element';
 
 import type { Mark } from '../mark';
 import type { Session } from '../session';

@@ -1,6 +1,6 @@
-import type { ActingLine, End, PeerState, StepEvent, StoreState } from '#browser/debugger/messages';
-import { element } from '#harness/report/html/client/element';
-import { colorOfRole } from '#harness/report/html/client/palette';
+import type { ActingLine, End, PeerState, StepEvent, StoreState } from '#cli/debug/messages';
+import { element } from '#browser/report/element';
+import { colorOfRole } from '#browser/report/palette';
 import { describeEvent } from '#harness/report/model/describe-event';
 import { actorLabel, isSimulation } from '#harness/report/model/event-data';
 import { END_KINDS } from '#harness/trace/vocabulary';

@@ -1,4 +1,4 @@
-import { button, element } from '#harness/report/html/client/element';
+import { button, element } from '#browser/report/element';
 import type { Decision } from '#harness/simulation/decisions/decision';
 
 import { differencesOf } from '../compare';

@@ -1,4 +1,4 @@
-import { button, element } from '#harness/report/html/client/element';
+import { button, element } from '#browser/report/element';
 
 import type { Files } from '../../program/interface';
 

@@ -1,4 +1,4 @@
-import { button, element } from '#harness/report/html/client/element';
+import { button, element } from '#browser/report/element';
 
 const DOWNLOAD = 'Before you close the page, keep your code with Files, Download as zip.';
 

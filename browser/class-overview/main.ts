@@ -1,0 +1,70 @@
+import { enableTheme } from '#browser/report/controls';
+import { button, byId } from '#browser/report/element';
+
+import { enableArrowKeys } from './arrow-keys';
+
+/** The entry point of the page's script. Everything that it adds is also on the page without it. */
+function main(): void {
+  enableTheme();
+  const table = byId<HTMLTableElement>('student-table');
+  const [body] = table.tBodies;
+  for (const header of table.querySelectorAll<HTMLTableCellElement>('th.sort')) enableSort(header, body!);
+  enableFilter(body!);
+  enableArrowKeys(table);
+}
+
+function enableSort(header: HTMLTableCellElement, body: HTMLTableSectionElement): void {
+  const label = header.textContent ?? '';
+  header.replaceChildren(
+    button(label, {}, () => {
+      const { ariaSort } = header;
+      // Names begin with A, points with the best.
+      const isText = header.cellIndex === 0;
+      const order =
+        ariaSort === 'none'
+          ? isText
+            ? 'ascending'
+            : 'descending'
+          : ariaSort === 'ascending'
+            ? 'descending'
+            : 'ascending';
+      for (const other of header.parentElement!.querySelectorAll('.sort')) other.ariaSort = 'none';
+      header.ariaSort = order;
+      sortRows(body, header.cellIndex, order === 'ascending' ? 1 : -1);
+    }),
+  );
+}
+
+function sortRows(body: HTMLTableSectionElement, column: number, direction: 1 | -1): void {
+  const names = new Intl.Collator(undefined, { numeric: true });
+  const rows = [...body.rows].map((row) => ({ row, text: row.cells[column]!.textContent ?? '' }));
+  const compare = (one: string, other: string): number => {
+    if (column === 0) return names.compare(one, other) * direction;
+    // A submission without points is not the worst one. It is at the end in both orders.
+    if (one === '' || other === '') return Number(one === '') - Number(other === '');
+    return (Number(one) - Number(other)) * direction;
+  };
+  body.append(...rows.sort((one, other) => compare(one.text, other.text)).map(({ row }) => row));
+}
+
+function enableFilter(body: HTMLTableSectionElement): void {
+  byId('finder').hidden = false;
+  const input = byId<HTMLInputElement>('filter');
+  const rows = [...body.rows].map((row) => ({ row, name: simple(row.cells[0]!.textContent ?? '') }));
+  input.addEventListener('input', () => {
+    const wanted = simple(input.value.trim());
+    const found = rows.filter(({ row, name }) => !(row.hidden = !name.includes(wanted)));
+    byId('found').textContent = wanted === '' ? '' : `${found.length} of ${rows.length}`;
+  });
+}
+
+/** Letters that Unicode does not take for another letter with an accent. */
+const OTHER_LETTERS: Readonly<Record<string, string>> = { ł: 'l', đ: 'd', ø: 'o', ı: 'i', ß: 'ss', æ: 'ae', œ: 'oe' };
+
+/** Without accents and capital letters: `celik` finds `Çelik`. */
+function simple(name: string): string {
+  const lower = name.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+  return lower.replace(/[łđøıßæœ]/g, (letter) => OTHER_LETTERS[letter]!);
+}
+
+main();

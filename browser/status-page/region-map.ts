@@ -1,0 +1,103 @@
+import { byId, element } from '#browser/report/element';
+import type { PageState } from '#cli/cluster/status-page/page-state';
+import type { RegionStatus } from '#server/supervisor/cluster-status';
+
+import { type ItemView, KeyedList, setText } from './keyed-list';
+import { describeRegion, keyRange } from './region-details';
+import { storeColor } from './store-color';
+
+/** The key space from left to right: a column for each region, a row for each store. */
+export class RegionMap {
+  private readonly list: KeyedList<RegionStatus>;
+  private readonly parent = byId('regions');
+  private stores: readonly number[] = [];
+  private silent: ReadonlySet<number> = new Set();
+  private regions: readonly RegionStatus[] = [];
+  private selected: number | undefined;
+
+  constructor() {
+    this.list = new KeyedList(
+      this.parent,
+      ({ id }) => id,
+      ({ id }) => this.column(id),
+    );
+    this.parent.addEventListener('keydown', (event) => this.move(event));
+  }
+
+  show({ cluster, processes }: PageState): void {
+    const present = cluster.stores.filter(({ state }) => state !== 'tombstone');
+    this.stores = present.map(({ id }) => id);
+    this.silent = new Set(
+      present.filter(({ id, process }) => process === null || processes[id]?.answers !== true).map(({ id }) => id),
+    );
+    this.regions = cluster.regions;
+    if (!this.regions.some(({ id }) => id === this.selected)) this.selected = this.regions[0]?.id;
+    const names = ['Regions', ...this.stores.map((id) => `Store ${id}`)];
+    if (byId('rows').children.length !== names.length || byId('rows').textContent !== names.join(''))
+      byId('rows').replaceChildren(...names.map((name) => element('div', {}, name)));
+    this.showRegions();
+  }
+
+  private showRegions(): void {
+    this.list.show(this.regions);
+    const region = this.regions.find(({ id }) => id === this.selected);
+    byId('region').replaceChildren(...(region === undefined ? [] : describeRegion(region, this.silent)));
+  }
+
+  private column(regionId: number): ItemView<RegionStatus> {
+    const label = element('span');
+    const range = element('div', {}, label);
+    const cells = element('div');
+    const node = element('button', { type: 'button', class: 'region' }, range, cells);
+    node.addEventListener('click', () => this.select(regionId));
+    return {
+      node,
+      show: (region) => {
+        const isSelected = region.id === this.selected;
+        const leader = region.leader === null ? 'no leader' : `leader store ${region.leader}`;
+        node.setAttribute('aria-pressed', String(isSelected));
+        node.setAttribute('aria-label', `Region ${region.id}, ${leader}, keys ${keyRange(region)}`);
+        node.tabIndex = isSelected ? 0 : -1;
+        range.className = region.leader === null ? 'range none' : `range ${storeColor(region.leader)}`;
+        setText(label, String(region.id));
+        this.showCells(cells, region);
+      },
+    };
+  }
+
+  private showCells(parent: HTMLElement, region: RegionStatus): void {
+    while (parent.children.length > this.stores.length) parent.lastElementChild!.remove();
+    while (parent.children.length < this.stores.length) parent.append(element('div', {}, element('span')));
+    this.stores.forEach((storeId, i) => {
+      const cell = parent.children[i]!;
+      const entries = region.lag.find((lag) => lag.storeId === storeId)?.entries ?? 0;
+      cell.className = `cell ${storeColor(storeId)} ${this.roleOf(region, storeId)}`;
+      setText(cell.firstElementChild!, entries > 0 ? `−${entries}` : '');
+    });
+  }
+
+  private roleOf({ stores, leader, pending, learners }: RegionStatus, storeId: number): string {
+    if (!stores.includes(storeId)) return 'absent';
+    if (this.silent.has(storeId)) return 'lost';
+    if (leader === storeId) return 'leader';
+    if (pending.includes(storeId)) return 'pending';
+    return learners.includes(storeId) ? 'learner' : 'follower';
+  }
+
+  private select(regionId: number): void {
+    this.selected = regionId;
+    this.showRegions();
+  }
+
+  private move(event: KeyboardEvent): void {
+    const at = this.regions.findIndex(({ id }) => id === this.selected);
+    const last = this.regions.length - 1;
+    const targets: Readonly<Record<string, number>> = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: last };
+    const target = targets[event.key];
+    if (target === undefined || last < 0) return;
+    event.preventDefault();
+    const next = Math.min(last, Math.max(0, target));
+    this.select(this.regions[next]!.id);
+    (this.parent.children[next] as HTMLElement).focus();
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Some commands of students do more in a checkout, with code that the npm package does not have. `cli/` must not import
+ * the folders of that code. So this file declares the functions, and loads each by the name of its file.
+ */
+import type { Edition } from '#grader/edition';
+import type { Selection } from '#grader/run/plan/plan';
+import type { Solution } from '#grader/run/plan/solution';
+import { IS_INSTALLED } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import type { PartFolders } from '#grader/worker/task';
+import type { Part } from '#kit/parts';
+
+import type { Rounds } from './soak/rounds';
+
+/** The functions that only a checkout has. Each is documented in its file. */
+export interface Checkout {
+  buildDist(dist: string, edition: Edition): Promise<void>;
+  checkParts(parts: readonly Part[]): Promise<readonly Finding[]>;
+  debuggerPrograms(): Promise<DebuggerPrograms>;
+  generateStubs(options: { check: true; root: string }): Promise<{ readonly files: ReadonlyMap<string, string> }>;
+  queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
+  renderSite(options: RenderOptions): Promise<number | undefined>;
+  withLaterStubs(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): Promise<MadeFolders>;
+}
+
+const FILES: Readonly<Record<keyof Checkout, string>> = {
+  buildDist: '#tools/package/build-dist',
+  checkParts: '#tools/check-parts',
+  debuggerPrograms: '#browser/build/debugger-programs',
+  generateStubs: '#tools/stubs/generate-stubs',
+  queuedRounds: '#teach/queued-rounds',
+  renderSite: '#tools/site/render-site',
+  withLaterStubs: '#tools/stubs/later-stubs',
+};
+
+/** Loads the file of the function. Call it only in a checkout. */
+export function fromCheckout<Name extends keyof Checkout>(name: Name): Checkout[Name] {
+  // Uses `require`, because the compiler hook does not see a dynamic `import()`.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return (require(FILES[name]) as Checkout)[name];
+}
+
+/** @throws UsageError in the npm package, which does not have the files for work on TypeKV itself */
+export function requireCheckout(option: string): void {
+  if (IS_INSTALLED)
+    throw new UsageError(
+      `${option} works only in a checkout of TypeKV: the npm package does not have the files that it needs.`,
+    );
+}
+
+/** One thing that a part lacks. */
+export interface Finding {
+  /** The name of a part or a lab. */
+  readonly where: string;
+  readonly problem: string;
+  /** Tells the reader how to correct it. */
+  readonly action: string;
+}
+
+export interface DebuggerPrograms {
+  readonly page: string;
+  readonly worker: string;
+}
+
+export interface SoakedCode {
+  readonly solution: Solution;
+  readonly folders: PartFolders;
+  readonly selection: Pick<Selection, 'parts' | 'assumed'>;
+  readonly loadsLaterParts: boolean;
+}
+
+export interface RenderOptions {
+  readonly output: string;
+  /** Nothing is written. */
+  readonly check?: boolean;
+  readonly withoutSolutions?: boolean;
+}
+
+/** Folders of parts that were made for a check. */
+export interface MadeFolders {
+  readonly folders: PartFolders;
+  discard(): void;
+}

@@ -1,0 +1,31 @@
+import type { DebuggedRun } from '#cli/debug/messages';
+import { jsonForScript } from '#harness/report/html/escape';
+import { standalonePage } from '#harness/report/html/standalone-page';
+
+import { BODY } from './body';
+import { START_ID, WORKER_ID } from './ids';
+import { STYLE } from './style';
+
+export interface DebuggerParts {
+  /** `undefined`: the page that opened this one sends it. */
+  readonly run: DebuggedRun | undefined;
+  /** `browser/debugger/page/main.ts`, bundled. */
+  readonly page: string;
+  /** `browser/debugger/worker/worker.ts`, bundled. */
+  readonly worker: string;
+}
+
+/** The debugger as one self-contained file that opens from disk and sends no requests. */
+export function renderDebugger({ run, page, worker }: DebuggerParts): string {
+  const start = jsonForScript(run ?? null);
+  return standalonePage({
+    title: run === undefined ? 'Debugger' : `Debugger: ${run.testId}`,
+    style: STYLE,
+    body: `${BODY}
+<script type="application/json" id="${START_ID}">${start}</script>
+<script type="application/json" id="${WORKER_ID}">${jsonForScript(worker)}</script>`,
+    foreign: start,
+    script: page,
+    compilesCode: true,
+  });
+}

@@ -1,0 +1,35 @@
+import { print } from '#cli/print';
+import { quantity } from '#kit/quantity';
+
+import type { FinishedSubmission } from './class-folder';
+
+/** Prints a line for each submission that is done, with an estimate of the time that is left. */
+export class ClassProgress {
+  done = 0;
+  private graded = 0;
+  private readonly begunMs = performance.now();
+
+  constructor(private readonly total: number) {}
+
+  finished({ result }: FinishedSubmission, isKnown: boolean): void {
+    this.done++;
+    const { name, state, earned, reason } = result;
+    if (isKnown || state === 'unreadable') {
+      if (!isKnown) print(`${this.count()}  ${name}: ${reason}`);
+      return;
+    }
+    this.graded++;
+    print(`${this.count()}  ${name}: ${reason ?? quantity(earned, 'point')}${this.timeLeft()}`);
+  }
+
+  private count(): string {
+    return `${String(this.done).padStart(String(this.total).length)}/${this.total}`;
+  }
+
+  private timeLeft(): string {
+    const left = this.total - this.done;
+    const minutes = ((performance.now() - this.begunMs) / this.graded / 60_000) * left;
+    if (left === 0) return '';
+    return minutes < 1 ? '  (less than a minute left)' : `  (about ${quantity(Math.round(minutes), 'minute')} left)`;
+  }
+}

@@ -1,0 +1,130 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { join } from 'node:path';
+
+import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
+import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
+import { PARTS } from '#kit/parts';
+import { quantity } from '#kit/quantity';
+
+import type { JobSettings } from './job';
+import { treeUse } from './process-tree';
+import type { Sandbox } from './sandbox';
+
+/** What the grade of one submission may use, with all its processes. */
+export interface GradeLimits {
+  readonly bytes: number;
+  readonly processes: number;
+  readonly minutes: number;
+}
+
+export const DEFAULT_LIMITS: GradeLimits = { bytes: 3 * 1024 ** 3, processes: 100, minutes: 60 };
+
+/** What the user should know if this machine cannot enforce some of the `GradeLimits`; otherwise `undefined`. */
+export function missingLimits(system: System = THIS_SYSTEM): string | undefined {
+  const reason = system.whyNot('process table');
+  if (reason === undefined) return undefined;
+  return (
+    `${reason}. So the total memory and the number of processes of a submission are not limited. ` +
+    'Its time and the memory of each test still are.'
+  );
+}
+
+/** How the process of a grade ended. */
+export type ProcessEnd =
+  | { readonly kind: 'done' }
+  /** Another program or the operating system has killed it. */
+  | { readonly kind: 'killed' }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+const CHECK_MS = 1_000;
+const KEPT_CHARACTERS = 2_000;
+/** A shell, and bubblewrap, add the number of the signal to 128. */
+const KILLED_CODE = 128 + 9;
+
+/** The process that grades one submission, with its limits. */
+export class GradeProcess {
+  readonly end: Promise<ProcessEnd>;
+  private readonly child: ChildProcess;
+  private readonly startedMs = performance.now();
+  private limit: string | undefined;
+  private stderr = '';
+
+  /**
+   * @param folder its working directory
+   * @param resultsFile the file in it for the results
+   */
+  constructor(
+    folder: string,
+    resultsFile: string,
+    settings: JobSettings,
+    private readonly limits: GradeLimits,
+    sandbox: Sandbox | undefined,
+    private readonly system: System = THIS_SYSTEM,
+  ) {
+    const [endWithParent, program] = [
+      'harness/workers/pool/end-with-parent.js',
+      'teach/class/jobs/grade-program.ts',
+    ].map((path) => join(PROJECT_ROOT, path));
+    // In a sandbox, bubblewrap ends the program with its parent.
+    const ending = sandbox === undefined ? ['-r', endWithParent!] : [];
+    const command = [
+      process.execPath,
+      ...ending,
+      '-r',
+      TYPESCRIPT_HOOK,
+      program!,
+      resultsFile,
+      JSON.stringify(settings),
+    ];
+    const [name, ...rest] = sandbox?.wrap(folder, command, foldersOf(settings.options.assumed)) ?? command;
+    const env = { PATH: process.env['PATH'], HOME: folder, LANG: 'C.UTF-8', TYPEKV_PARENT: String(process.pid) };
+    this.child = spawn(name!, rest, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'], ...system.treeOptions });
+    this.child.stderr!.on(
+      'data',
+      (piece: Buffer) => (this.stderr = (this.stderr + piece.toString()).slice(-KEPT_CHARACTERS)),
+    );
+    const checks = setInterval(() => this.checkLimits(), CHECK_MS);
+    this.end = new Promise<ProcessEnd>((resolve) => {
+      this.child.on('error', (error) => resolve({ kind: 'failed', reason: `It cannot be started: ${error.message}.` }));
+      this.child.on('exit', (code, signal) => resolve(this.describe({ code, signal })));
+    }).finally(() => clearInterval(checks));
+  }
+
+  /** Ends the program and the processes that it has started. */
+  kill(): void {
+    this.system.killTree(this.child);
+  }
+
+  private checkLimits(): void {
+    const { bytes, processes, minutes } = this.limits;
+    // Without a table, only the time is limited. See `missingLimits`.
+    const use = treeUse(this.child.pid!, this.system.processes() ?? []);
+    if (use.bytes > bytes) this.stop(`used more than ${Math.round(bytes / 1024 ** 2)} MB of memory`);
+    else if (use.processes > processes) this.stop(`had more than ${quantity(processes, 'process', 'processes')}`);
+    else if (performance.now() - this.startedMs > minutes * 60_000)
+      this.stop(`took more than ${quantity(minutes, 'minute')}`);
+  }
+
+  private stop(limit: string): void {
+    this.limit ??= limit;
+    this.kill();
+  }
+
+  private describe(exit: Exit): ProcessEnd {
+    const { code } = exit;
+    const signal = this.system.signalOf(exit, this.stderr.trim() !== '');
+    // What it has started must not outlive it.
+    this.kill();
+    if (this.limit !== undefined) return { kind: 'failed', reason: `The grade ${this.limit}.` };
+    if (code === 0) return { kind: 'done' };
+    if (signal === 'SIGKILL' || signal === 'SIGTERM' || code === KILLED_CODE) return { kind: 'killed' };
+    return {
+      kind: 'failed',
+      reason: `The grade ended with ${signal ?? `exit code ${code}`}. ${this.stderr.trim()}`.trim(),
+    };
+  }
+}
+
+function foldersOf(parts: readonly string[]): readonly string[] {
+  return [...new Set(PARTS.flatMap(({ name, folder }) => (parts.includes(name) ? [folder] : [])))];
+}

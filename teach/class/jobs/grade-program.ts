@@ -1,0 +1,69 @@
+/**
+ * The program that grades one submission. Its working directory has the students' files in `labs/`, so the results name
+ * no path of the machine, and the commands in them work in the student's project. The results go into the file
+ * RESULTS_FILE.
+ */
+import { writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import type { ClassOptions } from '#teach/class/results';
+import { reportSource } from '#grader/output/report-source';
+import { gradeBudget } from '#grader/run/budgets';
+import { collect } from '#grader/run/collect';
+import { makePool } from '#grader/run/make-pool';
+import { type Selection, select } from '#grader/run/plan/plan';
+import { runTests } from '#grader/run/run-tests';
+import { foldersFor } from '#grader/run/plan/solution';
+import { PARTS } from '#kit/parts';
+
+import type { JobResults, JobSettings } from './job';
+
+const [, , resultsFile, settings] = process.argv;
+
+async function grade({ options, only, solution: name = 'labs', loadsLaterParts }: JobSettings): Promise<JobResults> {
+  const begun = process.hrtime.bigint();
+  // One process at a time: the other cores grade other submissions.
+  const pool = makePool(1);
+  const selection = selectTests(options, only);
+  const folder = resolve('labs');
+  // The name is for commands. That of the reference would mean the reference of this checkout.
+  const code = { solution: { name, folder }, assumed: selection.assumed };
+  const folders = foldersFor(
+    { name: 'labs', folder },
+    loadsLaterParts === true ? PARTS : selection.parts,
+    selection.assumed,
+  );
+  const budget = gradeBudget(selection.tests);
+  const runs = await runTests(pool, folders, selection.tests, { budget, loadsLaterParts });
+  pool.close();
+  const reports = new Map(runs.map((run) => [run, reportSource('reports', run, code)]));
+  const results = collect({
+    selection,
+    runs,
+    remembered: [],
+    wallSeconds: Number(process.hrtime.bigint() - begun) / 1e9,
+    cpuBudgetSeconds: budget.seconds,
+    interrupted: false,
+    code,
+    reportOf: (run) => (reports.get(run) === undefined ? null : `${reports.get(run)!.base}.html`),
+  });
+  return { results, reports: [...reports.values()].filter((report) => report !== undefined) };
+}
+
+function selectTests({ parts, assumed, seeds, seedBase, test }: ClassOptions, only: JobSettings['only']): Selection {
+  const selection = select({
+    parts,
+    assume: assumed.join(','),
+    test: only?.test ?? test,
+    seeds: seeds ?? undefined,
+    seedBase,
+  });
+  return only === undefined
+    ? selection
+    : { ...selection, tests: selection.tests.map((plan) => ({ ...plan, ...only, test: plan.test })) };
+}
+
+void grade(JSON.parse(settings!) as JobSettings).then((results) => {
+  writeFileSync(resultsFile!, JSON.stringify(results));
+  process.exit(0);
+});

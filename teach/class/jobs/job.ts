@@ -1,0 +1,55 @@
+import type { ClassOptions } from '#teach/class/results';
+import type { ReportSource } from '#grader/output/report-source';
+import type { GradeResults } from '#grader/run/results';
+
+/** What is graded, and how. */
+export interface JobSettings {
+  readonly options: ClassOptions;
+  /** Only this test, with these seeds: a part of a soak. */
+  readonly only?: { readonly test: string; readonly firstSeed: number; readonly seeds: number };
+  /** The solution as the commands in the results name it. Default: `labs`, as in the student's project. */
+  readonly solution?: string;
+  /** See `RunTestsOptions`. */
+  readonly loadsLaterParts?: boolean;
+}
+
+/**
+ * Everything that the grade of one submission depends on, besides TypeKV. It is plain data, so that another machine can
+ * run it.
+ */
+export interface GradeJob extends JobSettings {
+  /** The files of the solution in base64, by path: `lab1/raw-api.ts`. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+export function encodeFiles(files: Iterable<readonly [string, Uint8Array]>): GradeJob['files'] {
+  return Object.fromEntries(Array.from(files, ([path, bytes]) => [path, Buffer.from(bytes).toString('base64')]));
+}
+
+/** How a job ended. */
+export type JobEnd = ({ readonly kind: 'graded' } & JobResults) | FailedEnd;
+
+/**
+ * What the program of a grade writes. The submission has run in the same process, so these data are checked before they
+ * are used.
+ */
+export interface JobResults {
+  readonly results: GradeResults;
+  /** Their paths begin with `reports/`. */
+  readonly reports: readonly ReportSource[];
+}
+
+/** The submission has no results. */
+export interface FailedEnd {
+  readonly kind: 'failed';
+  /** A sentence. */
+  readonly reason: string;
+}
+
+/** Where jobs run: in processes of this machine, or on others. */
+export interface JobQueue {
+  /** Never rejects because of a submission. Jobs start in the order of the calls. */
+  run(job: GradeJob): Promise<JobEnd>;
+  /** Ends all jobs. Those that have not finished have no end. */
+  close(): Promise<void>;
+}

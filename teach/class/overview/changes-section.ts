@@ -1,0 +1,35 @@
+import { escapeMarkup as text } from '#harness/report/html/escape';
+import type { SubmissionChange } from '#teach/class/changes';
+
+import { nameMarkup } from './frame';
+
+/** The submissions that differ from those of the earlier run. */
+export function changesSection(changes: readonly SubmissionChange[]): string {
+  if (changes.length === 0) return '<p>Nothing has changed.</p>';
+  return `<div class="wide"><table>
+<thead><tr><th scope="col">Student</th><th scope="col">Files</th><th scope="col">Points</th><th scope="col">Newly pass</th><th scope="col">Newly fail</th></tr></thead>
+<tbody>
+${changes.map(row).join('\n')}
+</tbody>
+</table></div>`;
+}
+
+function row(change: SubmissionChange): string {
+  const { name, kind, before, after, gained, lost } = change;
+  const points = kind !== 'changed' ? '' : before === after ? `${after}` : `${before} → ${after}`;
+  return (
+    `<tr><th scope="row">${nameMarkup(name)}</th><td>${filesOf(change)}</td><td ` +
+    `class="points">${points}</td><td>${listOf(gained)}</td><td>${listOf(lost)}</td></tr>`
+  );
+}
+
+function filesOf({ kind, hasOtherFiles }: SubmissionChange): string {
+  if (kind === 'new') return 'new submission';
+  if (kind === 'missing') return 'no submission any more';
+  // The student has done nothing for these points.
+  return hasOtherFiles ? 'other files' : 'the same files';
+}
+
+function listOf(ids: readonly string[]): string {
+  return ids.map((id) => `<code>${text(id)}</code>`).join(' ');
+}

@@ -1,0 +1,98 @@
+import { reasonOf } from '#grader/run/explain/reasons';
+import { escapeMarkup as text } from '#harness/report/html/escape';
+import { quantity } from '#kit/quantity';
+import type { ClassResults, ClassTest, SubmissionFailure, SubmissionResult } from '#teach/class/results';
+
+import { idOfTest, linkTo, nameMarkup } from './frame';
+
+interface Failed {
+  readonly submission: SubmissionResult;
+  readonly failure: SubmissionFailure;
+}
+
+interface FailedTest {
+  readonly test: ClassTest;
+  readonly failed: readonly Failed[];
+}
+
+/** Tests below these are folded. */
+const TESTS_SHOWN = 10;
+
+const REASONS_SHOWN = 3;
+
+const STUDENTS_SHOWN = 4;
+
+/**
+ * The tests that most students fail come first, with the reasons that students share. A name leads to the report of the
+ * student's failure.
+ */
+export function failedTests({ tests, submissions }: ClassResults): string {
+  const graded = submissions.filter(({ state }) => state === 'graded');
+  const failures = failuresByTest(graded);
+  const all = tests
+    .map((test) => ({ test, failed: failures.get(test.id) ?? [] }))
+    .filter(({ failed }) => failed.length > 0)
+    .sort((one, other) => other.failed.length - one.failed.length);
+  if (all.length === 0) return '<p>Every graded submission passes all tests.</p>';
+  const items = all.map((each) => testItem(each, graded.length));
+  const more = items.slice(TESTS_SHOWN);
+  const folded =
+    `<details class="more"><summary>${quantity(more.length, 'more test')}</summary>\n` +
+    `${more.join('\n')}\n</details>`;
+  return `${items.slice(0, TESTS_SHOWN).join('\n')}${more.length === 0 ? '' : `\n${folded}`}`;
+}
+
+function failuresByTest(submissions: readonly SubmissionResult[]): ReadonlyMap<string, readonly Failed[]> {
+  const failures = new Map<string, Failed[]>();
+  for (const submission of submissions) {
+    for (const { id, failure } of submission.tests) {
+      if (failure === undefined) continue;
+      if (!failures.has(id)) failures.set(id, []);
+      failures.get(id)!.push({ submission, failure });
+    }
+  }
+  return failures;
+}
+
+function testItem({ test, failed }: FailedTest, count: number): string {
+  const reasons = groupsOf(failed);
+  const more = reasons.slice(REASONS_SHOWN).reduce((sum, group) => sum + group.length, 0);
+  const rest = more === 0 ? '' : `<li class="rest">${quantity(more, 'student')} with other reasons</li>`;
+  return `<article id="${text(idOfTest(test.id))}">
+<h3>${text(test.name)}</h3>
+<p><progress max="${count}" value="${failed.length}" aria-hidden="true"></progress> ${failed.length} of ${quantity(count, 'student')} fail${failed.length === 1 ? 's' : ''} <code>${text(test.id)}</code></p>
+<ul>${reasons.slice(0, REASONS_SHOWN).map(reasonItem).join('')}${rest}</ul>
+</article>`;
+}
+
+/** Groups of failures with the same reason, the largest first. */
+function groupsOf(failed: readonly Failed[]): Failed[][] {
+  const groups = new Map<string, Failed[]>();
+  for (const each of failed) {
+    const reason = reasonOf({ property: each.failure.rule, message: each.failure.message });
+    if (!groups.has(reason)) groups.set(reason, []);
+    groups.get(reason)!.push(each);
+  }
+  return [...groups.values()].sort((one, other) => other.length - one.length);
+}
+
+function reasonItem(group: readonly Failed[]): string {
+  const [first] = group as [Failed];
+  const { rule, message } = first.failure;
+  const shown = group.slice(0, STUDENTS_SHOWN).map(studentLink).join(', ');
+  const more = group.slice(STUDENTS_SHOWN);
+  const others = `<details><summary>${quantity(more.length, 'more student')}</summary>${more.map(studentLink).join(', ')}</details>`;
+  return `<li><p class="reason"><strong>${text(rule)}</strong> ${text(firstLine(message))}</p>
+<p class="who">${quantity(group.length, 'student')}: ${shown}</p>${more.length === 0 ? '' : others}</li>`;
+}
+
+function studentLink({ submission, failure }: Failed): string {
+  return linkTo(failure.report ?? `${submission.folder}/index.html`, nameMarkup(submission.name));
+}
+
+const CHARACTERS_MAX = 240;
+
+function firstLine(message: string): string {
+  const [line = ''] = message.split('\n', 1);
+  return line.length > CHARACTERS_MAX ? `${line.slice(0, CHARACTERS_MAX)}…` : line;
+}

@@ -1,0 +1,93 @@
+import type { SubmissionChange } from '#teach/class/changes';
+import type { SimilarPair } from '#teach/class/similarity/find-similar';
+import { sampleClass } from '#teach/class/testing/sample-class';
+
+import { overviewPage } from './overview-page';
+import { similarPage } from './similar-section';
+import { studentPage } from './student-page';
+
+const hostile = '</pre><script>alert(1)</script>';
+const place = { file: 'lab1/raw-api.ts', line: 3, text: hostile };
+const similar: SimilarPair[] = [
+  { left: 'ada', right: 'b-i-b', share: 0.93, places: [{ left: place, right: place }] },
+  { left: 'ben', right: null, share: 0.5, places: [] },
+];
+const changes: SubmissionChange[] = [
+  {
+    key: 'ben',
+    name: '<b>ben</b>',
+    kind: 'changed',
+    hasOtherFiles: false,
+    before: 20,
+    after: 5,
+    gained: [],
+    lost: ['lab1/crash'],
+  },
+];
+const page = overviewPage({ results: sampleClass, changes, similar }, 'run()');
+
+/** The text of the page as a reader sees it. */
+function visible(markup: string): string {
+  return markup
+    .replace(/<style.*?<\/style>/s, '')
+    .replace(/<[^>]+>/g, ' ')
+    .replace(/\s+/g, ' ');
+}
+
+test('text of students is never markup', () => {
+  const [first] = sampleClass.submissions;
+  const pages = [
+    page,
+    similarPage(similar, sampleClass),
+    ...sampleClass.submissions.map((each) => studentPage(each, sampleClass)),
+  ];
+  const named = studentPage({ ...first!, name: hostile, notes: [hostile] }, sampleClass);
+  for (const each of [...pages, named]) expect(each).not.toMatch(/<script>|<i>|<b>|\p{Cc}(?<!\n)/u);
+  expect(page).toContain('<bdi>&lt;i&gt;b&lt;/i&gt;</bdi>');
+});
+
+test('submissions without a grade come first, with their reasons', () => {
+  const text = visible(page);
+  expect(text).toMatch(
+    /Without a grade Cannot be read.* eva The archive is damaged\. eva\.zip No verdict.* finn The grade took .* Students Find/,
+  );
+});
+
+test('a failed test has the reasons that students share, and each student leads to the report of the failure', () => {
+  expect(visible(page)).toMatch(
+    /An acknowledged write survives a crash 2 of 3 students fail lab1\/crash durability rawGet.* 1 student: =1\+1/,
+  );
+  expect(page).toContain('<a href="./submissions/ben/reports/lab1-crash-2.html"><bdi>=1+1</bdi></a>');
+});
+
+test('the table has points by part and test, and no points without a verdict', () => {
+  const rowOf = (key: string): string =>
+    visible(new RegExp(`<tr><th scope="row"><a href="./submissions/${key}/.*</tr>`).exec(page)![0]);
+  expect(rowOf('ada').trim()).toBe('Ada Çelik 20 20 ✓ ✓');
+  expect(rowOf('ben').trim()).toBe('=1+1 5 4 5 ✓ ✗');
+  expect(rowOf('finn').trim()).toBe('finn – –');
+});
+
+test('changes say whether the student handed in other files', () => {
+  expect(visible(page)).toContain(
+    '<b>ben</b>'.replace(/</g, '&lt;').replace(/>/g, '&gt;') + ' the same files 20 → 5 lab1/crash',
+  );
+});
+
+test('similar pairs are a hint, with the equal code side by side', () => {
+  expect(visible(page)).toMatch(
+    /A hint to look, not a proof\..* 93 % Ada Çelik and &lt;i&gt;b&lt;\/i&gt; Compare 50 % =1\+1 and the reference solution/,
+  );
+  expect(visible(similarPage(similar, sampleClass))).toContain('lab1/raw-api.ts:3');
+});
+
+test('the page of a student names no other student, and leads to its own reports', () => {
+  const [ada, ben] = sampleClass.submissions;
+  const own = studentPage(ben!, sampleClass);
+  expect(own).not.toContain(ada!.name);
+  expect(own).toContain('<a href="./reports/lab1-crash-2.html">');
+  expect(visible(own)).toContain('5 of 20 points');
+  expect(visible(own)).toMatch(
+    /4 type errors \(they cost no points, .*raw-api\.ts\(3,1\): error TS2322: .* … and 1 more/,
+  );
+});

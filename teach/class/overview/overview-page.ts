@@ -1,0 +1,95 @@
+import { escapeMarkup as text } from '#harness/report/html/escape';
+import { quantity } from '#kit/quantity';
+import type { SubmissionChange } from '#teach/class/changes';
+import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import type { SimilarPair } from '#teach/class/similarity/find-similar';
+
+import { changesSection } from './changes-section';
+import { failedTests } from './failed-tests';
+import { frame, linkTo, nameMarkup } from './frame';
+import { similarSection } from './similar-section';
+import { studentTable } from './student-table';
+
+/** Everything that the page of a class shows. */
+export interface ClassOverview {
+  readonly results: ClassResults;
+  /** `undefined` without an earlier run. */
+  readonly changes?: readonly SubmissionChange[];
+  /** `undefined` if the submissions were not compared. */
+  readonly similar?: readonly SimilarPair[];
+}
+
+/**
+ * The page of a class: `index.html` beside `class.json`. It is readable without its script, which sorts and filters.
+ */
+export function overviewPage({ results, changes, similar }: ClassOverview, script: string): string {
+  const sections = [
+    ['without-grade', 'Without a grade', withoutGrade(results)],
+    ['students', 'Students', studentTable(results)],
+    ['tests', 'Tests that students fail', failedTests(results)],
+    ['changes', 'Changes since the earlier run', changes && changesSection(changes)],
+    ['similar', 'Similar submissions', similar && similarSection(similar, results)],
+    ['notes', 'Notes about the files', notes(results)],
+  ].filter((section): section is [string, string, string] => section[2] !== undefined);
+  const links = sections.map(([id, title]) => `<a href="#${id}">${title}</a>`).join('\n    ');
+  const body = sections.map(
+    ([id, title, content]) => `<section id="${id}" aria-labelledby="${id}-title">
+<h2 id="${id}-title">${title}</h2>
+${content}
+</section>`,
+  );
+  return frame({
+    title: `Results of ${results.options.parts.join(', ')}`,
+    body: `<header>
+  <h1>Results of ${text(results.options.parts.join(', '))}</h1>
+  <p>${text(summary(results))}</p>
+  <nav aria-label="Sections">
+    ${links}
+  </nav>
+  <button type="button" id="theme" aria-label="Switch between light and dark"></button>
+</header>
+<main>
+${body.join('\n')}
+</main>`,
+    script,
+  });
+}
+
+function summary({ submissions, possible, options }: ClassResults): string {
+  const points = submissions.filter(({ state }) => state === 'graded').map(({ earned }) => earned);
+  const median = points.sort((one, other) => one - other)[Math.floor(points.length / 2)];
+  const seeds = options.seeds === null ? '' : `, ${quantity(options.seeds, 'seed')} per test`;
+  const firstSeed = options.seedBase === 1 ? '' : `, seeds from ${options.seedBase} on`;
+  const assumed = options.assumed.length === 0 ? '' : `, with the reference of ${options.assumed.join(', ')}`;
+  return `${quantity(submissions.length, 'submission')}${median === undefined ? '' : `, median ${median} of ` + `${possible} points`}${seeds}${firstSeed}${assumed}`;
+}
+
+/** First on the page, because somebody must do something for them. */
+function withoutGrade({ submissions }: ClassResults): string | undefined {
+  const unreadable = submissions.filter(({ state }) => state === 'unreadable');
+  const open = submissions.filter(({ state }) => state === 'no verdict');
+  const lists = [
+    ...(unreadable.length === 0 ? [] : ['<h3>Cannot be read: ask the student</h3>', reasonList(unreadable)]),
+    ...(open.length === 0 ? [] : ['<h3>No verdict: grade again</h3>', reasonList(open)]),
+  ];
+  return lists.length === 0 ? undefined : lists.join('\n');
+}
+
+function reasonList(submissions: readonly SubmissionResult[]): string {
+  const items = submissions.map(
+    ({ name, source, reason }) =>
+      `<li><strong>${nameMarkup(name)}</strong> ${text(reason ?? '')} <code>${text(source)}</code></li>`,
+  );
+  return `<ul class="reasons">\n${items.join('\n')}\n</ul>`;
+}
+
+function notes({ submissions }: ClassResults): string | undefined {
+  const noted = submissions.filter((submission) => submission.notes.length > 0);
+  if (noted.length === 0) return undefined;
+  const items = noted.map((submission) => `<li>${studentLink(submission)}: ${text(submission.notes.join(' '))}</li>`);
+  return `<ul>\n${items.join('\n')}\n</ul>`;
+}
+
+function studentLink({ name, folder }: SubmissionResult): string {
+  return linkTo(`${folder}/index.html`, nameMarkup(name));
+}

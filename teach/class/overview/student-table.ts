@@ -1,0 +1,79 @@
+import { escapeMarkup as text } from '#harness/report/html/escape';
+import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
+
+import { idOfTest, linkTo, nameMarkup } from './frame';
+
+/**
+ * With more tests, the table begins with the points by part: nobody reads so many columns, and a browser needs seconds
+ * for them.
+ */
+const TESTS_SHOWN = 60;
+
+/**
+ * One row for each student, one column for each part, and a narrow one for each test. A failure leads to its report.
+ */
+export function studentTable(results: ClassResults): string {
+  const columns = results.options.parts.map((part) => ({
+    part,
+    tests: results.tests.filter((test) => test.part === part),
+  }));
+  const used = columns.filter(({ tests }) => tests.length > 0);
+  return `<p class="tools"><label id="finder" hidden>Find a student <input type="search" id="filter" autocomplete="off"></label>
+  <label><input type="checkbox" id="show-tests"${results.tests.length > TESTS_SHOWN ? '' : ' checked'}> show tests</label> <span id="found" role="status"></span></p>
+<p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report <span class="none">–</span> no result</p>
+<div class="scroll" role="region" aria-label="Points by student and test" tabindex="0"><table id="student-table">
+<colgroup><col class="name"><col class="points"><col class="types">${used.map(({ tests }) => `<col class="part">${'<col class="test">'.repeat(tests.length)}`).join('')}</colgroup>
+<thead><tr>${sorted('Student', 'ascending')}${sorted('Points')}${sorted('Type errors')}${used.map(headerOfPart).join('')}</tr></thead>
+<tbody>
+${results.submissions.map((submission) => row(submission, results.possible, used)).join('\n')}
+</tbody>
+</table></div>`;
+}
+
+interface PartColumns {
+  readonly part: string;
+  readonly tests: readonly ClassTest[];
+}
+
+/** The script makes a button of it. */
+function sorted(label: string, order = 'none'): string {
+  return `<th scope="col" class="sort" aria-sort="${order}">${text(label)}</th>`;
+}
+
+function headerOfPart({ part, tests }: PartColumns): string {
+  const names = tests.map(
+    ({ id, name, points }) =>
+      `<th scope="col" class="test"><a href="#${text(idOfTest(id))}" ` +
+      `title="${text(`${name} (${points} points)`)}">${text(id.slice(id.indexOf('/') + 1))}</a></th>`,
+  );
+  return `${sorted(part)}${names.join('')}`;
+}
+
+function row(submission: SubmissionResult, possible: number, columns: readonly PartColumns[]): string {
+  const byId = new Map(submission.tests.map((test) => [test.id, test]));
+  const isKnown = submission.state === 'graded';
+  const cells = columns.map(({ tests }) => {
+    const points = tests.reduce((sum, { id }) => sum + (byId.get(id)?.earned ?? 0), 0);
+    return `<td class="part">${isKnown ? points : ''}</td>${tests.map(({ id }) => testCell(byId.get(id))).join('')}`;
+  });
+  const name = linkTo(
+    `${submission.folder}/index.html`,
+    nameMarkup(submission.name),
+    ` title="${text(submission.name)}"`,
+  );
+  const isComplete = isKnown && submission.earned === possible;
+  return (
+    `<tr><th scope="row">${name}</th><td ` +
+    `class="points${isComplete ? ' all' : ''}">${isKnown ? submission.earned : ''}</td><td>${submission.typeErrors?.length || ''}</td>${cells.join('')}</tr>`
+  );
+}
+
+function testCell(test: SubmissionTest | undefined): string {
+  if (test === undefined || test.verdict === 'unknown') return '<td class="none">–</td>';
+  const { failure } = test;
+  if (failure === undefined) return '<td class="pass">✓</td>';
+  const about = ` title="${text(failure.rule)}"`;
+  return failure.report === null
+    ? `<td class="fail"${about}>✗</td>`
+    : `<td class="fail">${linkTo(failure.report, '✗', about)}</td>`;
+}

@@ -1,0 +1,45 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { NotText, decodeText } from '#kit/decode-text';
+import { PARTS } from '#kit/parts';
+import { treeFiles } from '#server/system/tree-files';
+
+import type { CodeFiles } from './normalize';
+
+/**
+ * The source files of some parts, without tests.
+ *
+ * @param folder has a folder for each part; what is missing is left out
+ * @param parts their names: `lab1`, `lab2aa`
+ */
+export function readCode(folder: string, parts: readonly string[]): CodeFiles {
+  const graded = PARTS.filter(({ name }) => parts.includes(name));
+  const names = graded.flatMap((part) => {
+    return treeFiles(folder, part.folder).filter(
+      (name) => isSource(name) && (part.files?.includes(name.slice(part.folder.length + 1)) ?? true),
+    );
+  });
+  return new Map(names.map((name) => [name, textOf(join(folder, name))]));
+}
+
+function isSource(name: string): boolean {
+  return name.endsWith('.ts') && !/\.(?:test|d)\.ts$/.test(name);
+}
+
+/** A file in an unknown encoding is like an empty one. */
+function textOf(path: string): string {
+  try {
+    return decodeText(readFileSync(path));
+  } catch (error) {
+    if (error instanceof NotText) return '';
+    throw error;
+  }
+}
+
+/** The code around the parts. Students read it, and use it as an example. */
+export function readGivenCode(): CodeFiles {
+  const names = ['kit', 'cluster', 'sql'].flatMap((folder) => treeFiles(PROJECT_ROOT, folder)).filter(isSource);
+  return new Map(names.map((name) => [name, textOf(join(PROJECT_ROOT, name))]));
+}

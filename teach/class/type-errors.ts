@@ -1,0 +1,161 @@
+import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { cpSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
+
+import { makeTemporaryFolder, removeFolder, withSlashes } from '#server/system/files';
+import { PROJECT_ROOT } from '#grader/root';
+import type { Selection } from '#grader/run/plan/plan';
+import { errorsIn, optionsForSolutions } from '#grader/run/type-check';
+import { decodeText } from '#kit/decode-text';
+import { makeFolder } from '#kit/engines/make-folder';
+import { PARTS, type Part } from '#kit/parts';
+import { isOfFirstRelease } from '#releases/first-release';
+import { compilerCommand } from '#grader/run/compiler';
+
+import type { Sandbox } from './jobs/sandbox';
+
+/** The files of a submission by path: `lab1/raw-api.ts`. */
+type Files = ReadonlyMap<string, Uint8Array>;
+
+export interface TypeCheckOptions {
+  readonly selection: Pick<Selection, 'parts' | 'assumed'>;
+  /** `undefined`: the compiler runs without one. It only reads the code. */
+  readonly sandbox: Sandbox | undefined;
+}
+
+/** A compiler that needs longer has probably met a type that grows without end. */
+const SECONDS_MAX = 120;
+
+/**
+ * The type errors in the graded parts of all submissions, as in a grade: `labs/lab1/raw-api.ts(3,1): error TS…`. One
+ * process checks the whole class, because the compiler needs most of its time for the types that all submissions share.
+ *
+ * @param submissions by any key
+ * @returns by the same keys. A submission on which the compiler fails is missing.
+ */
+export async function typeErrorsOf(
+  submissions: ReadonlyMap<string, Files>,
+  options: TypeCheckOptions,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const [alone, together] = [true, false].map((isAlone) =>
+    [...submissions].filter(([, files]) => changesOthers(files) === isAlone),
+  );
+  const groups = [...alone!.map((each) => [each]), ...(together!.length === 0 ? [] : [together!])];
+  const errors = new Map<string, readonly string[]>();
+  for (const group of groups) for (const [key, found] of await check(group, options)) errors.set(key, found);
+  return errors;
+}
+
+/**
+ * Global declarations hold for every file that is checked at the same time, and so do the names of the first release,
+ * which `takeOver` tells.
+ */
+function changesOthers(files: Files): boolean {
+  return [...files.values()].some((bytes) =>
+    /\bdeclare\s+(?:global|module)\b|^\s*\/\/\/\s*<|^export .*\btakeOver\b/m.test(decodeText(bytes)),
+  );
+}
+
+type Group = readonly (readonly [string, Files])[];
+
+/** If the compiler fails, one of the submissions is the reason: both halves are checked again. */
+async function check(
+  group: Group,
+  options: TypeCheckOptions,
+): Promise<readonly (readonly [string, readonly string[]])[]> {
+  const errors = await checkTogether(group, options);
+  if (errors !== undefined) return errors;
+  if (group.length === 1) return [];
+  const half = Math.ceil(group.length / 2);
+  return [...(await check(group.slice(0, half), options)), ...(await check(group.slice(half), options))];
+}
+
+async function checkTogether(
+  group: Group,
+  options: TypeCheckOptions,
+): Promise<(readonly [string, readonly string[]])[] | undefined> {
+  const home = makeTemporaryFolder('typekv-types-');
+  try {
+    // Nobody knows the name of the folder of another student, so nobody can import from it.
+    const folders = group.map(([, files]) =>
+      writeSubmission(join(home, 'labs', randomBytes(8).toString('hex')), files, options.selection),
+    );
+    writeFileSync(join(home, 'tsconfig.json'), JSON.stringify(projectFor(folders, options)));
+    const output = await compile(home, options.sandbox);
+    if (output === undefined) return undefined;
+    const errors = errorsIn(output, home);
+    return group.map(([key], i) => {
+      const folder = folders[i]! + sep;
+      const own = errors.filter(({ path }) => path.startsWith(folder));
+      // The compiler writes paths with `/` on every system.
+      const lines = own.map(({ path, text }) => `${withSlashes(path)}${text}`.replaceAll(withSlashes(folder), 'labs/'));
+      return [key, lines] as const;
+    });
+  } finally {
+    removeFolder(home);
+  }
+}
+
+/** With a `package.json` of its own, which says where its parts are. */
+function writeSubmission(folder: string, files: Files, { assumed }: TypeCheckOptions['selection']): string {
+  mkdirSync(folder, { recursive: true });
+  for (const [name, bytes] of files) {
+    makeFolder(dirname(join(folder, name)));
+    writeFileSync(join(folder, name), bytes);
+  }
+  for (const part of foldersOf(PARTS.filter(({ name }) => assumed.has(name))))
+    cpSync(join(PROJECT_ROOT, 'reference', part), join(folder, part), { recursive: true });
+  const released = PARTS.map((part) => [`#${part.folder}/*`, `./${part.folder}/*.ts`]);
+  writeFileSync(
+    join(folder, 'package.json'),
+    JSON.stringify({ imports: { '#labs/*': './*.ts', ...Object.fromEntries(released) } }),
+  );
+  return folder;
+}
+
+function foldersOf(parts: readonly Part[]): readonly string[] {
+  return [...new Set(parts.map(({ folder }) => folder))];
+}
+
+function projectFor(folders: readonly string[], { selection: { parts, assumed } }: TypeCheckOptions): object {
+  const checked = foldersOf(parts.filter(({ name }) => !assumed.has(name)));
+  const graded = folders.flatMap((folder) => checked.map((part) => join(folder, part)));
+  const released = isOfFirstRelease(graded) ? [join(PROJECT_ROOT, 'releases', '09afe4b', 'types.ts')] : [];
+  return {
+    extends: join(PROJECT_ROOT, 'tsconfig.json'),
+    compilerOptions: {
+      ...optionsForSolutions({}),
+      typeRoots: [join(PROJECT_ROOT, 'node_modules', '@types')],
+      incremental: false,
+      tsBuildInfoFile: null,
+      // A file without imports would share its names with the other students.
+      moduleDetection: 'force',
+    },
+    include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
+    exclude: graded.map((folder) => `${folder}/**/*.test.ts`),
+  };
+}
+
+/** @returns what the compiler prints; `undefined` if it has failed */
+async function compile(home: string, sandbox: Sandbox | undefined): Promise<string | undefined> {
+  const packages = join(PROJECT_ROOT, 'node_modules');
+  // In the sandbox, the packages are only in the project, also if the project has a link to them.
+  const words = [...compilerCommand(), '-p', home, '--pretty', 'false'].map((word) => {
+    const path = relative(realpathSync(packages), word);
+    return path.startsWith('..') || path === word ? word : join(packages, path);
+  });
+  const [program, ...rest] = sandbox?.wrap(home, words) ?? words;
+  const child = spawn(program!, rest, {
+    cwd: home,
+    stdio: ['ignore', 'pipe', 'ignore'],
+    timeout: SECONDS_MAX * 1_000,
+    killSignal: 'SIGKILL',
+  });
+  let output = '';
+  child.stdout.setEncoding('utf8').on('data', (piece: string) => (output += piece));
+  const code = await new Promise<number | null>((resolve) =>
+    child.on('close', resolve).on('error', () => resolve(null)),
+  );
+  return code === 0 || /error TS\d+/.test(output) ? output : undefined;
+}

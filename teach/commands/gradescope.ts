@@ -1,0 +1,83 @@
+import { writeFileSync } from 'node:fs';
+
+import type { Command } from 'commander';
+
+import type { Action } from '#cli/commands';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { autograderArchive } from '#teach/gradescope/autograder-archive';
+import { assumeOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
+import { print } from '#cli/print';
+import { isWriteError, reasonOf } from '#grader/file-error';
+import { type TestTexts, select } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
+import { UsageError } from '#grader/usage-error';
+import { PARTS } from '#kit/parts';
+import { quantity } from '#kit/quantity';
+
+interface GradescopeFlags {
+  readonly out: string;
+  readonly assume?: string;
+  readonly test?: TestTexts;
+  readonly seeds?: number;
+  readonly seedBase?: number;
+  readonly workers?: number;
+  readonly timeout: number;
+}
+
+export function define(command: Command): Action {
+  command
+    .argument('[parts...]', 'labs or parts (default: all but optional ones)')
+    .requiredOption('--out <FILE>', 'the file to write: autograder.zip')
+    .addOption(assumeOption())
+    .addOption(testOption())
+    .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
+    .option('--seed-base <n>', 'the first seed (default: 1)', integer)
+    .addOption(workersOption())
+    .option('--timeout <minutes>', 'the timeout in the settings of the assignment', positiveInteger, 10);
+  return gradescope;
+}
+
+/** The grade ends this long before the timeout of Gradescope, which would give the student 0 points. */
+const MARGIN_SECONDS = 30;
+
+/** Writes the archive that makes Gradescope grade submissions. */
+async function gradescope(parts: readonly string[], flags: GradescopeFlags): Promise<ExitCode> {
+  const { out, timeout } = flags;
+  if (!out.endsWith('.zip'))
+    throw new UsageError(`--out ${out}: Gradescope accepts only files whose names end with .zip.`);
+  const selection = select({ parts, ...flags });
+  // The submissions will be elsewhere. This checks that the reference of the assumed parts is here.
+  foldersFor({ name: 'labs', folder: '/' }, selection.parts, selection.assumed);
+  const reference = new Set(PARTS.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
+  const archive = await autograderArchive({
+    words: wordsFor(parts, flags),
+    seconds: timeout * 60 - MARGIN_SECONDS,
+    reference,
+  });
+  write(out, archive);
+  const points = selection.tests.reduce((sum, { test }) => sum + test.points, 0);
+  print(
+    `Wrote ${out} (${(archive.length / 1e6).toFixed(1)} MB): ` +
+      `${quantity(selection.tests.length, 'test')}, ${points} points.`,
+  );
+  return EXIT.pass;
+}
+
+function wordsFor(parts: readonly string[], { assume, test, seeds, seedBase, workers }: GradescopeFlags): string[] {
+  const options = { assume, test, seeds, 'seed-base': seedBase, workers };
+  return [
+    ...parts,
+    ...Object.entries(options).flatMap(([name, value]) =>
+      [value ?? []].flat().flatMap((each) => [`--${name}`, String(each)]),
+    ),
+  ];
+}
+
+function write(file: string, archive: Uint8Array): void {
+  try {
+    writeFileSync(file, archive);
+  } catch (error) {
+    if (!isWriteError(error)) throw error;
+    throw new UsageError(`--out ${file}: this file cannot be written (${reasonOf(error)}).`);
+  }
+}

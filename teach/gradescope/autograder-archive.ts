@@ -1,0 +1,63 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { type Zippable, strToU8, zipSync } from 'fflate';
+
+import { packEdition } from '#cli/pack/pack-edition';
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+
+export interface Autograder {
+  /** The words after `grade`. */
+  readonly words: readonly string[];
+  /** When the grade must have ended. */
+  readonly seconds: number;
+  /** The folders of the parts whose reference the grade needs. The archive has no other solutions. */
+  readonly reference: ReadonlySet<string>;
+}
+
+const PACKAGE = { name: 'autograder', private: true, dependencies: { typekv: 'file:typekv.tgz' } };
+
+/** The archive that an instructor uploads: `setup.sh`, `run_autograder`, and TypeKV as a package. */
+export async function autograderArchive({ words, seconds, reference }: Autograder): Promise<Uint8Array> {
+  const values = {
+    NODE_VERSION: process.versions.node,
+    ARGUMENTS: words.map(quote).join(' '),
+    SECONDS: String(seconds),
+  };
+  const files = {
+    'setup.sh': withMode(0o755, strToU8(template('setup.sh', values))),
+    run_autograder: withMode(0o755, strToU8(template('run_autograder', values))),
+    'package.json': withMode(0o644, strToU8(`${JSON.stringify(PACKAGE, null, 2)}\n`)),
+    'typekv.tgz': withMode(0o644, await packedEdition(reference)),
+  };
+  return zipSync(files, { mtime: '2000-01-01T00:00:00' });
+}
+
+/** A file with the mode that it gets on Unix. */
+function withMode(mode: number, bytes: Uint8Array): Zippable[string] {
+  const [unix, regularFile] = [3, 0o100000];
+  return [bytes, { os: unix, attrs: (regularFile + mode) * 2 ** 16 }];
+}
+
+function template(name: string, values: Readonly<Record<string, string>>): string {
+  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'teach', 'gradescope', 'template', name)));
+  return text.replace(/@([A-Z_]+)@/g, (_, key: string) => values[key]!);
+}
+
+async function packedEdition(reference: ReadonlySet<string>): Promise<Uint8Array> {
+  const folder = mkdtempSync(join(tmpdir(), 'typekv-autograder-'));
+  try {
+    const file = join(folder, 'typekv.tgz');
+    await packEdition(file, reference);
+    return readFileSync(file);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** A word for a shell. */
+function quote(word: string): string {
+  return /^[\w./,=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}

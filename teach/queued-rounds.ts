@@ -1,0 +1,60 @@
+import type { SoakedCode } from '#cli/checkout';
+import type { Rounds } from '#cli/soak/rounds';
+import { writeReport } from '#grader/output/write-report';
+import type { PlannedTest } from '#grader/run/plan/plan';
+import type { TestResult } from '#grader/run/results';
+
+import { type GradeJob, type JobEnd, type JobQueue, encodeFiles } from './class/jobs/job';
+import { SharedQueue } from './class/jobs/shared-queue';
+import { filesOfPart } from './class/submissions/take-files';
+
+/** @throws UsageError if there is no server at this address */
+export async function queuedRounds(
+  url: string,
+  { solution, folders, selection: { parts, assumed }, loadsLaterParts }: SoakedCode,
+): Promise<Rounds> {
+  const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
+  const options = { parts: parts.map(({ name }) => name), assumed: [...assumed], seeds: null, seedBase: 1 };
+  return new QueuedRounds(await SharedQueue.connect(url), {
+    options,
+    files: encodeFiles(files),
+    solution: solution.name,
+    loadsLaterParts,
+  });
+}
+
+/** Rounds on the workers of a shared queue: one job per test. */
+class QueuedRounds implements Rounds {
+  readonly problems: readonly string[] = [];
+  private finished: TestResult[] = [];
+
+  /** @param job the solution; each round has tests and seeds of its own */
+  constructor(
+    private readonly queue: JobQueue,
+    private readonly job: GradeJob,
+  ) {}
+
+  async run(plans: readonly PlannedTest[]): Promise<void> {
+    await Promise.all(
+      plans.map(async ({ test, firstSeed, seeds }) =>
+        this.add(await this.queue.run({ ...this.job, only: { test: test.id, firstSeed, seeds } })),
+      ),
+    );
+  }
+
+  take(): readonly TestResult[] {
+    const results = this.finished;
+    this.finished = [];
+    return results;
+  }
+
+  close(): Promise<void> {
+    return this.queue.close();
+  }
+
+  private add(end: JobEnd): void {
+    if (end.kind === 'failed') throw new Error(`A job of the soak has no results. ${end.reason}`);
+    for (const report of end.reports) writeReport(report);
+    this.finished.push(...end.results.parts.flatMap((part) => part.tests));
+  }
+}

@@ -1,0 +1,172 @@
+/**
+ * Goal: a cluster of processes loses no acknowledged write, when a process is killed, when all processes restart, and
+ * when the data are those of an earlier version. Method: each test starts with the data of a release; three real
+ * processes on real disks, under load; the answers to the clients are compared with the data afterwards. The load is a
+ * number of puts, not a time, so the verdict does not depend on the machine.
+ */
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { storeProgram } from '#cli/store-program';
+import { PROJECT_ROOT } from '#grader/root';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
+
+import { kvClient, type PutOutcomes, WriteLoad } from './testing/write-load';
+
+const STORES = 3;
+let directory: string;
+let cluster: LocalCluster | undefined;
+
+beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'typekv-cluster-'))));
+
+afterEach(async () => {
+  await cluster?.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+/** The leader of the latest term. */
+class Leader {
+  storeId = 0;
+  private term = 0;
+
+  readonly heard = (storeId: number, term: number): void => {
+    if (term > this.term) [this.storeId, this.term] = [storeId, term];
+  };
+}
+
+/** The directory of a cluster as a released version has written it, with the same requests in each. */
+const released = (commit: string): string => join(PROJECT_ROOT, 'releases', commit, 'data');
+
+/** `key-3` and `key-8` were deleted, and `key-2` was put twice. */
+const RELEASED_ENTRIES = [1, 2, 4, 5, 6, 7, 9].map((i) => [`key-${i}`, i === 2 ? 'changed' : `value-${i}`]);
+
+async function entriesOf({ record }: LocalCluster): Promise<ReadonlyMap<string, string>> {
+  const client = new ClusterClient(record);
+  try {
+    const result = await kvClient(client).scan({ startKey: new Uint8Array(0), limit: 1_000_000 });
+    if (result.kind !== 'answered') throw new Error(`the scan ended as ${result.kind}`);
+    const text = new TextDecoder();
+    return new Map(result.response.map(({ key, value }) => [text.decode(key), text.decode(value)]));
+  } finally {
+    client.close();
+  }
+}
+
+function check(entries: ReadonlyMap<string, string>, { acknowledged, refused, unknown }: PutOutcomes): void {
+  const old = [...entries].filter(([key]) => key.startsWith('key-'));
+  expect(old).toEqual(RELEASED_ENTRIES);
+  expect([...acknowledged].filter((key) => entries.get(key) !== key)).toEqual([]);
+  expect([...refused].filter((key) => entries.has(key))).toEqual([]);
+  // Nothing is there that nobody put, or with a value that nobody gave it.
+  const others = [...entries].slice(0, -old.length);
+  expect(others.filter(([key, value]) => key !== value || !(acknowledged.has(key) || unknown.has(key)))).toEqual([]);
+}
+
+test(
+  'every acknowledged write is there after kill -9 of the leader, after its restart, and after all ' + 'have restarted',
+  async () => {
+    cpSync(released('09afe4b'), directory, { recursive: true });
+    const leader = new Leader();
+    const basePort = await freePorts(STORES);
+    const options = { directory, basePort, program: storeProgram('reference'), events: { leads: leader.heard } };
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    const load = new WriteLoad(cluster.record, 16);
+    await load.more(200);
+
+    const killed = leader.storeId;
+    await cluster.kill(killed);
+    await load.more(200);
+    expect(leader.storeId).not.toBe(killed);
+
+    await cluster.startStore(killed);
+    await load.more(200);
+    await load.stop();
+    expect(load.outcomes.acknowledged.size).toBeGreaterThanOrEqual(600);
+
+    // Without this store, every quorum contains the store that was killed before. So that store must have all entries
+    // by now.
+    await cluster.kill((killed % STORES) + 1);
+    check(await entriesOf(cluster), load.outcomes);
+
+    await cluster.stop();
+    cluster = new LocalCluster({ ...options, basePort: undefined });
+    await cluster.start();
+    check(await entriesOf(cluster), load.outcomes);
+  },
+);
+
+test(
+  'a store whose data are gone or damaged does not start and says why; ' +
+    'a majority of the others serves the data, and a minority does not start',
+  async () => {
+    cpSync(released('154c0e9'), directory, { recursive: true });
+    let problems: string[] = [];
+    const basePort = await freePorts(STORES);
+    const events = { notStarted: ({ message }: Error) => void problems.push(message) };
+    const options = { directory, basePort, program: storeProgram('reference'), events };
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    const load = new WriteLoad(cluster.record, 4);
+    await load.more(100);
+    await load.stop();
+    await cluster.stop();
+
+    renameSync(join(directory, 'store-2'), join(directory, 'away'));
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    expect(problems).toEqual([expect.stringContaining('store-2 has no data')]);
+    check(await entriesOf(cluster), load.outcomes);
+    await cluster.stop();
+
+    // With its folder back, a store has kept its promises.
+    rmSync(join(directory, 'store-2'), { recursive: true });
+    renameSync(join(directory, 'away'), join(directory, 'store-2'));
+    flipBit(join(directory, 'store-1'));
+    problems = [];
+    cluster = new LocalCluster(options);
+    await cluster.start();
+    expect(problems).toEqual([expect.stringMatching(/^store 1 does not start: .*store-1: \d+\.\w+ is damaged/)]);
+    check(await entriesOf(cluster), load.outcomes);
+    await cluster.stop();
+
+    rmSync(join(directory, 'store-3'), { recursive: true });
+    await expect(new LocalCluster(options).start()).rejects.toMatchObject({
+      name: 'ClusterError',
+      message: expect.stringContaining('store 1'),
+    });
+  },
+);
+
+/** Changes a bit in the middle of the largest file of a store. */
+function flipBit(folder: string): void {
+  const files = readdirSync(folder).filter((name) => /\.(?:log|ldb)$/.test(name));
+  const [largest] = files
+    .map((name) => join(folder, name))
+    .sort((left, right) => statSync(right).size - statSync(left).size);
+  const bytes = readFileSync(largest!);
+  bytes[bytes.length >> 1]! ^= 1;
+  writeFileSync(largest!, bytes);
+}
+
+test('data of stores without cluster.json are refused: it is not known how many stores there were', async () => {
+  mkdirSync(join(directory, 'store-1'));
+  const start = new LocalCluster({ directory, program: storeProgram('reference') }).start();
+  await expect(start).rejects.toMatchObject({
+    name: 'ClusterError',
+    message: expect.stringContaining('no cluster.json'),
+  });
+});

@@ -1,0 +1,135 @@
+/** Goal: every command in the pages exists, with the options and the tests that it names. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { commandsIn } from '#cli/commands';
+import { pageFor } from '#cli/docs/edition-page';
+import { DOCUMENTS, PACKAGE_NAVIGATION } from '#cli/docs/navigation';
+import { makeProgram } from '#cli/program';
+import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
+import { PROJECT_ROOT } from '#grader/root';
+import { select } from '#grader/run/plan/plan';
+import { PART_FOLDERS } from '#kit/parts';
+import { buildSite } from '#tools/site/build-site';
+
+const { scripts } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as {
+  scripts: Record<string, string>;
+};
+
+const program = makeProgram(() => undefined);
+
+interface Mention {
+  readonly where: string;
+  readonly text: string;
+}
+
+/** Commands as they are written: from the name of the program to the end of the code or the line. */
+function mentions(start: RegExp): Mention[] {
+  return DOCUMENTS.flatMap((file) =>
+    readFileSync(join(PROJECT_ROOT, file), 'utf8')
+      .split('\n')
+      .flatMap((line, i) => {
+        const found = [...line.matchAll(new RegExp(`${start.source}[^\`&|)>]*`, 'g'))];
+        return found.map(([text]) => ({ where: `${file}:${i + 1}`, text: text.trim() }));
+      }),
+  );
+}
+
+/** All words but the `--` of npm. */
+function words({ text }: Mention): string[] {
+  return text.split(/\s+/).filter((word) => word !== '--');
+}
+
+/** The mistake in a command of typekv; `undefined` if it is correct. */
+function mistake(name: string, rest: readonly string[]): string | undefined {
+  const command = program.commands.find((candidate) => candidate.name() === name);
+  if (command === undefined)
+    return scripts[name]?.startsWith('node typekv ') === true ? undefined : `there is no command ${name}`;
+  const unknown = rest.find(
+    (word) => word.startsWith('--') && word !== '--help' && !command.options.some((option) => option.long === word),
+  );
+  if (unknown !== undefined) return `${name} has no option ${unknown}`;
+  return name === 'grade' ? mistakeOfTest(rest) : undefined;
+}
+
+function mistakeOfTest(rest: readonly string[]): string | undefined {
+  const at = rest.indexOf('--test');
+  if (at < 0) return undefined;
+  try {
+    // Without a part, the tests of optional parts are not found.
+    select({ parts: rest.slice(0, at).filter((word) => /^lab\d\w*$/.test(word)), test: rest[at + 1]! });
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+test('every npm script that is mentioned exists', () => {
+  const all = mentions(/npm run (?:-s )?[a-z]/);
+  expect(all.length).toBeGreaterThan(5);
+  const wrong = all.filter((mention) => scripts[words(mention)[2]!] === undefined);
+  expect(wrong).toEqual([]);
+});
+
+test('npm scripts are mentioned without options, except to explain that npm takes options for its own', () => {
+  const ours = mentions(/npm run [a-z]/).filter(
+    (mention) => scripts[words(mention)[2]!]?.startsWith('node typekv ') === true,
+  );
+  expect(ours.map(({ text }) => text).filter((text) => text.includes(' --'))).toEqual(['npm run grade lab1 --seed 7']);
+});
+
+describe.each([
+  ['no reference', []],
+  ['the reference of lab1 and lab2a', ['lab1', 'lab2a']],
+  ['the reference of labs 1 to 4', PART_FOLDERS.filter((folder) => folder < 'lab5')],
+  ['the whole reference', PART_FOLDERS],
+])('the pages of a package with %s', (_, folders) => {
+  const edition = { isCheckout: false, reference: new Set(folders) };
+  const lines = PACKAGE_NAVIGATION.flatMap(({ files }) => files).flatMap((file) =>
+    pageFor(edition, readFileSync(join(PROJECT_ROOT, file), 'utf8'))
+      .split('\n')
+      .map((line) => `${file}: ${line}`),
+  );
+
+  test('name no command, script or option that only a checkout has', () => {
+    const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('project')));
+    const scriptsAndOptions =
+      'npm ci|npm run (?!grade|docs)|--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
+    const ofCheckouts = new RegExp(`${scriptsAndOptions}|npx typekv (?:${missing.join('|')})\\b|[Pp]layground`);
+    expect(lines.length).toBeGreaterThan(5_000);
+    expect(lines.filter((line) => ofCheckouts.test(line))).toEqual([]);
+  });
+
+  test('recommend the reference of a part only if the package has it', () => {
+    const isRefused = (line: string): boolean =>
+      [...line.matchAll(/--assume(?: (lab[\w,]+))?/g)].some(([, parts]) =>
+        parts === undefined ? folders.length === 0 : !hasReferenceOf(parts.split(','), edition),
+      ) ||
+      (line.includes('--solution reference') && !hasReferenceOf(CLUSTER_LABS, edition));
+    expect(lines.filter(isRefused)).toEqual([]);
+  });
+
+  test('have no broken link, and no comment that is left over', async () => {
+    expect(lines.filter((line) => line.includes('<!--'))).toEqual([]);
+    expect(await buildSite({ output: undefined, edition })).toBeGreaterThan(100);
+  });
+});
+
+test('every call of typekv that is mentioned is correct', () => {
+  const calls = mentions(/(?:npx |\.\/)typekv [a-z]/).map(({ where, text }) => ({
+    where,
+    text: text.replace(/^npx /, './'),
+  }));
+  expect(calls.length).toBeGreaterThan(10);
+  const wrong = calls.map((mention) => ({ ...mention, mistake: mistake(words(mention)[1]!, words(mention).slice(2)) }));
+  expect(wrong.filter(({ mistake: what }) => what !== undefined)).toEqual([]);
+});
+
+test.each(program.commands.map((command) => [command.name(), command] as const))(
+  'docs/grading.md lists all options of %s',
+  (_, command) => {
+    const reference = readFileSync(join(PROJECT_ROOT, 'docs/grading.md'), 'utf8');
+    const missing = command.options.filter(({ long }) => !reference.includes(`\`${long}`));
+    expect(missing.map(({ long }) => long)).toEqual([]);
+  },
+);

@@ -1,0 +1,233 @@
+/**
+ * Goal: what a student gets works. Method: pack the edition for a class, install it outside of the checkout with npm,
+ * copy a complete solution into the project, and type the commands of the pages.
+ */
+import { appendFileSync, existsSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import { chromium } from 'playwright-core';
+
+import { commandsIn } from '#cli/commands';
+import { EXIT } from '#cli/exit-codes';
+import { PROJECT_ROOT } from '#grader/root';
+import type { GradeResults } from '#grader/run/results';
+import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { LABS } from '#kit/parts';
+import { freePorts } from '#server/supervisor/free-ports';
+
+import { STUDENT, copySolution, installEdition, removeEdition } from './testing/installed-edition';
+import { pageScripts } from './testing/user-folder';
+
+jest.setTimeout(900_000);
+
+const REFERENCE = join(PROJECT_ROOT, 'reference');
+
+const { student, project, home } = STUDENT;
+
+beforeAll(installEdition);
+afterAll(removeEdition);
+
+function textsIn(folder: string, name: RegExp): string[] {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((each) => name.test(each));
+  return names.map((each) => readFileSync(join(folder, each), 'utf8'));
+}
+
+function isInstalled(name: string, importer: string): boolean {
+  if (isBuiltin(name)) return true;
+  if (!/^[.#]/.test(name)) return existsSync(join(project.path, 'node_modules', /^(?:@[^/]+\/)?[^/]+/.exec(name)![0]));
+  const path = name.startsWith('#') ? join(home, name.slice(1)) : join(dirname(importer), name);
+  return existsSync(`${path}.ts`) || existsSync(path);
+}
+
+describe('a new project', () => {
+  test('no file has a line of the bodies of the reference', () => {
+    const given = ['labs', 'kit', 'cluster'].flatMap((folder) => textsIn(join(home, folder), /\.ts$/)).join('\n');
+    const reference = textsIn(REFERENCE, /(?<!\.test)\.ts$/).flatMap((text) =>
+      text.split('\n').map((line) => line.trim()),
+    );
+    // Shorter lines are idioms. Imports and comments are in the stubs, too.
+    const secret = [...new Set(reference)].filter(
+      (line) => line.length >= 40 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line),
+    );
+    expect(secret.length).toBeGreaterThan(300);
+    const texts = textsIn(home, /\.(?:[jt]s|json|map|md)$/).join('\n');
+    expect(texts).toContain('export async function rawPut');
+    expect(secret.filter((line) => texts.includes(line))).toEqual([]);
+    expect(readdirSync(join(home, 'dist', 'site', 'source'))).not.toContain('reference');
+  });
+
+  test('every module that a file of the package imports or loads is installed', () => {
+    const folders = /^(?:cli|cluster|grader|harness|kit|releases|server|sql)\/.*\.[jt]s$/;
+    const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => folders.test(name));
+    // A `require` in a function is not listed: commands use it for what only a checkout has.
+    const imports =
+      /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/gm;
+    const missing = files.flatMap((file) =>
+      [...readFileSync(join(home, file), 'utf8').matchAll(imports)]
+        .map((match) => match[1] ?? match[2] ?? match[3]!)
+        .filter((name) => !isInstalled(name, join(home, file)))
+        .map((name) => `${file}: ${name}`),
+    );
+    expect(files.length).toBeGreaterThan(1_000);
+    expect(missing).toEqual([]);
+  });
+
+  test('a student installs no tools of people who work on TypeKV', () => {
+    const { optionalDependencies } = JSON.parse(project.read('node_modules/typekv/package.json')) as {
+      optionalDependencies: object;
+    };
+    expect(Object.keys(optionalDependencies).filter((name) => !name.startsWith('@typescript/typescript-'))).toEqual([]);
+  });
+
+  test('init refuses a folder that has files', async () => {
+    const again = await project.run('npx typekv init labs');
+    expect(again).toMatchObject({
+      status: EXIT.usage,
+      stderr: 'labs already has files. Nothing was changed. Choose a new folder.\n',
+    });
+  });
+
+  test('every link of the Markdown pages leads to a file, and those to labs/ lead to the files of the student', () => {
+    const docs = join(home, 'docs');
+    const pages = readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
+    const links = pages.flatMap((page) =>
+      [...readFileSync(join(docs, page), 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)].map(([, link]) =>
+        join(docs, dirname(page), link!),
+      ),
+    );
+    expect(links).toContain(join(project.path, 'labs', 'lab1', 'raw-api.ts'));
+    expect(links.filter((file) => !existsSync(file) || file.startsWith(join(home, 'labs')))).toEqual([]);
+  });
+
+  test('no help and no message recommends the reference', async () => {
+    const typekv = 'node node_modules/typekv/typekv';
+    const helps = Object.keys(commandsIn('project')).map((name) => `${typekv} ${name} --help`);
+    const failing = [
+      'grade lab2b --test restart',
+      'grade --solution nowhere',
+      'torture',
+      `cluster --base-port ${await freePorts(3)}`,
+    ];
+    const texts = [await project.output(helps.join(' && '))];
+    for (const words of failing) {
+      const { status, stdout, stderr } = await project.run(`${typekv} ${words}`);
+      expect([words, status === EXIT.pass]).toEqual([words, false]);
+      texts.push(stdout + stderr);
+    }
+    expect(texts.join('\n').match(/.*(?:--assume|[ |']reference\b|--queue|--check).*/g)).toBeNull();
+  });
+
+  test('a failure names a command that opens its section', async () => {
+    const { stdout } = await project.run('npx typekv grade lab1 --test put-then-get --no-type-check');
+    const [, command, anchor] = /read: (npx typekv docs lab1(#[\w-]+))/.exec(stdout) ?? [];
+    expect(await project.output(command!)).toContain(
+      `${pathToFileURL(join(project.path, 'site', 'lab1.html')).href}${anchor!}\n`,
+    );
+  });
+
+  describeInBrowser('the pages', () => {
+    test('figures play, hints are closed, and a link to a file shows the file of the student', async () => {
+      appendFileSync(join(project.path, 'labs', 'lab1', 'raw-api.ts'), '// My <b>own</b> $& line.\n');
+      const [address] = /^file:.*$/m.exec(await project.output('npm run docs')) ?? [];
+      const browser = await chromium.launchPersistentContext(join(student.path, 'profile'), CHROMIUM);
+      try {
+        const page = await browser.newPage();
+        await page.goto(address!);
+        const figure = page.locator('[data-simulation="leader-dies"]');
+        await figure.getByText('Kill the leader', { exact: true }).click();
+        await figure.getByText(/leader, term [2-9]/).waitFor({ timeout: 120_000 });
+
+        await page.locator('article').getByRole('link', { name: 'lab1 StandaloneKV' }).click();
+        await page.locator('details.hint').first().waitFor();
+        expect(await page.locator('details[open]').count()).toBe(0);
+        await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
+        await page.getByText(join(project.path, 'labs', 'lab1', 'raw-api.ts')).waitFor();
+        expect(await page.locator('pre').textContent()).toContain('// My <b>own</b> $& line.');
+      } finally {
+        await browser.close();
+      }
+    });
+  });
+});
+
+describe('a project with a complete solution', () => {
+  beforeAll(copySolution);
+
+  test('npm run grade prints all points of a part', async () => {
+    expect(await project.output('npm run grade lab4a')).toMatch(/^20 of 20 points/m);
+  });
+
+  test('all parts in one command earn all points, without a type error', async () => {
+    expect(await project.output(`npx typekv grade ${LABS.join(' ')} --seed 1 --json all.json`)).not.toContain(
+      'type error',
+    );
+    const { earned, possible, version } = JSON.parse(project.read('all.json')) as GradeResults;
+    expect([earned, possible, `${version}\n`]).toEqual([1_100, 1_100, await project.output('npx typekv --version')]);
+  });
+
+  test('a missing file of TypeKV gives no verdict, and costs no points', async () => {
+    const file = join(home, 'cluster', 'scheduler', 'model-cluster.ts');
+    renameSync(file, `${file}.lost`);
+    const { status, stdout } = await project.run('npx typekv grade lab3c --test convergence --no-type-check');
+    renameSync(`${file}.lost`, file);
+    expect([status, stdout]).toEqual([EXIT.internalError, expect.stringContaining('1 test without a verdict')]);
+  });
+
+  test('the stack of an error names the files of the project as the student would type them', async () => {
+    const code = project.read('labs/lab1/raw-api.ts');
+    project.write('labs/lab1/raw-api.ts', code.replace(/function rawPut\(.*\n/, "$&throw new Error('mine');\n"));
+    const { stdout } = await project.run('npx typekv grade lab1 --test put-then-get --no-type-check');
+    project.write('labs/lab1/raw-api.ts', code);
+    expect(stdout).toMatch(/at rawPut \(labs\/lab1\/raw-api\.ts:\d+/);
+  });
+
+  test('npm test runs the tests of the student', async () => {
+    expect(await project.run('npm test')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/^Tests: +1 passed/m) as string,
+    });
+  });
+
+  test('the compiler of the editor knows the types of the kit', async () => {
+    project.write(
+      'labs/lab1/wrong.ts',
+      "import type { StorageReader } from '#kit/storage';\nexport const wrong: StorageReader['get'] = 1;\n",
+    );
+    const { stdout } = await project.run('npx tsc -p .');
+    rmSync(join(project.path, 'labs', 'lab1', 'wrong.ts'));
+    expect(stdout).toMatch(
+      /^labs\/lab1\/wrong\.ts\(2,14\): error TS2322: Type 'number' is not assignable to type .*\n$/,
+    );
+  });
+
+  test('a cluster runs the solution; kv and the scripts of the pages use it', async () => {
+    await project.output(`npx typekv cluster --detach --directory .cluster --base-port ${await freePorts(3)}`);
+    try {
+      expect(pageScripts().length).toBeGreaterThan(1);
+      for (const { file, code, output } of pageScripts()) {
+        project.write(file, code);
+        expect(await project.output(`npx ts-node ${file}`)).toBe(output);
+      }
+      expect(await project.output('npx typekv kv put greeting hello && npx typekv kv get greeting')).toBe(
+        'OK\nhello\n',
+      );
+    } finally {
+      await project.output('npx typekv cluster stop');
+    }
+  });
+});
+
+test('update adds the scripts to a project of an earlier release, and keeps those of the student', async () => {
+  const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
+  const { scripts: _, ...withoutScripts } = JSON.parse(given['package.json']!) as { scripts: object };
+  project.write(
+    '.typekv/given-files.json',
+    JSON.stringify({ ...given, 'package.json': JSON.stringify(withoutScripts) }),
+  );
+  project.write('package.json', JSON.stringify({ ...withoutScripts, scripts: { mine: 'echo' } }, null, 2));
+  await project.output('npx typekv update --no-install');
+  const { scripts } = JSON.parse(project.read('package.json')) as { scripts: object };
+  expect(Object.keys(scripts)).toEqual(['mine', 'grade', 'test', 'docs']);
+});

@@ -1,0 +1,103 @@
+/** Goal: `next` shows the most basic test that fails, and a grade shows the difference from the best one. */
+import { copyFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { EXIT } from '#cli/exit-codes';
+import { PROJECT_ROOT } from '#grader/root';
+import { breakReference } from '#grader/run/testing/broken-solution';
+
+import { runTypekv } from './testing/run-typekv';
+
+const MINUTE = 60_000;
+
+// There, no result is remembered.
+delete process.env['CI'];
+
+test('untouched stubs: next names the first function to write, with file and line', async () => {
+  const { status, stdout } = await runTypekv('next');
+  expect(status).toBe(EXIT.pointsLost);
+  expect(stdout).toMatch(/^Write StandaloneStorage\.constructor in labs\/lab1\/standalone-storage\.ts:\d+\.\n/);
+  expect(stdout).toMatch(
+    /Read: "Task 1: the storage", docs\/lab1\.md:\d+ \(docs\/lab1\.md#task-1-the-storage\)\n {2}The constructor /,
+  );
+  expect(stdout).toContain('Run it: npx typekv grade lab1 --test reader-is-a-snapshot\n');
+  const more = await runTypekv('next', '--more');
+  expect(more.status).toBe(EXIT.pointsLost);
+  expect(more.stdout).toMatch(/\nHint \d of \d:\n/);
+});
+
+test(
+  'a wrong solution: next shows the first failing test; ' +
+    'after a grade it grades nothing, and a second grade shows the difference and removes old reports',
+  async () => {
+    const solution = breakReference({
+      'raw-api.ts': (text) => text.replace('pairs.length < request.limit', 'pairs.length <= request.limit'),
+    });
+    const words = ['lab1', '--solution', solution.folder];
+    const grade = ['grade', ...words, '--no-type-check'];
+    try {
+      const first = await runTypekv('next', ...words);
+      expect(first.stdout).toMatch(/^Next test: .*\(lab1\/scan-bounds, 4 points\)/s);
+      expect(first.stderr).toBe('Grading lab1 …\n');
+      const more = await runTypekv('next', 'lab1', '--test', 'scan-bounds', '--more', '--solution', solution.folder);
+      expect(more.stdout).toMatch(/\(lab1\/scan-bounds\)\n\nThe page has no hint about this failure\. Read: "/);
+
+      const graded = await runTypekv(...grade, '--report', join(solution.folder, 'reports'));
+      expect(readdirSync(join(solution.folder, 'reports'))).not.toEqual([]);
+      expect(graded.stdout).not.toContain('best grade');
+      // The first test of a grade is the one that `next` names.
+      expect(/^✗ .*?\((\S+), /ms.exec(graded.stdout)?.[1]).toBe('lab1/scan-bounds');
+      const [second, seed] = [
+        await runTypekv('next', ...words),
+        await runTypekv(...grade, '--test', 'delete', '--seed', '1'),
+      ];
+      expect(second).toEqual({ ...first, stderr: '' });
+      expect(seed.stdout).not.toContain('best grade');
+
+      copyFileSync(join(PROJECT_ROOT, 'reference', 'lab1', 'raw-api.ts'), solution.file('raw-api.ts'));
+      const corrected = await runTypekv(...grade);
+      expect(readdirSync(join(solution.folder, 'reports'))).toEqual([]);
+      expect(corrected.stdout).toMatch(
+        /Compared with your best grade:\n {2}lab1: \d+ points gained; now pass: binary-data, /,
+      );
+      const again = (await runTypekv(...grade)).stdout;
+      expect(again).toContain('The same tests pass as in your best grade.\n');
+      expect(again).toMatch(/lab1\/delete +│ +3\/3 +│remembered/);
+      expect((await runTypekv(...grade, '--test', 'delete', '--fresh')).stdout).toMatch(/lab1\/delete +│ +3\/3 +│pass/);
+
+      const done = await runTypekv('next', ...words);
+      expect(done).toEqual({
+        status: EXIT.pass,
+        // The test on real sockets runs every time.
+        stderr: 'Grading lab1 …\n',
+        stdout:
+          'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election: ' +
+          'read docs/lab2a.md, then run npx typekv next lab2aa.\n',
+      });
+    } finally {
+      solution.discard();
+    }
+  },
+  8 * MINUTE,
+);
+
+test(
+  'with assumed parts, next names a function of the part itself, and its commands assume ' + 'the same parts',
+  async () => {
+    const { stdout } = await runTypekv('next', 'lab4b', '--assume', 'lab4a');
+    expect(stdout).toMatch(/^Write \w+ in labs\/lab4b\//);
+    expect(stdout).toMatch(
+      /Run it: npx typekv grade lab4b --test \S+ --assume lab4a\nNext hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/,
+    );
+    expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
+      '--assume lab4: no part is left to work on.\n',
+    );
+  },
+);
+
+test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {
+  const words = ['grade', 'lab4b', '--test', 'get-versions', '--no-type-check'];
+  expect((await runTypekv(...words)).stdout).not.toContain('The tests also need');
+  const { stdout } = await runTypekv('grade', 'lab2b', '--test', 'everything', '--seeds', '1', '--no-type-check');
+  expect(stdout).toMatch(/The tests also need lab2a, an earlier part\.[^]*--assume/);
+});

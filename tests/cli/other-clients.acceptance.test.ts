@@ -1,0 +1,52 @@
+/**
+ * Goal: a client of another make, which knows nothing but the address of one store, works with the cluster. Method:
+ * Python's gRPC, with the messages that the stores describe by reflection. Needs Debian's packages `python3-grpcio` and
+ * `python3-protobuf`.
+ */
+import { execFile, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+import { storeProgram } from '#cli/store-program';
+import { PROJECT_ROOT } from '#grader/root';
+import { bytesOf } from '#kit/bytes';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
+
+/** Debian's packages are for Debian's Python. Another one may come first on the PATH. */
+const PYTHON = '/usr/bin/python3';
+const isInstalled = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
+// jest does not show why a test was skipped.
+if (!isInstalled)
+  process.stderr.write('Skipped the test of a Python client: install python3-grpcio and python3-protobuf (Debian).\n');
+
+(isInstalled ? test : test.skip)('Python reads, writes, commits a transaction, and understands a split', run);
+
+async function run(): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'typekv-python-'));
+  const program = storeProgram('reference');
+  const cluster = new LocalCluster({ directory, basePort: await freePorts(3), regionMaxBytes: 200_000, program });
+  let client: ClusterClient | undefined;
+  try {
+    await cluster.start();
+    const script = join(PROJECT_ROOT, 'docs', 'examples', 'other-client.py');
+    const { stdout } = await promisify(execFile)(PYTHON, [script, cluster.addresses.get(1)!], { timeout: 100_000 });
+    expect(stdout.trim().split('\n')).toEqual([
+      'reflection and health',
+      '3 members',
+      'raw requests',
+      'transaction',
+      'region errors',
+    ]);
+    client = new ClusterClient(cluster.record);
+    const transaction = await client.transactions().begin();
+    expect(await transaction.get(bytesOf('python'))).toEqual(bytesOf('from Python'));
+  } finally {
+    client?.close();
+    await cluster.stop();
+    rmSync(directory, { recursive: true, force: true });
+  }
+}

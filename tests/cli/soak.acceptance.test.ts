@@ -1,0 +1,36 @@
+import { EXIT } from '#cli/exit-codes';
+
+import { runTypekv } from './testing/run-typekv';
+
+test('a soak runs the code of labs unless another solution is named, and says so first', async () => {
+  const { status, stdout } = await runTypekv('soak', '--part', 'lab1', '--minutes', '5');
+  expect(stdout).toMatch(
+    /^Soaking lab1 with the code of labs, 5 minutes, seeds from 1000000 on …\nround 1: .*, a failure, /,
+  );
+  expect(stdout).toContain('not implemented yet: lab1: ');
+  expect(status).toBe(EXIT.pointsLost);
+});
+
+test('a soak ends when its time is over, in the middle of a round, and names the tests that had no time', async () => {
+  // Less than a worker needs to load.
+  const { status, stdout } = await runTypekv(
+    'soak',
+    '--part',
+    'lab2b',
+    '--solution',
+    'reference',
+    '--minutes',
+    '0.001',
+  );
+  expect(stdout).toMatch(/^Soaking lab2b with the code of reference, 0\.001 minutes, /);
+  expect(stdout).not.toContain('round 1');
+  expect(stdout).toContain('The time was too short to run: lab2b/');
+  expect(status).toBe(EXIT.pass);
+});
+
+test('a soak takes assumed parts from the reference, and so does the command that replays its failure', async () => {
+  const { stdout } = await runTypekv('soak', '--part', 'lab4', '--assume', 'lab4a,lab4c', '--minutes', '5');
+  expect(stdout).toContain('not implemented yet: lab4b: ');
+  expect(stdout).not.toContain('not implemented yet: lab4a: ');
+  expect(stdout).toContain('--assume lab4a,lab4c');
+});

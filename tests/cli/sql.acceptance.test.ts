@@ -1,0 +1,229 @@
+/** Goal: SQL works over a real cluster, also while its leader dies, and as the page "Your first table" says. */
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { freePorts } from '#server/supervisor/free-ports';
+import { PROJECT_ROOT } from '#grader/root';
+import { injectMutant } from '#grader/zoo/inject-mutant';
+import { printTable } from '#sql/testing/print-table';
+import { AnswerError, SqlClient } from '#sql/testing/sql-client';
+
+import { ended, runTypekv, startTypekv } from './testing/run-typekv';
+
+const directory = mkdtempSync(join(tmpdir(), 'typekv-sql-'));
+const processes: ChildProcess[] = [];
+let port: number;
+let output = '';
+
+beforeAll(async () => {
+  const basePort = await freePorts(4);
+  port = basePort + 3;
+  output = await start('Up: store', 'cluster', '--base-port', String(basePort), '--solution', 'reference');
+  await start('Press Ctrl-C', 'sql', '--port', String(port));
+});
+
+afterAll(async () => {
+  for (const child of processes.reverse()) {
+    child.kill('SIGINT');
+    await ended(child);
+  }
+  rmSync(directory, { recursive: true });
+});
+
+/** Starts a command that keeps running. @returns its output up to `text` */
+function start(text: string, ...words: string[]): Promise<string> {
+  return untilPrinted(startTypekv(...words, '--directory', directory), text);
+}
+
+async function untilPrinted(child: ChildProcess, text: string): Promise<string> {
+  processes.push(child);
+  child.stderr!.resume();
+  let all = '';
+  while (!all.includes(text)) {
+    const [chunk] = (await Promise.race([once(child.stdout!, 'data'), once(child, 'close')])) as [Buffer | number];
+    if (typeof chunk === 'number')
+      throw new Error(`the process has ended with ${chunk} before it printed '${text}': ${all}`);
+    all += chunk.toString();
+  }
+  child.stdout!.resume();
+  return all;
+}
+
+const PAGE = readFileSync(join(PROJECT_ROOT, 'docs', 'sql.md'), 'utf8');
+const BLOCKS = [...PAGE.matchAll(/```sql\n([^]*?)```(?:\n\n```text\n([^]*?)```)?/g)].map(([, sql, expected]) => ({
+  sql: sql!,
+  expected,
+}));
+const INSERT_OF_LOOP = /-e "(INSERT [^"]+)"/.exec(PAGE)![1]!;
+
+test('the statements of the page "Your first table" print what it says', async () => {
+  const client = await SqlClient.connect(port);
+  expect(BLOCKS.length).toBeGreaterThan(3);
+  for (const { sql, expected } of BLOCKS) {
+    let printed = '';
+    for (const statement of sql.split(/;\n/).filter((text) => text.trim() !== ''))
+      printed += printTable(await client.query(statement));
+    if (expected !== undefined) expect(printed).toBe(expected);
+  }
+  expect((await client.query(INSERT_OF_LOOP)).affectedRows).toBe(1);
+  client.close();
+});
+
+const hasMariadb = spawnSync('mariadb', ['--version']).status === 0;
+// jest does not show why a test was skipped.
+if (!hasMariadb) process.stderr.write('Skipped the test of the client mariadb: install mariadb-client (Debian).\n');
+
+/** Runs a program of MariaDB's clients, which must succeed. @returns what it prints */
+async function mariadb(program: string, words: readonly string[], input = ''): Promise<string> {
+  const child = spawn(program, ['--no-defaults', '-h', '127.0.0.1', '-P', String(port), '-u', 'root', ...words]);
+  // A program that reads nothing may have ended already.
+  child.stdin.on('error', () => undefined).end(input);
+  const { status, stdout, stderr } = await ended(child);
+  if (status !== 0) throw new Error(`${program} has ended with ${status}: ${stderr}`);
+  return stdout;
+}
+
+(hasMariadb ? test : test.skip)(
+  'the client mariadb follows the page: it adds an index while a loop inserts, and reads a dump',
+  async () => {
+    await mariadb('mariadb', [], 'CREATE DATABASE page; CREATE DATABASE restored;');
+    let [isLooping, inserted] = [true, 0];
+    const insertAgainAndAgain = async (): Promise<void> => {
+      for (; isLooping; inserted++) await mariadb('mariadb', ['page', '-e', INSERT_OF_LOOP]);
+    };
+    let loop: Promise<void> | undefined;
+    try {
+      for (const { sql, expected } of BLOCKS) {
+        if (sql.startsWith('CREATE INDEX')) loop = insertAgainAndAgain();
+        const printed = await mariadb('mariadb', ['--table', 'page'], sql);
+        if (expected !== undefined) expect(printed).toBe(expected);
+      }
+    } finally {
+      isLooping = false;
+      await loop;
+    }
+    expect(inserted).toBeGreaterThan(0);
+    await mariadb(
+      'mariadb',
+      ['restored'],
+      await mariadb('mariadb-dump', ['--single-transaction', '--skip-add-locks', 'page', 'visits']),
+    );
+    const rows = 3 + inserted;
+    for (const database of ['page', 'restored'])
+      expect(await mariadb('mariadb', [database], BLOCKS.at(-1)!.sql)).toBe(`by_index\tby_table\n${rows}\t${rows}\n`);
+  },
+);
+
+test('a student runs the server with some parts of lab6, and the reference provides the others', async () => {
+  const solution = join(directory, 'solution');
+  cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(solution, 'lab1'), { recursive: true });
+  cpSync(join(PROJECT_ROOT, 'reference', 'lab6a'), join(solution, 'lab6a'), { recursive: true });
+  const other = await freePorts(1);
+  const printed = await start('Press Ctrl-C', 'sql', '--port', String(other), '--solution', solution);
+  expect(printed).toContain('Your solution has no lab6b');
+  const client = await SqlClient.connect(other);
+  expect((await client.query('SELECT COUNT(*) > 2 FROM visits')).rows).toEqual([['1']]);
+  client.close();
+});
+
+test(
+  'a cluster runs with the untouched stubs if the reference provides labs 1 to 4, and SQL in memory needs no lab4 ' +
+    'of the solution',
+  async () => {
+    const own = ['--directory', join(directory, 'assumed')];
+    const basePort = String(await freePorts(3));
+    try {
+      expect(
+        await runTypekv('cluster', '--detach', '--assume', 'lab1,lab2,lab3,lab4', '--base-port', basePort, ...own),
+      ).toMatchObject({
+        status: 0,
+      });
+      expect(await runTypekv('kv', 'txn', 'put a 1', ...own)).toMatchObject({ status: 0 });
+    } finally {
+      await runTypekv('cluster', 'stop', ...own);
+    }
+    const other = await freePorts(1);
+    const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
+    expect(await untilPrinted(server, 'Press Ctrl-C')).toContain(
+      'Your solution has no lab4a, lab4b, lab4c, lab6a, lab6b yet',
+    );
+    const client = await SqlClient.connect(other);
+    await client.query('CREATE TABLE t (id INT PRIMARY KEY)');
+    expect((await client.query('INSERT INTO t VALUES (1)')).affectedRows).toBe(1);
+    client.close();
+  },
+);
+
+test(
+  'a server whose solution writes rows in another format refuses the tables of the cluster, and ' + 'names the reason',
+  async () => {
+    const folder = join(directory, 'other');
+    const file = join(PROJECT_ROOT, 'tests', 'grader', 'variations', 'lab6a', 'other-formats.patch');
+    expect(injectMutant({ file }, folder)).toBeUndefined();
+    const other = String(await freePorts(1));
+    const ended = await runTypekv(
+      'sql',
+      '--port',
+      other,
+      '--directory',
+      directory,
+      '--solution',
+      join(folder, 'reference'),
+    );
+    expect(ended).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('created with another solution of lab6a') as string,
+    });
+  },
+);
+
+const ACCOUNTS = 10;
+const CLIENTS = 6;
+
+/** Errors after which a transaction has no effect. */
+const REPEATABLE = [1205, 1213];
+
+async function transfer(until: number, count: () => void): Promise<void> {
+  const client = await SqlClient.connect(port);
+  const below = (bound: number): number => Math.floor(Math.random() * bound);
+  while (Date.now() < until) {
+    const from = below(ACCOUNTS);
+    const to = (from + 1 + below(ACCOUNTS - 1)) % ACCOUNTS;
+    try {
+      await client.query('BEGIN');
+      const { rows } = await client.query(`SELECT balance FROM accounts WHERE id = ${from}`);
+      await client.query(`UPDATE accounts SET balance = ${Number(rows[0]![0]) - 5} WHERE id = ${from}`);
+      await client.query(`UPDATE accounts SET balance = balance + 5 WHERE id = ${to}`);
+      await client.query('COMMIT');
+      count();
+    } catch (error) {
+      // 1105: the outcome is not known. The total is the same in both cases.
+      if (!(error instanceof AnswerError && [...REPEATABLE, 1105].includes(error.code))) throw error;
+      await client.query('ROLLBACK');
+    }
+  }
+  client.close();
+}
+
+test('money is neither lost nor made if the leader dies during transfers', async () => {
+  const client = await SqlClient.connect(port);
+  await client.query('CREATE TABLE accounts (id INT PRIMARY KEY, balance INT NOT NULL)');
+  await client.query(
+    `INSERT INTO accounts VALUES ${Array.from({ length: ACCOUNTS }, (_, id) => `(${id}, 100)`).join()}`,
+  );
+  const leader = /store (\d+) is leader/.exec(output)![1]!;
+  const leaderProcess = Number(new RegExp(`store ${leader} .* process (\\d+)`).exec(output)![1]);
+  let [commits, before] = [0, 0];
+  const transfers = Array.from({ length: CLIENTS }, () => transfer(Date.now() + 20_000, () => void commits++));
+  await new Promise((resolve) => setTimeout(resolve, 5_000));
+  before = commits;
+  process.kill(leaderProcess, 'SIGKILL');
+  await Promise.all(transfers);
+  expect(before).toBeGreaterThan(0);
+  expect(commits).toBeGreaterThan(before);
+  expect((await client.query('SELECT SUM(balance), COUNT(*) FROM accounts')).rows).toEqual([['1000', '10']]);
+  client.close();
+});

@@ -1,0 +1,72 @@
+/**
+ * Goal: a person makes the situations of the course by hand, from an empty scene and with few choices, and keeps them.
+ * Method: the page's moves on real runs. The reference survives each scene. A mutant fails in it, and the debugger
+ * makes a test of this failure.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import type { Saved } from '#cli/debug/messages';
+import { ByHand } from '#browser/debugger/testing/by-hand';
+import { SCENES } from '#browser/debugger/testing/scenes';
+import { Session } from '#browser/debugger/worker/session';
+import { runTypekv } from '#tests/cli/testing/run-typekv';
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { testById } from '#grader/catalogue/suites';
+import { PROJECT_ROOT } from '#grader/root';
+import type { ReplayFile } from '#grader/run/plan/replay-file';
+import { loaderFor, onStart } from '#grader/worker/run-task';
+import { injectMutant } from '#grader/zoo/inject-mutant';
+import { findMutants } from '#grader/zoo/mutants';
+import { lengthenStacks } from '#harness/workers/lockdown';
+import { PART_FOLDERS } from '#kit/parts';
+
+const CHOICES_MAX = 25;
+
+const folder = mkdtempSync(join(tmpdir(), 'typekv-scenes-'));
+
+beforeAll(lengthenStacks);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe.each(SCENES)('$name', ({ test: testId, mutant, make }) => {
+  let saved: Saved;
+
+  test('a person makes it with few choices, and a grade repeats it with the same hash', async () => {
+    const byHand = await ByHand.open(testId, join(PROJECT_ROOT, 'reference'));
+    await make(byHand);
+    const { choices, isFailed } = byHand;
+    expect([isFailed, choices <= CHOICES_MAX]).toEqual([false, true]);
+    saved = await byHand.save();
+    await byHand.until({ kind: 'end' });
+    const file = join(folder, saved.replay.name);
+    writeFileSync(file, saved.replay.text);
+    const { stdout } = await runTypekv(
+      'grade',
+      '--replay',
+      file,
+      '--solution',
+      'reference',
+      '--in-process',
+      '--report',
+      folder,
+    );
+    expect(stdout).toContain(`trace ${byHand.session.moment.traceHash}`);
+  });
+
+  test('a wrong solution fails in it, and its failure becomes a test', async () => {
+    const home = join(folder, mutant.id);
+    expect(
+      injectMutant(
+        findMutants().find(({ id }) => id === mutant.id)!,
+        home,
+      ),
+    ).toBeUndefined();
+    const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(home, 'reference', part)])));
+    const { variation } = JSON.parse(saved.replay.text) as ReplayFile;
+    const session = new Session({ test: testById(testId) as SimulatedTest, code, seed: 1, variation, onStart });
+    expect(await session.open()).toMatchObject({ end: { verdict: 'violation', property: mutant.property } });
+    const { test } = (await session.answer({ kind: 'save', decisions: variation.decisions! })) as Saved;
+    expect(test!.text).toContain(`It violated: ${mutant.property}.`);
+  });
+});

@@ -1,0 +1,45 @@
+/** Compares the table of the choices that a page leaves to a solution with the page and the variations. */
+import type { PageSentence } from './page-sentences';
+
+/** The entry of one sentence, written as on the page but without Markdown marks. */
+export type Freedom =
+  /** The variations choose differently from the reference: `lab2b/other-orders`. */
+  | { readonly sentence: string; readonly variations: readonly string[] }
+  /** The sentence has one of the words, but offers no choice. */
+  | { readonly sentence: string; readonly notAFreedom: string };
+
+const WORDS = /\b(may|either|or)\b/i;
+
+export function mayBeFreedom({ text }: PageSentence): boolean {
+  return WORDS.test(text);
+}
+
+/**
+ * @param known the ids of all variations
+ * @returns one line per problem: where it is, what is wrong, and what to do
+ */
+export function problemsOfFreedoms(
+  page: string,
+  sentences: readonly PageSentence[],
+  freedoms: readonly Freedom[],
+  known: ReadonlySet<string>,
+): string[] {
+  const table = `tests/grader/freedoms/${page}.json`;
+  const offered = sentences.filter(mayBeFreedom);
+  const missing = offered
+    .filter(({ text }) => !freedoms.some(({ sentence }) => sentence === text))
+    .map(
+      ({ line, text }) =>
+        `docs/${page}.md:${line}: "${text}" is not in ${table}. Add it with its variations, or with "notAFreedom".`,
+    );
+  const wrong = freedoms.flatMap((freedom) => {
+    const where = `${table}: "${freedom.sentence}"`;
+    if (!offered.some(({ text }) => text === freedom.sentence))
+      return [`${where} is not on the page. Change it to the new text, or remove it.`];
+    if ('notAFreedom' in freedom) return [];
+    if (freedom.variations.length === 0)
+      return [`${where} names no variation. Write one into tests/grader/variations.`];
+    return freedom.variations.filter((id) => !known.has(id)).map((id) => `${where}: there is no variation ${id}.`);
+  });
+  return [...missing, ...wrong];
+}

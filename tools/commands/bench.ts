@@ -1,0 +1,193 @@
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+
+import { type Command, Option } from 'commander';
+
+import { benchLinearizability } from '#harness/checkers/linearizability/linearizability.bench';
+import { benchSnapshotIsolation } from '#harness/checkers/snapshot-isolation/snapshot-isolation.bench';
+import { run as soakProtocol } from '#harness/testing/primary-backup/soak';
+import { pingPong } from '#tools/bench/ping-pong';
+import type { ClusterFigure } from '#tools/bench/cluster/alternate';
+import { ClusterBench } from '#tools/bench/cluster/cluster-bench';
+import { Interrupted, unlessInterrupted } from '#cli/interrupted';
+import { manyRegions } from '#tools/bench/many-regions';
+import { storeSimulation } from '#tools/bench/store-simulation';
+import { commitLatencies, transactionsPerSecond } from '#tools/bench/transactions';
+import type { Action } from '#cli/commands';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { currentBenchmark } from '#releases/renamed';
+import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import { TypeKVError } from '#kit/errors';
+
+interface BenchFlags {
+  /** A folder of published histories with known verdicts. */
+  readonly histories?: string;
+  readonly only?: string;
+}
+
+/** Measures something, and prints its own lines. */
+interface Benchmark {
+  readonly name: string;
+  run(flags: BenchFlags): Promise<void>;
+}
+
+const BENCHMARKS: readonly Benchmark[] = [
+  { name: 'grade', run: benchGrade },
+  { name: 'simulation', run: benchSimulation },
+  { name: 'store', run: benchStore },
+  { name: 'regions', run: benchRegions },
+  { name: 'transactions', run: benchTransactions },
+  { name: 'cluster', run: benchCluster },
+  { name: 'protocol', run: benchProtocol },
+  { name: 'linearizability', run: benchHistories },
+  { name: 'snapshot-isolation', run: async () => benchSnapshotIsolation() },
+];
+
+export function define(command: Command): Action {
+  command.addOption(onlyOption()).option('--histories <dir>', 'a folder of published histories, for the checkers');
+  return bench;
+}
+
+/** The choices are today's names; those of earlier releases select the same figures. */
+function onlyOption(): Option {
+  const only = new Option('--only <name>', 'only these figures').choices(BENCHMARKS.map(({ name }) => name));
+  const choose = only.parseArg!;
+  return only.argParser((name, previous) => choose(currentBenchmark(name), previous));
+}
+
+/** Prints one line per figure. Asserts nothing: figures depend on the machine, and tests must not. */
+async function bench(flags: BenchFlags): Promise<ExitCode> {
+  try {
+    for (const { run } of BENCHMARKS.filter(({ name }) => flags.only === undefined || flags.only === name))
+      await run(flags);
+    return EXIT.pass;
+  } catch (error) {
+    if (error instanceof Interrupted) return EXIT.interrupted;
+    throw error;
+  }
+}
+
+/** @throws UsageError if a published history cannot be read */
+async function benchHistories({ histories }: BenchFlags): Promise<void> {
+  try {
+    await benchLinearizability({ histories });
+  } catch (error) {
+    if (error instanceof TypeKVError) throw new UsageError(`--histories ${histories}: ${error.message}`);
+    throw error;
+  }
+}
+
+function print(what: string, figure: string): void {
+  process.stdout.write(`${what.padEnd(72)} ${figure}\n`);
+}
+
+async function benchGrade(): Promise<void> {
+  for (const whose of ['reference', 'labs']) {
+    const { firstResult, total } = await timeGrade(['grade', 'lab1', '--solution', whose, '--fresh']);
+    print(`grade lab1 --solution ${whose}: start to first result`, `${firstResult.toFixed(2)} s`);
+    print(`grade lab1 --solution ${whose}: total`, `${total.toFixed(2)} s`);
+  }
+}
+
+function timeGrade(words: readonly string[]): Promise<{ firstResult: number; total: number }> {
+  const begun = process.hrtime.bigint();
+  const seconds = (): number => Number(process.hrtime.bigint() - begun) / 1e9;
+  const child = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let firstResult: number | undefined;
+  child.stdout.on('data', () => (firstResult ??= seconds()));
+  return new Promise((resolve) =>
+    child.on('close', () => resolve({ firstResult: firstResult ?? seconds(), total: seconds() })),
+  );
+}
+
+const MESSAGES = 300_000;
+
+async function benchSimulation(): Promise<void> {
+  // The first run warms up the compiler.
+  for (const stores of [2, 2, 5, 50]) {
+    const begun = process.hrtime.bigint();
+    const events = await pingPong(stores, MESSAGES);
+    const perSecond = events / (Number(process.hrtime.bigint() - begun) / 1e9);
+    print(
+      `simulation: messages forwarded among ${stores} stores, hash and one invariant`,
+      `${Math.round(perSecond).toLocaleString('en')} events/s`,
+    );
+  }
+}
+
+async function benchStore(): Promise<void> {
+  const { eventsPerSecond, operationsPerSecond } = await storeSimulation();
+  const what = 'store: 5 stores, 5 clients in a closed loop, swarm faults, all invariants';
+  print(what, `${Math.round(eventsPerSecond).toLocaleString('en')} events/s`);
+  print(what, `${Math.round(operationsPerSecond).toLocaleString('en')} acknowledged operations/s`);
+}
+
+async function benchRegions(): Promise<void> {
+  const { idle, operationsPerSecond } = await manyRegions();
+  print('regions: 1,000 on 3 stores, idle', `${idle.toFixed(1)} virtual seconds per second`);
+  print(
+    'regions: 1,000 on 3 stores, one client on each of 10',
+    `${Math.round(operationsPerSecond).toLocaleString('en')} operations/s`,
+  );
+}
+
+async function benchTransactions(): Promise<void> {
+  const what = 'transactions: 3 stores with 4 regions, 5 clients in a closed loop';
+  print(what, `${Math.round(await transactionsPerSecond()).toLocaleString('en')} transactions/s`);
+  for (const { protocol, regions, roundTrips } of await commitLatencies())
+    print(
+      `transactions: writing in ${regions} region${regions === 1 ? '' : 's'}, ${protocol}`,
+      `${roundTrips.toFixed(1)} round trips`,
+    );
+}
+
+async function benchCluster(): Promise<void> {
+  const cluster = new ClusterBench();
+  const { figures, syncsPerSecond } = await unlessInterrupted(cluster.run(), () => cluster.cleanUp());
+  for (const figure of figures) printClusterFigure(figure);
+  print(
+    'cluster: synced writes of one writer to the same disk',
+    `${Math.round(syncsPerSecond).toLocaleString('en')} writes/s`,
+  );
+  if (!cluster.hasEtcd) print('cluster: etcd, for comparison', 'not installed (Debian: etcd-server)');
+}
+
+function printClusterFigure({
+  operation,
+  clients,
+  database,
+  perSecond,
+  p50Ms,
+  p99Ms,
+  failures,
+  ratio,
+}: ClusterFigure): void {
+  const what = `cluster: ${operation}, ${clients} client${clients === 1 ? '' : 's'}: ${database}`;
+  const speed = `${Math.round(perSecond).toLocaleString('en')}/s`.padStart(8);
+  const beside = ratio === undefined ? '' : `, ${ratio.toFixed(2)} times etcd`;
+  print(
+    what,
+    perSecond === 0
+      ? 'none in the measured time'
+      : `${speed}, p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms${beside}`,
+  );
+  if (failures.length > 0)
+    print(`${what}, not acknowledged`, `${failures.length.toLocaleString('en')}, the first one: ${failures[0]}`);
+}
+
+const PROTOCOL_SEEDS = 10_000;
+
+/** A replicated register under all faults, each seed twice: no failure, and every hash is equal in both runs. */
+async function benchProtocol(): Promise<void> {
+  const begun = process.hrtime.bigint();
+  const seconds = (): number => Number(process.hrtime.bigint() - begun) / 1e9;
+  await soakProtocol({
+    firstSeed: 1,
+    seeds: PROTOCOL_SEEDS,
+    print: (line) => process.stdout.write(`${line}\n`),
+    seconds,
+  });
+}

@@ -1,0 +1,26 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { debuggerPrograms } from '#browser/build/debugger-programs';
+import { BUILT } from '#cli/debug/programs';
+import type { Edition } from '#grader/edition';
+import { buildSite } from '#tools/site/build-site';
+
+import { compilePrograms } from './build';
+
+/**
+ * Builds what only the npm package has: compiled programs, and the rendered pages.
+ *
+ * @param dist the folder, as an absolute path. Its files are replaced.
+ */
+export async function buildDist(dist: string, edition: Edition): Promise<void> {
+  rmSync(dist, { recursive: true, force: true });
+  compilePrograms(dist);
+  // esbuild bundles in another process meanwhile.
+  const [{ page, worker }] = await Promise.all([
+    debuggerPrograms(),
+    buildSite({ output: join(dist, 'site'), edition }),
+  ]);
+  writeFileSync(join(dist, BUILT.page), page);
+  writeFileSync(join(dist, BUILT.worker), worker);
+}

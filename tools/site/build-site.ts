@@ -1,0 +1,61 @@
+import { hasLiveFigures } from '#cli/docs/edition-page';
+import { NAVIGATION, type NavigationGroup, PACKAGE_NAVIGATION } from '#cli/docs/navigation';
+import { checkWritable, writeSite } from '#cli/docs/write-site';
+import { type Edition, thisEdition } from '#grader/edition';
+import { PROJECT_ROOT } from '#grader/root';
+
+import { BrokenDocs } from './broken-docs';
+import { figureAssets, hasFigure } from './figures';
+import { type Highlighter, shikiHighlighter } from './markdown';
+import { readDocuments } from './read-documents';
+import { playgroundPage } from './playground/playground-page';
+import { renderPages } from './render-pages';
+import { PLAYGROUND_PAGE, sidebarOf } from './sidebar';
+import { siteAssets } from './site-assets';
+
+export interface BuildOptions {
+  /** The folder of the site. `undefined`: check only. */
+  readonly output: string | undefined;
+  /** The project whose documents are rendered. Default: this project. */
+  readonly root?: string;
+  readonly navigation?: readonly NavigationGroup[];
+  /** Default: shiki, for pages that are written. */
+  readonly highlight?: Highlighter;
+  /**
+   * The pages say what works in this edition. Without the whole reference, figures play recorded runs. Default: the
+   * edition that runs.
+   */
+  readonly edition?: Edition;
+  /**
+   * Makes the files that the page of the playground loads, by their paths in the site. Default: the site has no
+   * playground.
+   */
+  readonly playground?: () => Promise<ReadonlyMap<string, string>>;
+}
+
+/**
+ * Renders the documents into a site of static pages that needs no server and no other host.
+ *
+ * @returns the number of pages
+ * @throws BrokenDocs for a broken link or anchor, an unknown container, code in an unknown language, or a page that is
+ *   missing in the navigation. Nothing is written then.
+ */
+export async function buildSite(options: BuildOptions): Promise<number> {
+  const { output, root = PROJECT_ROOT, edition = thisEdition(), playground } = options;
+  const { navigation = edition.isCheckout ? NAVIGATION : PACKAGE_NAVIGATION } = options;
+  if (output !== undefined) checkWritable(output);
+  // Colors take most of the time, and a check shows none.
+  const highlight = options.highlight ?? (output === undefined ? () => undefined : await shikiHighlighter());
+  const library = await readDocuments({ root, navigation, highlight, edition });
+  if (library.problems.length > 0) throw new BrokenDocs(library.problems);
+  const sidebar = sidebarOf(library.published, navigation, playground !== undefined);
+  const pages = renderPages(library, sidebar, root, edition);
+  if (playground !== undefined) pages.set(PLAYGROUND_PAGE, playgroundPage(sidebar));
+  if (output === undefined) return pages.size;
+  const figures = [...pages.values()].some(hasFigure)
+    ? await figureAssets(hasLiveFigures(edition) ? 'live' : 'recorded')
+    : [];
+  const loaded = (await playground?.()) ?? [];
+  writeSite(output, new Map([...pages, ...siteAssets(library.published), ...figures, ...loaded]));
+  return pages.size;
+}

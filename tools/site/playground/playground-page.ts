@@ -1,0 +1,71 @@
+import { createHash } from 'node:crypto';
+
+import { FRAME_SCRIPT } from '#browser/playground/program/frame-script';
+import { pageShell, pagesMenu, type SidebarGroup } from '#tools/site/page-template';
+import { PLAYGROUND_PAGE } from '#tools/site/sidebar';
+
+/**
+ * What the page may do. The workers have the same policy, so the code of a student can send no request. `unsafe-eval`
+ * is for this code, which is compiled in the browser. The hash is that of the only inline script, which starts workers
+ * in a frame.
+ */
+export const PLAYGROUND_POLICY =
+  `default-src 'none'; script-src 'self' 'unsafe-eval' 'sha256-${hashOf(FRAME_SCRIPT)}'; worker-src blob:; ` +
+  `style-src 'self'; img-src data:; frame-src 'self'; base-uri 'none'; form-action 'none'`;
+
+function hashOf(script: string): string {
+  return createHash('sha256').update(script).digest('base64');
+}
+
+/** The frame for the report of a failure. */
+export const REPORT_FRAME = `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'self'; style-src 'self'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Report</title>
+<link rel="stylesheet" href="report.css">
+</head>
+<body>
+<script src="report.js"></script>
+</body>
+</html>
+`;
+
+export function playgroundPage(sidebar: readonly SidebarGroup[]): string {
+  return pageShell({
+    page: PLAYGROUND_PAGE,
+    title: 'Playground',
+    head: `<meta http-equiv="Content-Security-Policy" content="${PLAYGROUND_POLICY}">
+<link rel="stylesheet" href="assets/playground/style.css">
+`,
+    content: `<div class="playground">
+${pagesMenu(sidebar, PLAYGROUND_PAGE)}
+<main id="content">
+<h1>Playground</h1>
+<noscript><p>The playground needs JavaScript.</p></noscript>
+<div class="tools" id="tools">
+<label for="part">Part</label> <select id="part"></select>
+<button type="button" id="run" class="main" title="Ctrl+Enter">Run</button>
+<button type="button" id="stop" hidden>Stop</button>
+</div>
+<div id="warnings" role="alert"></div>
+<p id="saved" role="status"></p>
+<div class="panes">
+<section class="code" aria-label="Code">
+<div id="files" role="tablist" aria-label="Files"></div>
+<div id="editor"></div>
+</section>
+<div class="grade">
+<p id="outdated" role="status" hidden>These results are about older code. Press <strong>Run</strong> to grade the current code.</p>
+<section id="outcome" tabindex="-1" aria-label="Results"></section>
+<section id="report" aria-label="Report" hidden></section>
+</div>
+</div>
+</main>
+</div>
+<script src="assets/playground/files.js"></script>
+<script src="assets/playground/page.js"></script>`,
+  });
+}

@@ -1,0 +1,111 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import { type BrowserContext, type Page, chromium } from 'playwright-core';
+
+import { writeSite } from '#cli/docs/write-site';
+import { PROJECT_ROOT } from '#grader/root';
+import { CHROMIUM } from '#harness/report/testing/chromium';
+import { decodeText } from '#kit/decode-text';
+import { playgroundPage } from '#tools/site/playground/playground-page';
+import { siteAssets } from '#tools/site/site-assets';
+
+/** The reference solution of lab1, by the names of its files. */
+export const SOLUTION: Readonly<Record<string, string>> = Object.fromEntries(
+  ['standalone-storage.ts', 'raw-api.ts'].map((name) => [
+    name,
+    decodeText(readFileSync(join(PROJECT_ROOT, 'reference', 'lab1', name))),
+  ]),
+);
+
+/** The title of a test of lab1 that has 3 points. */
+export const GRADED_TEST = 'A get returns the value of the last put';
+
+/** The browser gets the answers for this address from the site's folder, without a connection. */
+const ADDRESS = 'http://localhost/';
+
+/** A busy machine must not fail a test, so this is far more than any step takes. */
+const WAIT_MS_MAX = 120_000;
+
+export interface TabOptions {
+  /** Open the page by an address and not from disk. Only then it has a folder of its own. Default: false. */
+  readonly isServed?: boolean;
+  /**
+   * Names of scripts of the playground that the page does not get, such as `grader.js`. They take time to load.
+   * Default: none.
+   */
+  readonly without?: readonly string[];
+  /** A script that runs before those of the page. Default: none. */
+  readonly prepare?: string;
+}
+
+/** A site that has only the playground, and a Chromium that opens it. */
+export class PlaygroundSite {
+  /** The messages of the exceptions that no page has caught. */
+  readonly complaints: string[] = [];
+
+  private constructor(
+    readonly home: string,
+    private readonly browser: BrowserContext,
+  ) {}
+
+  static async start(assets: ReadonlyMap<string, string>): Promise<PlaygroundSite> {
+    const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
+    writeSite(home, new Map([['playground.html', playgroundPage([])], ...siteAssets([]), ...assets]));
+    // A small window is drawn in less time.
+    const browser = await chromium.launchPersistentContext(join(home, 'profile'), {
+      ...CHROMIUM,
+      viewport: { width: 900, height: 400 },
+    });
+    browser.setDefaultTimeout(WAIT_MS_MAX);
+    // Each worker of the grader takes time to start.
+    await browser.addInitScript("Object.defineProperty(Navigator.prototype, 'hardwareConcurrency', { value: 1 })");
+    await browser.route(`${ADDRESS}**`, (route) => {
+      const path = join(home, route.request().url().slice(ADDRESS.length));
+      return route.fulfill(existsSync(path) ? { path } : { status: 404 });
+    });
+    return new PlaygroundSite(home, browser);
+  }
+
+  async openTab({ isServed = false, without = [], prepare }: TabOptions = {}): Promise<Page> {
+    const tab = await this.browser.newPage();
+    tab.on('pageerror', ({ message }) => this.complaints.push(message));
+    for (const name of without) await tab.route(`**/${name}`, (route) => route.abort());
+    if (prepare !== undefined) await tab.addInitScript(prepare);
+    await tab.goto(isServed ? `${ADDRESS}playground.html` : pathToFileURL(join(this.home, 'playground.html')).href);
+    return tab;
+  }
+
+  /** Closes all tabs of the playground, and empties their storage. */
+  async reset(): Promise<void> {
+    for (const tab of this.browser.pages().filter((page) => page.url().includes('playground.html'))) {
+      await tab.evaluate('try { localStorage.clear(); } catch {}');
+      await tab.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.browser.close();
+    rmSync(this.home, { recursive: true, force: true });
+  }
+}
+
+/** Replaces the text of a file as a person does who pastes a text. */
+export async function paste(tab: Page, name: string, text: string): Promise<void> {
+  await tab.getByRole('tab', { name }).click();
+  await tab.getByRole('textbox', { name: 'Code' }).focus();
+  await tab.keyboard.press('Control+a');
+  await tab.keyboard.insertText(text);
+}
+
+/** The lines in the editor. Of a long file, these are only the first ones. */
+export async function codeIn(tab: Page): Promise<string> {
+  return (await tab.locator('.cm-line').allTextContents()).join('\n');
+}
+
+/** Waits until the editor shows a line with this text. */
+export function untilShown(tab: Page, text: string): Promise<void> {
+  return tab.locator('.cm-line', { hasText: text }).first().waitFor();
+}

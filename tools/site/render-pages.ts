@@ -1,0 +1,62 @@
+import { readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
+
+import { outputPath, sourcePath } from '#cli/docs/output-path';
+import { OWN_FILE } from '#cli/docs/project-site';
+import type { Edition } from '#grader/edition';
+import { escapeMarkup } from '#harness/report/html/escape';
+import { decodeText } from '#kit/decode-text';
+import { PARTS } from '#kit/parts';
+
+import type { Markdown } from './markdown-types';
+import { LANGUAGES } from './markdown';
+import { pageTemplate, type SidebarGroup } from './page-template';
+import type { Library } from './read-documents';
+import { PLAYGROUND_PAGE, linkTo } from './sidebar';
+
+/** The pages, by their paths in the site. */
+export function renderPages(
+  library: Library,
+  sidebar: readonly SidebarGroup[],
+  root: string,
+  edition: Edition,
+): Map<string, string> {
+  const { markdown, published, sources } = library;
+  const links = published.map(linkTo);
+  const hasPlayground = sidebar.some((group) => group.links.some(({ page }) => page === PLAYGROUND_PAGE));
+  const pages = published.map((document, i) => {
+    const html = markdown.renderer.render(document.tokens, markdown.options, {});
+    const { title, headings } = document;
+    const page = outputPath(document.file);
+    const body = hasPlayground ? withPlaygroundLink(html, page) : html;
+    return [
+      page,
+      pageTemplate({ page, title, body, headings, sidebar, previous: links[i - 1], next: links[i + 1] }),
+    ] as const;
+  });
+  const sourcePages = sources.map((file) => {
+    // In a project, a file of labs/ is the student's. `npx typekv docs` shows it there.
+    const code = !edition.isCheckout && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
+    const [page, body] = [sourcePath(file), `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`];
+    return [page, pageTemplate({ page, title: file, body, headings: [], sidebar, wide: true })] as const;
+  });
+  return new Map([...pages, ...sourcePages]);
+}
+
+/** The page of a part links to the playground, below its title. */
+function withPlaygroundLink(body: string, page: string): string {
+  const part = PARTS.find((each) => `${each.page}.html` === page);
+  if (part === undefined) return body;
+  const link =
+    `<p><a href="${PLAYGROUND_PAGE}#${part.name}">Write this part in the browser</a>: ` + 'nothing to install.</p>';
+  return body.replace('</h1>\n', (end) => `${end}${link}\n`);
+}
+
+/** A source file has a page, so that links to it work without the repository. */
+function highlighted(markdown: Markdown, root: string, file: string): string {
+  const text = decodeText(readFileSync(join(root, file)));
+  const language = extname(file).slice(1);
+  const known = (LANGUAGES as readonly string[]).includes(language) ? language : 'text';
+  const fence = '`'.repeat(10);
+  return markdown.render(`${fence}${known}\n${text.trimEnd()}\n${fence}\n`);
+}

@@ -1,0 +1,34 @@
+import { join } from 'node:path';
+
+import { updateFigures } from '#browser/figures/figure-files';
+import type { RenderOptions } from '#cli/checkout';
+import { DOCUMENTS } from '#cli/docs/navigation';
+import { printError } from '#cli/print';
+import { thisEdition } from '#grader/edition';
+import { PROJECT_ROOT } from '#grader/root';
+
+import { BrokenDocs } from './broken-docs';
+import { buildSite } from './build-site';
+import { playgroundAssets } from './playground/playground-assets';
+import { updateTables } from './table-copies';
+
+/**
+ * Renders the pages of a checkout, and writes the generated tables, pictures and recordings into their files.
+ *
+ * @returns the number of pages; `undefined` if a page cannot be published. Then each problem was printed with its file
+ *   and line.
+ */
+export async function renderSite({ output, check, withoutSolutions }: RenderOptions): Promise<number | undefined> {
+  const own = thisEdition();
+  const edition = withoutSolutions === true ? { ...own, reference: new Set<string>() } : own;
+  try {
+    if (check === true) return await buildSite({ output: undefined, edition });
+    updateTables(PROJECT_ROOT, DOCUMENTS);
+    if (own.reference.size > 0) await updateFigures(join(PROJECT_ROOT, 'docs', 'figures'));
+    return await buildSite({ output, edition, playground: () => playgroundAssets(edition.reference.size > 0) });
+  } catch (error) {
+    if (!(error instanceof BrokenDocs)) throw error;
+    printError(error.message);
+    return undefined;
+  }
+}

@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { DOCUMENTS } from '#cli/docs/navigation';
+import { PROJECT_ROOT } from '#grader/root';
+
+import { withTables, withoutTables } from './table-copies';
+
+const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
+
+test.each(DOCUMENTS)('the file %s has the generated tables of today; if not, run npx typekv docs', (file) => {
+  expect(withTables(read(file)) === read(file)).toBe(true);
+});
+
+test('a table is readable without the site', () => {
+  const page = withTables('# H\n\n::: graded-tests lab1\n:::\n\n::: note\nx\n:::\n');
+  expect(page).toContain(
+    '\n\n| Title | Points | Seeds | Faults | Property |\n| --- | --- | --- | --- | --- |\n| A get returns',
+  );
+  expect(page).toContain('<br>`put-then-get` | 3 | 5 |  | [requests](#requests) |\n');
+  expect(withTables(page)).toBe(page);
+  expect(withoutTables(page)).toMatch(/^# H\n\n::: graded-tests lab1\n+:::\n\n::: note\nx\n:::\n$/);
+  expect(withoutTables(page).split('\n')).toHaveLength(page.split('\n').length);
+});
