@@ -22,10 +22,7 @@ import { RegionFeeds } from './region-feeds';
 
 export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
 
-/**
- * The requests of transactions, and those of change feeds. Both must know the prewrites that are choosing a commit
- * timestamp.
- */
+/** The handlers of a store for transactions and for change feeds. They share one `ReadBarrier`, because both must wait for prewrites that are choosing a commit timestamp. */
 export function callsWithChanges(
   store: Store,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,
@@ -48,7 +45,7 @@ function timestampOf(scheduler: Pick<SchedulerClient, 'timestamp'> | undefined):
 interface Environment {
   readonly feeds: RegionFeeds;
   readonly regions: RegionAccess;
-  /** Before this key there can be raw data, which no feed has. */
+  /** The end of the key range of the raw API. Feeds skip the keys before it. */
   readonly rawEnd: Uint8Array | undefined;
 }
 

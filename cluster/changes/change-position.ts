@@ -2,13 +2,13 @@ import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import { nextUserKey } from '#kit/mvcc/keys';
 
-/** The first place that a reader lacks, in the order of changes: by commit timestamp, then by key. */
+/** A cursor in a change feed: the first change that the reader has not received yet. Changes are ordered by commit timestamp, then by key. */
 export interface ChangePosition {
   readonly timestamp: bigint;
   readonly key: Uint8Array;
 }
 
-/** The reader has all changes with timestamps up to this one. */
+/** The position of a reader that has received all changes up to and including `timestamp`. */
 export function afterTimestamp(timestamp: bigint): ChangePosition {
   return { timestamp: timestamp + 1n, key: EMPTY_BYTES };
 }
@@ -20,7 +20,7 @@ export function afterChange({
   return { timestamp, key: nextUserKey(key) };
 }
 
-/** Whether a reader at this position has the change. */
+/** Whether the change comes before the position, so that a reader at this position has already received it. */
 export function isBefore(change: Change, { timestamp, key }: ChangePosition): boolean {
   if (change.commitTimestamp !== timestamp) return change.commitTimestamp < timestamp;
   return compareBytes(change.key, key) < 0;

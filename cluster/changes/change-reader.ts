@@ -6,21 +6,21 @@ import type { ExpiredLocks } from './expired-locks';
 import { RegionChanges, type RegionChangesOptions } from './region-changes';
 
 export interface ChangeReaderOptions extends RegionChangesOptions {
-  /** The feed has the changes with commit timestamps above this one. */
+  /** The feed delivers the changes whose commit timestamp is greater than this one. */
   readonly from: bigint;
   readonly runtime: Pick<Runtime, 'now'>;
   /** The safe point of garbage collection (`SchedulerClient.gcSafePoint`). */
   readonly safePoint: () => Promise<bigint>;
   readonly expiredLocks: Pick<ExpiredLocks, 'end'>;
-  /** If the feed has not advanced for this time, it looks for locks of crashed clients. In milliseconds. */
+  /** If the resolved timestamp has not advanced for this many milliseconds, the reader resolves the expired locks of crashed clients. */
   readonly lockTtlMs: number;
 }
 
-/** The feed cannot continue: some of the changes after its position are deleted. */
+/** The feed cannot continue, because garbage collection may have deleted changes that it has not delivered yet. */
 export class PositionTooOld extends Error {
   override readonly name = 'PositionTooOld';
 
-  /** @param safePoint a feed can begin here, without the missing changes */
+  /** @param safePoint the earliest timestamp at which a new feed can start. That feed skips the missing changes */
   constructor(
     position: bigint,
     readonly safePoint: bigint,
@@ -46,12 +46,13 @@ export class ChangeReader {
   }
 
   /**
-   * Asks all regions once. There may be no new transactions.
-   * @throws PositionTooOld; Unavailable if the scheduler does not answer: then call it again
+   * Polls every region once, and returns the transactions that are complete now. The result may be empty.
+   * @throws PositionTooOld if garbage collection has overtaken the feed
+   * @throws Unavailable if the scheduler does not answer. The call can be retried
    */
   async next(): Promise<ResolvedChanges> {
     await this.regions.read();
-    // Afterwards: the safe point rises before versions are deleted. And each time: the feed can be held back for long.
+    // Garbage collection raises the safe point before it deletes versions, so a check after the read detects every deletion that the read could have missed. Every poll checks, because a lock can stall the feed for a long time.
     await this.checkSafePoint();
     const found = this.merger.take();
     await this.watch(found.resolved);

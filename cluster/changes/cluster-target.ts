@@ -3,19 +3,19 @@ import { COPIER_PREFIX } from '#cluster/keys/key-ranges';
 import { bytesOf, concatBytes, textOf } from '#kit/bytes';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
 
-/** The origin of all copies. A feed only asks whether there is one. */
+/** The origin with which a copier marks its writes. One value is enough, because a feed only checks whether a write has an origin. */
 export const COPY_ORIGIN = 1;
 
 const NAME_KEY = concatBytes(COPIER_PREFIX, bytesOf('name'));
 
 /**
- * The name by which targets remember a source. The first copier chooses it.
- * @param client of the source, without a key prefix
+ * Returns the name of a source cluster. A target cluster stores its position in the feed under this name. The first copier that calls this function creates the name.
+ * @param client a client of the source cluster, without a key prefix
  */
 export function clusterName(client: TransactionClient): Promise<string> {
   return client.run(async (transaction) => {
     const known = await transaction.get(NAME_KEY);
-    // Nobody else has this timestamp in this cluster, and hardly anybody in another one.
+    // A start timestamp is unique in this cluster, and very unlikely to be the name of another cluster.
     const name = known === undefined ? transaction.startTimestamp.toString(36) : textOf(known);
     if (known === undefined) transaction.put(NAME_KEY, bytesOf(name));
     return name;
@@ -27,8 +27,8 @@ export class ClusterTarget implements CopyTarget {
   private readonly positionKey: Uint8Array;
 
   /**
-   * @param client has no key prefix, so keys are the stored ones, and the origin `COPY_ORIGIN`
-   * @param name the position is stored under it: the source, and what is copied
+   * @param client a client of the target cluster. It must have the origin `COPY_ORIGIN`, and no key prefix
+   * @param name identifies the source cluster and the copied data. The position in the feed is stored under this name
    */
   constructor(
     private readonly client: TransactionClient,
@@ -37,7 +37,7 @@ export class ClusterTarget implements CopyTarget {
     this.positionKey = concatBytes(COPIER_PREFIX, bytesOf(`from/${name}`));
   }
 
-  /** Up to which timestamp the target has all changes of the source; `undefined` if it never had any. */
+  /** The timestamp of the source cluster up to which all changes have been copied; `undefined` if nothing was copied yet. */
   async position(): Promise<bigint | undefined> {
     const stored = await (await this.client.begin()).get(this.positionKey);
     return stored && BigInt(textOf(stored));

@@ -5,10 +5,10 @@ import type { KeyRange } from '#kit/engine';
 import { firstUserKeyFrom, lockKey } from '#kit/mvcc/keys';
 import { Unavailable } from '#kit/unavailable';
 
-/** So many locks of a region are ended at once. */
+/** The maximum number of locks that one call resolves per region. */
 const LOCKS_MAX = 256;
 
-/** Ends the transactions of clients that have crashed. Until then, their locks hold back a feed. */
+/** Resolves the expired locks of crashed clients. A lock keeps the resolved timestamp of a feed from advancing. */
 export class ExpiredLocks {
   private readonly options: Required<TransactionOptions>;
   private readonly resolver: LockResolver;
@@ -18,7 +18,7 @@ export class ExpiredLocks {
     this.resolver = new LockResolver(this.options);
   }
 
-  /** Looks for locks of transactions that started up to `maxVersion`. If a store does not answer, some of them stay. */
+  /** Resolves the expired locks in the range whose start timestamp is at most `maxVersion`. If a store does not answer, the remaining locks are left for the next call. */
   async end(range: KeyRange, maxVersion: bigint): Promise<void> {
     try {
       let next: Uint8Array | undefined = range.start ?? EMPTY_BYTES;
@@ -28,7 +28,10 @@ export class ExpiredLocks {
     }
   }
 
-  /** @returns where the next region begins; `undefined` after the last one */
+  /**
+   * Resolves the expired locks in the region of `startKey`.
+   * @returns the first key of the next region; `undefined` after the last region
+   */
   private async endFrom(startKey: Uint8Array, endKey: Uint8Array, maxVersion: bigint): Promise<Uint8Array | undefined> {
     const fields = { startKey, endKey, maxVersion, limit: LOCKS_MAX };
     const reply = await this.options.requests.send('kvScanLock', lockKey(startKey), (context) => ({

@@ -7,36 +7,33 @@ import { type ChangePosition, compareChanges, isBefore } from './change-position
 
 export interface ChangesPage {
   readonly changes: readonly Change[];
-  /** Whether there are more changes up to `resolved`. */
+  /** Whether further pages have changes with commit timestamps up to `resolved`. */
   readonly hasMore: boolean;
   readonly resolved: bigint;
 }
 
-/** So many bytes of keys and values are in one page. A larger change is alone. */
+/** The maximum size of the keys and values in one page, in bytes. A larger change gets a page of its own. */
 const PAGE_BYTES = 4 * 1024 * 1024;
 
-/**
- * The feed of one region for one reader. It keeps the changes that the reader has not confirmed: if an answer is lost,
- * the same request comes again. A request confirms all changes before its position.
- */
+/** A store's state for one reader of one region's feed. It buffers changes until the reader acknowledges them, because the reader repeats its request if a response is lost. A request acknowledges all changes before its position. */
 export class FeedSession {
-  /** Up to `resolved`, in their order. */
+  /** The unacknowledged changes with commit timestamps up to `resolved`, in the order of the feed. */
   private complete: Change[] = [];
-  /** After `resolved`, by commit timestamp and key: the feed may find a change twice. */
+  /** The changes with commit timestamps after `resolved`. They are keyed by timestamp and key, which removes duplicates. */
   private readonly later = new Map<string, Change>();
   private resolved: bigint;
-  /** Completes after the last request. A reader that waited too long for an answer sends the next request earlier. */
+  /** The tail of the queue that serializes requests. Requests can overlap, because a reader retries after a timeout. */
   private turn: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly feed: Pick<RegionFeed, 'next'>,
     private confirmed: ChangePosition,
   ) {
-    // The reader can lack a part of the changes at this timestamp.
+    // The reader may have received only some of the changes at `confirmed.timestamp`, so start just before it.
     this.resolved = confirmed.timestamp - 1n;
   }
 
-  /** Whether the session still has all changes from the position on. */
+  /** Whether the session can serve a request at this position: it has not discarded any change from there on. */
   canContinue({ timestamp, key }: ChangePosition): boolean {
     const { confirmed } = this;
     return timestamp === confirmed.timestamp ? compareBytes(key, confirmed.key) >= 0 : timestamp > confirmed.timestamp;

@@ -12,11 +12,11 @@ import { afterChange, afterTimestamp } from './change-position';
 
 export interface RegionChangesOptions {
   readonly requests: Pick<RegionRequests, 'send' | 'regionOf'>;
-  /** A number that no other reader has. */
+  /** Identifies this reader to the stores. Each reader needs a different id. */
   readonly feedId: number;
-  /** The user keys of the feed, as they are stored. */
+  /** The range of user keys that the feed covers, including their key prefix. */
   readonly range: KeyRange;
-  /** See `RegionFeedOptions`. */
+  /** Whether to omit writes that a copier has made. See `RegionFeedOptions`. */
   readonly skipsCopies: boolean;
 }
 
@@ -29,13 +29,13 @@ export class RegionChanges {
     private readonly merger: ChangeMerger,
   ) {}
 
-  /** Asks each region once, all at the same time. A region that does not answer is left out. */
+  /** Polls every region once, in parallel. A region that does not answer is skipped. */
   async read(): Promise<void> {
     const starts = await this.regionStarts();
     await Promise.all(starts.map((start, i) => this.readFrom(start, starts[i + 1] ?? this.options.range.end)));
   }
 
-  /** Only a guess: regions can be split. */
+  /** The first key of each region in the range, according to the region cache. The list is outdated if a region has split. */
   private async regionStarts(): Promise<Uint8Array[]> {
     const { requests, range } = this.options;
     const starts: Uint8Array[] = [];
@@ -57,8 +57,8 @@ export class RegionChanges {
   }
 
   /**
-   * Reads the region of a key from there on.
-   * @returns its end; `undefined` if it does not answer, or if no keys follow
+   * Reads all pages of changes from the region that contains `start`, for the keys from `start` on.
+   * @returns the end of the range that was read; `undefined` if the region does not answer, or if the range has no end
    */
   private async readRegion(start: Uint8Array): Promise<Uint8Array | undefined> {
     let range: BoundedRange | undefined;

@@ -21,7 +21,7 @@ export interface RegionFeedsEnvironment {
 
 export interface FeedRequest {
   readonly header: RaftRequestHeader;
-  /** In the key space of the region. */
+  /** The keys to watch, encoded like the boundaries of regions. */
   readonly range: KeyRange;
   readonly from: ChangePosition;
   readonly skipsCopies: boolean;
@@ -32,10 +32,7 @@ interface OpenFeed {
   readonly follower: () => WriteFollower | undefined;
 }
 
-/**
- * The feeds of the regions on a store, by their readers. A feed that was not asked for a minute is forgotten: its
- * reader gets a new one.
- */
+/** The open feed sessions of a store, one per reader and region. A session that is not polled for a minute is dropped, and the next request of its reader opens a new one. */
 export class RegionFeeds {
   private readonly regions: RegionAccess;
   private readonly open = new Map<string, OpenFeed>();
@@ -44,7 +41,10 @@ export class RegionFeeds {
     this.regions = new RegionAccess(environment.store);
   }
 
-  /** @param name tells the feeds of a region apart */
+  /**
+   * Returns the open session with this name, or opens a new one if there is none that can serve the request.
+   * @param name identifies the reader, the region and the region's version
+   */
   session(name: string, request: FeedRequest): FeedSession {
     for (const [other, { follower }] of this.open) if (follower()?.isLost === true) this.open.delete(other);
     const known = this.open.get(name);
@@ -66,7 +66,7 @@ export class RegionFeeds {
     const read = async (): Promise<RegionRead> => {
       await barrier.pass();
       const isFirst = follower === undefined;
-      // Before the snapshot: nothing may be missing between the two.
+      // Subscribe to the writes before taking the snapshot, so that no write falls between the two.
       follower ??= store.peer(header.regionId)?.followWrites();
       const { reader } = await this.regions.snapshot(header);
       const applied = follower?.take();
@@ -76,7 +76,7 @@ export class RegionFeeds {
       throw new Unavailable('the store has not followed all writes of the region: the feed must begin again');
     };
     const host: RegionFeedHost = { timestamp, read };
-    // A part of the changes at the first timestamp can be missing.
+    // The reader may have received only some of the changes at `from.timestamp`, so start just before it.
     const session = new FeedSession(new RegionFeed(host, { from: from.timestamp - 1n, skipsCopies }), from);
     return { session, follower: () => follower };
   }

@@ -56,7 +56,7 @@ test.each(['put', 'delete'] as const)('a %s without an answer is never made a se
   const cluster = new ScriptedCluster([STALE, 'unknown', DONE]);
   expect(await cluster.client[what](KEY)).toEqual({ kind: 'unknown' });
   expect(cluster.asked).toEqual([1, 1]);
-  // The next operation asks somebody else.
+  // The next operation goes to another store.
   await cluster.client[what](KEY);
   expect(cluster.asked).toEqual([1, 1, 2]);
 });

@@ -8,7 +8,7 @@ import { RequestRefused } from './request-refused';
 import { type CallResult, mapResult } from './store-connection';
 
 export interface KvKey {
-  /** Default: the server's, which is `default`. */
+  /** The column family. Default: `default`. */
   readonly cf?: string;
   readonly key: Uint8Array;
 }
@@ -16,7 +16,7 @@ export interface KvKey {
 export interface KvScan {
   readonly cf?: string;
   readonly startKey: Uint8Array;
-  /** Default: the end of the raw keys. */
+  /** The end of the scan, exclusive. Default: the end of the key range of the raw API. */
   readonly endKey?: Uint8Array;
   readonly limit: number;
 }
@@ -31,7 +31,7 @@ export interface KvScan {
 export class KvClient {
   private readonly requests: RegionRequests;
 
-  /** @param end the end of the raw keys: no scan continues there. Default: no end */
+  /** @param end the end of the key range of the raw API, where scans stop by default. Default: no end */
   constructor(
     options: RegionRequestsOptions,
     private readonly end?: Uint8Array,
@@ -76,7 +76,7 @@ export class KvClient {
     return { kind: 'answered', response: found };
   }
 
-  /** A read has no effect to be certain about, so one without an answer is always `unknown`. */
+  /** Sends a read. Every failure is reported as `unknown`: a read has no effect, so callers need not distinguish `refused`. */
   private async read<Method extends 'rawGet' | 'rawScan'>(
     ...request: RawRequest<Method>
   ): Promise<RegionReply<RawMethods[Method]['response']>> {
@@ -93,10 +93,10 @@ export class KvClient {
   }
 }
 
-/** The greatest `limit` that a request can have. A greater one would arrive as another number, for example as 0. */
+/** The greatest `limit` of a scan request. The field has 32 bits, so a greater number would wrap around. */
 const LIMIT_MAX = 2 ** 32 - 1;
 
-/** The method, the key that decides the region, and the request for it. */
+/** The arguments of a raw call: the method, the key that selects the region, and a function that builds the request. */
 type RawRequest<Method extends keyof RawMethods> = [
   method: Method,
   key: Uint8Array,

@@ -1,7 +1,4 @@
-/**
- * Goal: a client finds the leader of a region, wherever it is. Method: stores that answer by their place in a region
- * that moves, in virtual time.
- */
+/** Goal: a client finds the leader of a region after the region has moved. Method: fake stores whose answers depend on where the region currently is, in virtual time. */
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { notLeader, staleCommand } from '#kit/store/region-errors';
@@ -54,7 +51,7 @@ class MovingRegion implements StoreConnection {
     ) as never;
   }
 
-  /** The outcomes of calls that begin at the same time. */
+  /** Starts `number` concurrent calls, and returns their outcomes. */
   async calls(method: 'get' | 'put', number = 1): Promise<string[]> {
     const results = Array.from({ length: number }, () => this.client[method](KEY));
     return (await this.clock.run(Promise.all(results))).map(({ kind }) => kind);
@@ -77,7 +74,7 @@ test.each(Object.entries(ELSEWHERE))(
       expect(await cluster.calls(method)).toEqual(['answered']);
       Object.assign(cluster, { leader: 4, region: MOVED });
       const startMs = cluster.clock.now();
-      // A put without an answer is not repeated, so the next one continues.
+      // The client does not retry an unanswered put, so the test sends new calls until one is answered.
       while ((await cluster.calls(method))[0] !== 'answered')
         expect(cluster.clock.now() - startMs).toBeLessThan(10_000);
       expect(cluster.clock.now() - startMs).toBeLessThan(10_000);

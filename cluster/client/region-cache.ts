@@ -8,16 +8,13 @@ import type { Peer, Region } from '#kit/wire/meta';
 /** Looks up the region that contains a key. Rejects with `Unavailable` if it is not known at the moment. */
 export type RegionSource = (key: Uint8Array) => Promise<Region>;
 
-/**
- * A region is looked up again when no peer has served a request for this long, in milliseconds. An election usually
- * takes less: so the death of a leader puts no load on the scheduler.
- */
+/** If all requests to a cached region have failed for this many milliseconds, the client asks the scheduler for the region again. An election usually takes less time, so the crash of a leader causes no load on the scheduler. */
 const DOUBT_AFTER_MS = 3_000;
 
 /** A cached region, and which of its peers to ask next. */
 export class CachedRegion {
   private next = 0;
-  /** When the first attempt failed since the last success or look-up. */
+  /** The start of the current series of failed attempts; `undefined` after a success. */
   private failingSinceMs: number | undefined;
 
   constructor(readonly region: Region) {}
@@ -27,15 +24,12 @@ export class CachedRegion {
     return this.region.peers[this.next % this.region.peers.length]!;
   }
 
-  /**
-   * Whether a leader that was named can be a peer of this region. A peer that was added later cannot: the region is
-   * outdated.
-   */
+  /** Whether the leader hint of a `NotLeader` error is empty or names a known peer. If it names an unknown peer, the cached region is outdated. */
   hasPeer(leader: Peer | undefined): boolean {
     return leader === undefined || this.positionOf(leader) >= 0;
   }
 
-  /** The peer that was asked named the leader; `undefined` if it knows none. */
+  /** Follows the leader hint that the peer `asked` has returned. Without a usable hint, moves on to the next peer. */
   leaderIs(leader: Peer | undefined, asked: Peer): void {
     const known = leader === undefined ? -1 : this.positionOf(leader);
     if (known >= 0) this.next = known;
@@ -46,9 +40,7 @@ export class CachedRegion {
     return this.region.peers.findIndex((peer) => peer.id === id);
   }
 
-  /**
-   * Asks the next peer from now on. Does nothing if another request has found out before that `asked` does not lead.
-   */
+  /** Moves on to the next peer after `asked` has failed. Does nothing if a concurrent request has already moved on. */
   tryNext(asked: Peer): void {
     if (this.target.id === asked.id) this.next++;
   }
@@ -58,9 +50,8 @@ export class CachedRegion {
   }
 
   /**
-   * An attempt has failed, for any reason. If attempts keep failing, all peers in this cache may have been removed from
-   * the region. A peer that was removed while it was down does not know this: it names no leader, or an old one.
-   * @returns whether to look the region up again
+   * Records a failed attempt. If attempts keep failing, all cached peers may have been removed from the region. Their errors do not reveal this: a peer that was removed while it was down returns no leader hint, or an old one.
+   * @returns whether the caller should look the region up again
    */
   failed(nowMs: number): boolean {
     this.failingSinceMs ??= nowMs;
@@ -92,10 +83,7 @@ export class RegionCache {
     return added;
   }
 
-  /**
-   * Looks a region up again. The old one stays until there is a newer one: the source can be slow or down, or may not
-   * have heard of a change yet.
-   */
+  /** Looks a region up again. The cached entry is replaced only by a newer epoch, because the source can be slow, down, or outdated itself. */
   async refresh(doubtful: CachedRegion, key: Uint8Array): Promise<void> {
     if (!this.isCurrent(doubtful)) return;
     try {
@@ -121,10 +109,7 @@ export class RegionCache {
     if (this.isCurrent(outdated)) this.delete(outdated.region.id);
   }
 
-  /**
-   * The region is outdated: its leader named these regions in its place. A leader that has not applied all entries yet
-   * can know older regions than this cache; those are not added.
-   */
+  /** Replaces an outdated region with the regions from an `EpochNotMatch` error. Regions that are older than the cached ones are ignored: they come from a leader that has not applied all entries yet. */
   replace(outdated: CachedRegion, current: readonly Region[]): void {
     this.forget(outdated);
     for (const region of current) {
@@ -140,9 +125,7 @@ function isOlder(region: Region, known: Region): boolean {
   return versionOf(region) < versionOf(known) || confVerOf(region) < confVerOf(known);
 }
 
-/**
- * Looks up regions at the scheduler. Rejects with `Unavailable` as its client does, and if it does not know the region.
- */
+/** A `RegionSource` that asks the scheduler. It rejects with `Unavailable` if the scheduler does not answer or does not know the region. */
 export function regionsOf(scheduler: Pick<SchedulerClient, 'getRegion'>): RegionSource {
   return async (key) => {
     const found = await scheduler.getRegion(key);

@@ -17,10 +17,7 @@ export interface RegionRequestsOptions {
   readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>;
   /** The timeout of one attempt, in milliseconds. Default 1,000. */
   readonly tryTimeoutMs?: number;
-  /**
-   * The timeout of one attempt grows up to this time if the cluster is slow (`TryTimeout`), in milliseconds. Default:
-   * `tryTimeoutMs`, so it is fixed.
-   */
+  /** The upper bound of the adaptive timeout of one attempt (see `TryTimeout`), in milliseconds. Default: `tryTimeoutMs`, which makes the timeout fixed. */
   readonly tryTimeoutMsMax?: number;
   /**
    * The timeout of a request with all its retries, in milliseconds. The delays between them are in `backoff.ts`.
@@ -33,7 +30,7 @@ export interface RegionRequestsOptions {
 
 const DEFAULTS = { tryTimeoutMs: 1_000, timeoutMs: 10_000, retryDelayMaxMs: 500 };
 
-/** They change nothing, so an error is the whole truth about them, whatever happened to earlier attempts. */
+/** The read-only methods. Their errors are passed to the caller even after an unanswered attempt, because that attempt cannot have changed anything. */
 const READS: readonly (keyof StoreMethods)[] = ['rawGet', 'rawScan', 'kvGet', 'kvScan', 'kvScanLock', 'coprocessor'];
 
 export type RegionReply<Response> =
@@ -43,24 +40,19 @@ export type RegionReply<Response> =
       readonly response: Response;
       /** The region that gave the response. It can differ from the region that was asked first. */
       readonly region: Region;
-      /**
-       * Whether an earlier attempt had no answer. Then that attempt may have taken effect, or may still do so, with any
-       * response.
-       */
+      /** Whether an earlier attempt got no answer. That attempt may have taken effect, or may still do so, regardless of this response. */
       readonly hasLostAttempt: boolean;
     };
 
 /**
- * Sends requests to the leader of the region that contains a key, and retries if that is safe:
+ * Sends requests to the leader of the region that contains a key, and retries when that is safe:
  *
- * - After a region error (`NotLeader`, `StaleCommand` and others) nothing has happened: it retries on another peer.
- * - If no peer helps, whatever the errors are, it looks the region up again: the region may have moved.
- * - A request without an answer is retried if a second one has no further effect; `STORE_METHODS` says which.
- * - Any other request without an answer is not retried: it may have taken effect, and a retry could apply it again
- *   after another client's write. It ends as `unknown`, and the caller decides.
+ * - A region error (`NotLeader`, `StaleCommand` and others) means that the request had no effect. It is retried.
+ * - If all peers keep failing, the region is looked up again, because it may have moved.
+ * - An unanswered request is retried if its method is idempotent (`isRepeatable` in `STORE_METHODS`).
+ * - Any other unanswered request ends as `unknown`. It may have taken effect, and a retry could apply it again after another client's write.
  *
- * A request that ends as `refused` has changed nothing. If one attempt had no answer, no later refusal says that of the
- * request: it ends as `unknown`.
+ * A request that ends as `refused` has changed nothing. So a request with an unanswered attempt never ends as `refused`, but as `unknown`.
  */
 export class RegionRequests {
   private readonly options: Omit<Required<RegionRequestsOptions>, 'tryTimeoutMsMax'>;
@@ -75,11 +67,10 @@ export class RegionRequests {
   }
 
   /**
-   * @param key in the key space of the regions
-   * @param request makes the request for one attempt. The region can be another one in each attempt, so a request with
-   *   several keys takes only those that `region` contains. A store answers only if its region still has the range of
-   *   `region`. So after the answer, the caller knows from the region in the reply which keys are left. `undefined` if
-   *   the request is not for this region: then there are no more attempts
+   * Sends a request, with retries, until a store answers or `timeoutMs` has passed.
+   *
+   * @param key selects the region. It is encoded like the boundaries of regions
+   * @param request builds the request for one attempt, or returns `undefined` to stop retrying. The region can differ between attempts, so a request with several keys must include only the keys in `region`. A store answers only if its region still has that range, so the region in the reply tells the caller which keys remain
    * @throws RequestRefused if the request is invalid; nothing was changed
    */
   async send<Method extends keyof StoreMethods>(
@@ -108,7 +99,7 @@ export class RegionRequests {
             Math.min(this.tryTimeout.next(lostAttempts), left),
           );
         } catch (error) {
-          // An invalid request changes nothing. But after an attempt without an answer, that is not known.
+          // `RequestRefused` promises that nothing was changed. After an unanswered write we cannot promise that, so the result is `unknown`.
           if (lostAttempts > 0 && error instanceof RequestRefused && !READS.includes(method)) break;
           throw error;
         }

@@ -6,5 +6,5 @@ export class RequestRefused extends Error {
 /** The response to a read is too large for one message. A request for fewer entries can succeed. */
 export class ResponseTooLarge extends RequestRefused {}
 
-/** The store does not have the method, or does not know what the request asks for. */
+/** The store does not support the method, or the computation that the request asks for. */
 export class NotOffered extends RequestRefused {}

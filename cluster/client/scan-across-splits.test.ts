@@ -1,7 +1,4 @@
-/**
- * Goal: a scan sees each key once, whatever is split meanwhile. Method: a client on real stores; the test splits before
- * or during a call.
- */
+/** Goal: a scan returns each key exactly once, even if regions split during the scan. Method: a client on real stores; the test splits a region before or during a call. */
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { KvService } from '#cluster/store/service/kv-service';
 import { StoreCluster, putOf, splitOf } from '#cluster/store/testing/store-cluster';
@@ -14,10 +11,7 @@ import type { CallResult, StoreConnection } from './store-connection';
 
 const KEYS = ['a', 'f', 'm', 'p', 't', 'z'];
 
-/**
- * A client of a cluster with `KEYS` in one region. `beforeCall` runs before call number 1, 2, … and `whileCall` while
- * it is executed.
- */
+/** Starts a cluster with `KEYS` in one region, and a client. The hooks `beforeCall` and `whileCall` run before and during each call of the client, and receive its number (from 1). */
 async function started(
   beforeCall: (cluster: StoreCluster, call: number) => unknown,
   duringCall: typeof beforeCall = () => undefined,
@@ -84,8 +78,7 @@ test('a split that is applied together with the read', async () => {
       .store(1)
       .execute(command)
       .then(({ response }) => (splits += response.adminResponse === undefined ? 0 : 1));
-  // While the store writes the put, the read and the split wait, so they are in one append and are applied in one
-  // batch.
+  // The read and the split queue up behind the disk write of the put. So they are appended together, and applied in one batch.
   const { client } = await started(
     (cluster, call) => (call === 1 ? execute(cluster, putOf(cluster.leader(7)!.region, 'a', '2')) : undefined),
     (cluster, call) => (call === 1 ? execute(cluster, splitOf(cluster.leader(7)!.region, 'm', 8)) : undefined),

@@ -1,22 +1,16 @@
 import { lockKey } from '#kit/mvcc/keys';
 
 /**
- * Raw requests and transactions store their data in the same column families. In a real cluster, each has a key range
- * of its own, so no raw write can damage a transaction: the keys of transactions have this prefix, and raw keys come
- * before it.
+ * The prefix of all keys of transactions in a real cluster. The raw API and transactions share the column families, so each gets its own key range, and a raw write cannot damage a transaction. Raw keys sort before this prefix.
  *
- * It is one whole group of the encoding of keys (`kit/codec/memcomparable`), so the encoded prefix is a prefix of every
- * encoded key. The last byte is a `t`. After these keys come those of SQL. Keys after those are reserved.
+ * The prefix has 8 bytes, exactly one group of the key encoding (`kit/codec/memcomparable`). So the encoded prefix is also a prefix of every encoded key. The last byte is a `t`. The ranges of SQL and of copiers follow; later keys are reserved.
  */
 export const TRANSACTION_PREFIX = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x74);
 
-/**
- * The prefix of all keys of the SQL server. They belong to transactions, too; but no program writes them by mistake,
- * and none sees them in a scan.
- */
+/** The prefix of all keys of the SQL server. SQL uses transactions too. Its own prefix keeps other clients from overwriting or scanning its keys. */
 export const SQL_PREFIX = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x75);
 
-/** The prefix of the positions of copiers: up to which timestamp of another cluster this one has its changes. */
+/** The prefix of the keys in which copiers of change feeds store their progress. */
 export const COPIER_PREFIX = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x76);
 
 /** The key at which the range of raw keys ends and that of transactions begins. */

@@ -9,20 +9,23 @@ import { contains, rangeOfPrefix } from '#kit/store/key-range';
  * `TransactionOptions.keyPrefix`.
  */
 export class KeySpace {
-  /** The end of all keys with the prefix; `undefined`: there is none. */
+  /** The exclusive end of the keys with the prefix; `undefined` if they have no upper bound, as with an empty prefix. */
   readonly end: Uint8Array | undefined;
 
   constructor(private readonly prefix: Uint8Array) {
     this.end = rangeOfPrefix(prefix).end;
   }
 
-  /** @throws TypeKVError `KeyTooLarge` */
+  /**
+   * Adds the prefix to a key.
+   * @throws TypeKVError `KeyTooLarge` if the result is too long
+   */
   stored(key: Uint8Array): Uint8Array {
     checkKeyLength(key, MAX_TRANSACTION_KEY_BYTES - this.prefix.length);
     return this.position(key);
   }
 
-  /** Where a scan starts or ends. It may be the next key after the longest one. */
+  /** Adds the prefix to a bound of a scan. The length is not checked, because a bound can be one byte longer than the longest key. */
   position(key: Uint8Array = EMPTY_BYTES): Uint8Array {
     return this.prefix.length === 0 ? key : concatBytes(this.prefix, key);
   }
@@ -32,7 +35,7 @@ export class KeySpace {
     return contains({ start: this.prefix, ...(this.end && { end: this.end }) }, key);
   }
 
-  /** The inverse of `position`. */
+  /** Removes the prefix from a stored key. */
   userKey(key: Uint8Array): Uint8Array {
     return this.prefix.length === 0 ? key : key.slice(this.prefix.length);
   }

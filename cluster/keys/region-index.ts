@@ -4,7 +4,7 @@ import { contains, overlaps } from '#kit/store/key-range';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 
-/** The regions of a store by their ranges, which are disjoint. A look-up takes logarithmic time. */
+/** An index of regions with disjoint key ranges. A look-up takes logarithmic time. */
 export class RegionIndex {
   /** The regions as they are in the index, keyed by id. */
   private readonly known = new Map<number, Region>();

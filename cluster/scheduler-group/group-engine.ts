@@ -4,11 +4,9 @@ import type { Engine, EngineIterator, EngineSnapshot, IteratorRange, WriteBatch 
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 /**
- * The replicated state of the scheduler as an engine. Every read and write goes through the log of the group, and
- * belongs to one term: if another leader was elected, it is refused. So an old scheduler changes nothing, and never
- * reads an old state.
+ * An `Engine` on top of the scheduler's Raft group. Every read and write goes through Raft and is tied to one term, so it is refused once another leader is elected. A deposed scheduler therefore cannot write, and cannot read stale state.
  *
- * All methods throw what `RegionAccess` throws.
+ * All methods throw the errors of `RegionAccess`.
  */
 export class GroupEngine implements Engine {
   private readonly access: RegionAccess;
@@ -33,7 +31,7 @@ export class GroupEngine implements Engine {
     return this.access.write(this.header, batch);
   }
 
-  /** Completes if the store still led the group in this term after the call began. */
+  /** Confirms with a linearizable read that this store still leads the group in this term. Rejects if it does not. */
   async confirm(): Promise<void> {
     const { reader } = await this.access.snapshot(this.header);
     reader.close();
@@ -44,10 +42,10 @@ export class GroupEngine implements Engine {
   }
 }
 
-/** A snapshot that a read through the log is still opening. */
+/** Wraps the promise of a snapshot, because `Engine.snapshot` is synchronous and a read through Raft is not. */
 class GroupSnapshot implements EngineSnapshot {
   constructor(private readonly opening: Promise<EngineSnapshot>) {
-    // Each use reports the error.
+    // Avoid an unhandled rejection. `get` and `iterator` report the error to their callers.
     opening.catch(() => undefined);
   }
 

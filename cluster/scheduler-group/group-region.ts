@@ -1,22 +1,16 @@
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
 
-/** The id of the region that has the scheduler's state. It is in no range of keys that clients know. */
+/** The id of the region that stores the scheduler's state. This region is separate from the key space of clients. */
 export const GROUP_REGION_ID = 2;
 
-/**
- * Ids of regions and peers from here on are allocated by the scheduler. The ones below belong to the regions with which
- * a cluster starts; a peer there has the id of its store.
- */
+/** The first id that the scheduler allocates for regions and peers. Smaller ids are reserved for the initial regions of a cluster, whose peers have the ids of their stores. */
 export const FIRST_ALLOCATED_ID = 1_000;
 
-/** The most stores that replicate the scheduler: it survives the death of two. */
+/** The maximum number of replicas of the scheduler. Five replicas tolerate two failures. */
 const GROUP_SIZE_MAX = 5;
 
-/**
- * How many of a cluster's stores replicate the scheduler. An even number survives no more deaths than one less, except
- * that of two stores each has a copy.
- */
+/** The number of scheduler replicas for a cluster with this many stores. It is odd, because one more replica would not tolerate more failures. The exception is a cluster of two stores, where both keep a copy. */
 export function groupSize(stores: number): number {
   if (stores <= 2) return stores;
   return Math.min(GROUP_SIZE_MAX, stores % 2 === 0 ? stores - 1 : stores);

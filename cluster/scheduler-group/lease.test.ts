@@ -1,6 +1,6 @@
 import { Lease } from './lease';
 
-/** A clock that advances while somebody sleeps. */
+/** A fake clock that `sleep` advances. */
 function clock() {
   let time = 0;
   return {
@@ -24,7 +24,7 @@ test('a request is answered although each confirmation takes longer than the lea
     400,
   );
   await lease.hold();
-  // The second one is ahead of time, for the next request.
+  // The second confirmation is the background renewal for later requests.
   expect(confirmations).toBeLessThanOrEqual(2);
 });
 

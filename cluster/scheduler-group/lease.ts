@@ -1,24 +1,18 @@
 import type { Runtime } from '#kit/runtime';
 
-/** The default duration. Shorter than an election timeout, because a new scheduler waits for so long. */
+/** The default duration of the lease, in milliseconds. It is shorter than an election timeout, because each new scheduler must wait this long before it serves timestamps. */
 const LEASE_MS = 400;
 
-/**
- * How much longer a successor waits than the lease of its predecessor lasts: the clock of one may run 1 % faster than
- * the clock of the other.
- */
+/** A new leader waits this many lease durations for the old lease to expire. The margin allows for clocks whose rates differ by 1 %. */
 const DRIFT_FACTOR = 1.03;
 
 /**
- * Tells the leader of a group whether it may answer with its own knowledge. A deposed leader may not know that it was
- * deposed: its answers would be older than those of its successor.
+ * A leader lease: it lets the leader answer from its memory, without a round of Raft per request. Without a lease, a deposed leader that has not noticed the election could return stale answers.
  *
- * - A leader reads through the log, and may then answer for the duration of the lease, counted from before the read. No
- *   other leader was elected before that read.
- * - A new leader answers only when the lease of its predecessor must be over.
+ * - The leader confirms its leadership with a linearizable read. The lease counts from the start of that read.
+ * - A new leader waits until the lease of its predecessor must have expired.
  *
- * So the leases of two leaders never overlap, whatever the network does, as long as the clocks run at about the same
- * speed.
+ * So the leases of two leaders never overlap, whatever the network does, as long as the clocks run at about the same speed.
  */
 export class Lease {
   private confirmedAt = -Infinity;
@@ -26,9 +20,9 @@ export class Lease {
   private readonly startsAt: number;
 
   /**
-   * Created when the leader was elected.
-   * @param confirm reads through the log in the term of the leader
-   * @param durationMs how long one confirmation lasts; the same for all members
+   * Create the lease when the leader is elected.
+   * @param confirm makes a linearizable read in the leader's term
+   * @param durationMs how long one confirmation is valid. All members must use the same value
    */
   constructor(
     private readonly runtime: Pick<Runtime, 'now' | 'sleep'>,
@@ -39,17 +33,16 @@ export class Lease {
   }
 
   /**
-   * Completes when the leader may answer a request that arrived before the call.
-   * @throws what `confirm` throws if it leads no more
+   * Waits until the lease is valid, and renews it if necessary. The leader may then answer a request that arrived before this call.
+   * @throws the error of `confirm` if this member is no longer the leader
    */
   async hold(): Promise<void> {
     const early = this.startsAt - this.runtime.now();
     if (early > 0) await this.runtime.sleep(early);
-    // A confirmation in flight may have begun before the request. The next one begins after it, so it is enough for
-    // this request, even if it takes longer than the lease lasts.
+    // A renewal in flight may have started before the request arrived, so check the lease again after it. A renewal that starts after that is sufficient for this request, even if it takes longer than the lease lasts.
     if (this.remaining() <= 0) await this.renewing;
     if (this.remaining() <= 0) await this.renew();
-    // Renewed ahead of time, so that requests seldom wait. If it fails, the next request that waits reports the error.
+    // Renew in the background at half time, so that requests rarely wait. If this fails, the next request that needs a renewal reports the error.
     if (this.remaining() < this.durationMs / 2) this.renew().catch(() => undefined);
   }
 

@@ -1,7 +1,4 @@
-/**
- * Goal: the scheduler's group ends on stores that work, whatever happens to stores. Method: follow the orders until
- * there is none.
- */
+/** Goal: whichever stores fail or leave, the scheduler's replicas end up on healthy stores. Method: execute the orders of `memberOrder` until there are no more. */
 import { StoreTable } from '#cluster/scheduler/store-table';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { isJoint, isLearner, withChangedRoles } from '#kit/store/roles';
@@ -20,11 +17,14 @@ function tableOf(states: Readonly<Record<number, StoreState>>, jointConsensus = 
 
 interface End {
   readonly stores: readonly number[];
-  /** The numbers of voters on the way. */
+  /** The number of voters after each change. */
   readonly sizes: readonly number[];
 }
 
-/** @param founders the first of them leads */
+/**
+ * Executes orders until there are no more.
+ * @param founders the stores of the initial members. The first one is the leader
+ */
 async function follow(
   founders: readonly number[],
   states: Readonly<Record<number, StoreState>>,

@@ -9,14 +9,11 @@ import { isJoint } from '#kit/store/roles';
 import { groupSize } from './group-region';
 
 /**
- * The next change of the group that replicates the scheduler, so that its members are on stores that work. The rules
- * are those of every region (`checkReplicas`). The order depends on the present state alone, so a new scheduler
- * continues where its predecessor was.
+ * Chooses the next membership change of the scheduler's own Raft group, to keep its replicas on healthy stores. It uses the same rules as for data regions (`checkReplicas`). The result depends only on the current state, so a new scheduler continues a change that its predecessor has started.
  *
  * @param info the group's region
  * @param nextId allocates the id of a new member
- * @returns an empty order if there is nothing to change, if a new member is still receiving its data, or if the store
- *   of a member has not registered yet: the cluster is new
+ * @returns an empty order if there is nothing to change, if a new member is still receiving its data, or if the store of a member has not registered yet, as in a new cluster
  */
 export async function memberOrder(
   info: RegionInfo,
@@ -40,7 +37,7 @@ export async function memberOrder(
   return nextOrder(operator, info, ({ storeId }) => stores.isUp(storeId));
 }
 
-/** The state of the scheduler is small, so the sizes of the stores do not matter. */
+/** A `StoreView` in which all stores are empty. The scheduler's state is small, so its placement ignores their sizes. */
 function viewOf(stores: StoreTable): StoreView {
   return {
     ids: stores.all().map(({ store }) => store.id),

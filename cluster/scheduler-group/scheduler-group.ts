@@ -22,16 +22,16 @@ export interface SchedulerGroupOptions {
   readonly storeId: number;
   /** The ids of the stores that start the group. All members must name the same ones. */
   readonly founders: readonly number[];
-  /** See `StoreConfig`. */
+  /** Whether this member has run before, so that its disk must not be empty. See `StoreConfig`. */
   readonly wasInitialized: boolean;
   readonly scheduler: Omit<SchedulerConfig, 'firstId'>;
-  /** See `Lease`. */
+  /** The duration of the leader lease, in milliseconds. See `Lease`. */
   readonly leaseMs?: number;
-  /** Default: see `productionConfig`. */
+  /** The Raft extensions that the group uses. Default: see `productionConfig`. */
   readonly raft?: RaftFeatures;
 }
 
-/** The classes that run the code of a solution. */
+/** The classes that depend on a solution's code. The caller loads them, linked with that solution. */
 export interface SchedulerGroupCode {
   readonly Store: typeof Store;
   readonly Scheduler: typeof Scheduler;
@@ -43,20 +43,20 @@ export interface SchedulerGroupEnvironment extends Pick<
 > {
   /** The time in milliseconds since 1970, for timestamps. */
   readonly wallClock: () => number;
-  /** This member has become the scheduler. The function that it returns is called when it is the scheduler no more. */
+  /** Called when this member becomes the scheduler. It returns a function that is called when the member steps down. */
   readonly elected?: () => () => void;
 }
 
 /** How long a scheduler that could not read its state waits before it tries again, in milliseconds. */
 const RETRY_MS = 50;
 
-/** How often the scheduler checks whether its members are on stores that work, in milliseconds. */
+/** The interval at which the scheduler checks that its replicas are on healthy stores, in milliseconds. */
 const MEMBERS_INTERVAL_MS = 500;
 
-/** In milliseconds. */
+/** How long `inspect` waits for the scheduler, in milliseconds. */
 const INSPECT_TIMEOUT_MS = 1_000;
 
-/** The time in which one member is the scheduler: a term of the group. */
+/** The state that a member has while it leads the group, and so is the scheduler. It lasts for one Raft term. */
 interface Office {
   readonly term: number;
   readonly lease: Lease;
@@ -70,7 +70,7 @@ interface Office {
  * as long as a majority of the members runs.
  */
 export class SchedulerGroup {
-  /** The methods of the scheduler. Each is `Unavailable` on a member that is not the scheduler. */
+  /** The methods of the scheduler. They reject with `Unavailable` on a member that is not the leader. */
   readonly calls: SchedulerCalls;
   private readonly store: Store;
   private office: Office | undefined;
@@ -111,22 +111,22 @@ export class SchedulerGroup {
     ) as unknown as SchedulerCalls;
   }
 
-  /** See `Store`. */
+  /** Opens the disk and starts the Raft peer of this member. */
   start(): Promise<void> {
     return this.store.start();
   }
 
-  /** See `Store`. */
+  /** Passes Raft messages of the group to this member. */
   receive(messages: readonly RaftMessage[]): void {
     this.store.receive(messages);
   }
 
-  /** See `Store`. */
+  /** Reports that the connection to another store was closed. See `Store.disconnected`. */
   disconnected(storeId: number): void {
     this.store.disconnected(storeId);
   }
 
-  /** `undefined` if this store is not a member. */
+  /** This store's peer of the group; `undefined` if this store is not a member. */
   get peer(): ObservedPeer | undefined {
     return this.store.peer(GROUP_REGION_ID);
   }
@@ -144,11 +144,11 @@ export class SchedulerGroup {
       ({ stores }) => ({ stores, members }),
       () => undefined,
     );
-    // A new scheduler may still be reading its state.
+    // The call needs a timeout, because a newly elected scheduler may still be loading its state.
     return Promise.race([asked, this.environment.runtime.sleep(INSPECT_TIMEOUT_MS).then(() => undefined)]);
   }
 
-  /** The members as this one knows them, and their leader. `undefined` if this store is not a member. */
+  /** This member's view of the group's peers and leader; `undefined` if this store is not a member. */
   members(): { readonly peers: readonly PeerId[]; readonly leader: number } | undefined {
     const peer = this.store.peer(GROUP_REGION_ID);
     return peer && isInitialized(peer.region) ? { peers: peer.region.peers, leader: peer.inspect().leader } : undefined;
@@ -187,13 +187,13 @@ export class SchedulerGroup {
     };
   }
 
-  /** Moves members from stores that are gone or leaving to others, as long as this one is the scheduler. */
+  /** While this member leads in `term`, periodically moves replicas of the group away from stores that are down or leaving. */
   private async keepMembers(scheduler: Scheduler, term: number): Promise<void> {
     while (this.office?.term === term) {
       try {
         await this.orderMembers(scheduler, term);
       } catch (error) {
-        // The next order follows from the state then.
+        // An error from a change of leadership can be ignored. The next round computes its order from the current state.
         if (this.office?.term === term && !isAboutTheTerm(error)) throw error;
       }
       await this.environment.runtime.sleep(MEMBERS_INTERVAL_MS);
@@ -213,12 +213,15 @@ export class SchedulerGroup {
     return (await scheduler.allocID({ header: { clusterId: this.options.scheduler.clusterId } })).id;
   }
 
-  /** @throws Unavailable if the term ends before */
+  /**
+   * Loads the scheduler's state from the group, with retries.
+   * @throws Unavailable if this member loses the leadership first
+   */
   private async startScheduler(engine: GroupEngine, term: number): Promise<Scheduler> {
     const { runtime, wallClock } = this.environment;
     const config = { ...this.options.scheduler, firstId: FIRST_ALLOCATED_ID };
     for (;;) {
-      // Also before the first try: this is called while the store observes a peer.
+      // Yield even before the first attempt. The caller is an observer callback of the store, and must not re-enter the store.
       await runtime.sleep(0);
       if (this.office?.term !== term) throw new Unavailable('this store is the scheduler no more');
       try {
@@ -236,8 +239,7 @@ export class SchedulerGroup {
     if (office === undefined) throw new Unavailable('this store is not the scheduler');
     try {
       const scheduler = await office.scheduler;
-      // Only timestamps must be newer than all answers before. Everything else is written through the log, or carries
-      // an epoch.
+      // Only timestamps need the lease: each must be greater than all that any leader has returned before. The other methods write through Raft, or return regions with an epoch, by which stale answers are detected.
       if (method === 'tso') await office.lease.hold();
       if (this.office !== office) throw new Unavailable('this store is the scheduler no more');
       return await (scheduler[method] as (request: never) => Promise<unknown>)(request);
@@ -249,10 +251,7 @@ export class SchedulerGroup {
   }
 }
 
-/**
- * Another leader was elected, or this one cannot reach a majority. The name is compared because a solution has classes
- * of its own.
- */
+/** Whether the error means that another leader was elected, or that this one cannot reach a quorum. It compares the name instead of using `instanceof`, because a solution is loaded with its own copy of the class. */
 function isAboutTheTerm(error: unknown): boolean {
   return error instanceof Unavailable || (error instanceof Error && error.name === 'RegionRefusal');
 }

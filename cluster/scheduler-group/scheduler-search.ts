@@ -6,7 +6,10 @@ import { Unavailable } from '#kit/unavailable';
 
 /** A store that may be the scheduler. */
 export interface Candidate {
-  /** @throws Unavailable if the store is not the scheduler, or does not answer in time */
+  /**
+   * Calls a method of the scheduler on this store.
+   * @throws Unavailable if the store is not the scheduler, or does not answer in time
+   */
   call(method: string, request: object, timeoutMs: number): Promise<object>;
 }
 
@@ -15,19 +18,16 @@ export interface SchedulerSearchOptions {
   readonly tryTimeoutMs?: number | undefined;
   /** The timeout of a call with all its attempts, in milliseconds. Default 5,000. */
   readonly timeoutMs?: number | undefined;
-  /** Called with the first answer after a failure: another store may be the scheduler now. */
+  /** Called on the first successful call after a failed attempt. The scheduler may have moved to another store. */
   readonly reconnected?: (() => void) | undefined;
-  /** Called with each answer. */
+  /** Called after every successful call. */
   readonly answered?: () => void;
 }
 
 /** The mean pause between two rounds of attempts, in milliseconds. */
 const PAUSE_MS = 20;
 
-/**
- * Calls the scheduler, whichever store it is. A store that is not the scheduler says so, and the next one is asked. A
- * call may be sent more than once: unused timestamps and ids do no harm, and the other methods are idempotent.
- */
+/** Sends calls to the store that is currently the scheduler, and tries the stores in turn to find it. A call may be sent more than once. That is safe: unused timestamps and ids do no harm, and the other methods are idempotent. */
 export class SchedulerSearch<Store extends Candidate> {
   readonly calls: SchedulerCalls;
   /** The store that is asked first. */
@@ -38,7 +38,7 @@ export class SchedulerSearch<Store extends Candidate> {
   private readonly tryTimeout: TryTimeout;
   private readonly timeoutMs: number;
 
-  /** @param stores at least one. The owner may replace the list */
+  /** @param stores the candidates, at least one. The caller may replace the list later */
   constructor(
     public stores: readonly Store[],
     private readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>,
@@ -52,7 +52,10 @@ export class SchedulerSearch<Store extends Candidate> {
     this.calls = Object.fromEntries(calls) as SchedulerCalls;
   }
 
-  /** @throws Unavailable if no store has answered in time */
+  /**
+   * Tries the stores in turn until one answers.
+   * @throws Unavailable if none has answered before the deadline
+   */
   private async call(method: string, request: object): Promise<object> {
     const { runtime } = this;
     const deadline = runtime.now() + this.timeoutMs;

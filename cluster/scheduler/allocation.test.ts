@@ -20,7 +20,7 @@ async function oracleOn(engine: CrashingEngine, now: () => number): Promise<Time
   return new TimestampOracle(new DurableBound(timestampBoundMs, (bound) => disk.putTimestampBound(bound)), 10, now);
 }
 
-/** Lets everything run that does not wait for a crashed disk. */
+/** Waits until all pending work is done, except work that is blocked on a crashed disk. */
 function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

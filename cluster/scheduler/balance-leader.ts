@@ -4,11 +4,9 @@ import type { Peer } from '#kit/wire/meta';
 import type { Plan, StoreView } from './plan';
 
 /**
- * Chooses a transfer of a region's leadership, from the store with the most leaders to a store with fewer, as PD's
- * balance-leader scheduler does. No data moves.
+ * Chooses a leadership transfer from the store with the most leaders to a store with fewer, as the balance-leader scheduler of TiKV's Placement Driver (PD) does. No data moves.
  *
- * The target is the store with the fewest leaders that is up and has a peer of the region that is not pending. It must
- * have at least two leaders less than the source. So no transfer is ever undone.
+ * The target is the store with the fewest leaders that is up and has an up-to-date peer of the region. It must have at least two leaders fewer than the source, so that the next decision does not undo the transfer.
  *
  * @param regions the regions that may be changed
  * @returns `undefined` if no transfer is possible

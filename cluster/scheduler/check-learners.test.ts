@@ -16,10 +16,7 @@ interface Case {
   readonly givenUp?: boolean;
 }
 
-/**
- * What happens to a learner in a region that should have three replicas. The ids of peers are in the order of their
- * stores. Store 1 is the fullest.
- */
+/** The plan of `checkLearners` for a region that should have three replicas. Peer ids ascend with store ids, and store 1 is the fullest. */
 function planOf({
   region,
   learner = 4,

@@ -5,16 +5,16 @@ import type { Plan, StoreView } from './plan';
 import { leastUseful } from './replica-checker';
 
 /**
- * Decides about a learner without an operator: the scheduler has restarted, the operator was given up, or the region
- * was split in the meantime. No peer stays a learner. It becomes a voter if the region needs it:
+ * Promotes or removes a learner that no operator is responsible for. Such a learner remains if the scheduler restarts, an operator is cancelled, or the region splits during a move.
  *
- * - the region has too few voters;
- * - the learner is new, so that a move was interrupted, and would have to send all data again;
- * - a voter is on a store that is down.
+ * The learner is promoted in these cases:
+ * - The region has too few voters.
+ * - The learner is the newest peer. It belongs to an interrupted move, and removing it would waste its snapshot.
+ * - A voter is on a store that is down.
  *
- * Otherwise it is removed. A learner that voted before has a lower id than the peer that has replaced it.
+ * Otherwise it is removed. A demoted voter is never the newest peer, because its replacement has a greater id.
  *
- * @param wasGivenUp whether the operator that has added a peer made no progress
+ * @param wasGivenUp whether the operator that added the peer was cancelled or has timed out
  * @returns `undefined` if the region has no learner
  */
 export function checkLearners(

@@ -4,13 +4,19 @@ import type { RegionHeartbeatRequest } from '#kit/wire/scheduler';
 
 import { invalidRequest } from './scheduler-refusal';
 
-/** The store of a request. @throws SchedulerRefusal if it is missing or has no id */
+/**
+ * Validates the `store` field of a request.
+ * @throws SchedulerRefusal if it is missing or has no id
+ */
 export function requestedStore(store: Store | undefined): Store {
   if (store === undefined || store.id === 0) throw invalidRequest('the request has no store with an id');
   return store;
 }
 
-/** The region of a request. @throws SchedulerRefusal if it is missing, or has no epoch or no peers */
+/**
+ * Validates the `region` field of a request.
+ * @throws SchedulerRefusal if it is missing, or has no epoch or no peers
+ */
 export function requestedRegion(region: Region | undefined): Region {
   if (region?.regionEpoch === undefined || region.peers.length === 0)
     throw invalidRequest('the request has no region with epoch and peers');
@@ -18,7 +24,7 @@ export function requestedRegion(region: Region | undefined): Region {
 }
 
 /**
- * The content of a heartbeat.
+ * Validates a region heartbeat, and converts it to a `RegionInfo`.
  * @param minRegionSize a smaller region counts as this many bytes
  * @throws SchedulerRefusal if its leader or a pending peer is not one of the region's peers
  */

@@ -1,7 +1,4 @@
-/**
- * Goal: the methods that only clients of other makes use answer as TinyKV's scheduler does. Method: a scheduler that
- * three stores have joined.
- */
+/** Goal: the methods that only third-party clients use behave as in TinyKV's scheduler. Method: a scheduler that three stores have joined. */
 import { bytesOf } from '#kit/bytes';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { sampleInfo } from '#kit/scheduler/testing/sample-info';
@@ -62,7 +59,7 @@ test('the number of replicas that a client sets survives a restart, until the co
   expect(await scheduler.putClusterConfig({ header: HEADER, cluster: { id: 1, maxPeerCount: 2 } })).toEqual({
     header: HEADER,
   });
-  // The leader has to leave first.
+  // The peer to remove is the leader, so the first order transfers the leadership.
   expect((await report(scheduler, sampleInfo())).transferLeader).toBeDefined();
   expect(await replicas(await start(engine))).toEqual({ id: 1, maxPeerCount: 2 });
   expect(await replicas(await start(engine, 5))).toEqual({ id: 1, maxPeerCount: 5 });

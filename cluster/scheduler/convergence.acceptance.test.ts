@@ -28,7 +28,7 @@ function settle(cluster: ModelCluster, stores = STORES): void {
     expect(rounds).toBeLessThan(1_000);
   }
   expect(cluster.refused).toEqual([]);
-  // Per region: its replicas are corrected, each of them moves at most a few times, and the leadership is transferred.
+  // A generous bound per region: a repair of its replicas, a few moves of each replica, and leadership transfers.
   expect(cluster.orders.length - before).toBeLessThanOrEqual(cluster.regions.length * 20);
   expectBalanced(cluster, stores);
 }

@@ -16,10 +16,7 @@ import { scatterRegion } from './scatter-region';
 import type { SchedulerConfig } from './scheduler-config';
 import type { StoreTable } from './store-table';
 
-/**
- * Decides what the regions should do (in PD: the coordinator). It has no timer: everything happens when a region
- * reports, because only the response to a heartbeat can carry an order.
- */
+/** Decides which replicas and leaders to move, like the coordinator of TiKV's Placement Driver (PD). It has no timer. It acts when a region sends a heartbeat, because only the response to a heartbeat can carry an order. */
 export class Coordinator {
   readonly cluster = new ClusterInfo();
   private readonly operators: OperatorTable;
@@ -27,7 +24,7 @@ export class Coordinator {
   /** The number of peers that each region should have. */
   maxReplicas: number;
 
-  /** @param ids of new peers. Without a reserved id, no peer is added; the next heartbeat tries again */
+  /** @param ids supplies the ids of new peers. If it has no reserved id, no peer is added until a later heartbeat */
   constructor(
     private readonly config: Required<SchedulerConfig>,
     private readonly stores: StoreTable,
@@ -61,7 +58,7 @@ export class Coordinator {
     return this.operators.recordOf(regionId);
   }
 
-  /** Starts to move a region for a client. Has no effect if the region is moving already, or has no better place. */
+  /** Starts to move a region at a client's request. Does nothing if the region is already moving, or if no move would improve the balance. */
   scatter(info: RegionInfo): void {
     if (!this.mayBalance(info) || info.region.peers.length !== this.maxReplicas) return;
     const plan = scatterRegion(info, this.storeView());
@@ -71,7 +68,7 @@ export class Coordinator {
   private decide(info: RegionInfo): void {
     const { maxReplicas } = this;
     const stores = this.storeView();
-    // Its leader leaves the joint configuration by itself.
+    // Wait while the region is in a joint configuration. Its leader leaves that configuration without an order.
     if (isJoint(info.region)) return;
     const wasGivenUp = (peerId: number): boolean => this.operators.wasGivenUp(info.region.id, peerId);
     const interrupted = resumeMove(info, stores, maxReplicas);
@@ -82,12 +79,7 @@ export class Coordinator {
     if (plan !== undefined) this.start(plan);
   }
 
-  /**
-   * The next move of a region, or else of a leadership. It can be of another region than the one that reported.
-   *
-   * There is none as long as the regions of some keys are not known: after a restart, stores whose regions have not
-   * reported yet would look empty.
-   */
+  /** Plans the next move of a replica or, if there is none, of a leader. It considers all regions, not only the one that sent the heartbeat. It plans nothing until the known regions cover all keys: after a restart of the scheduler, stores whose regions have not reported yet would look empty. */
   private balance(): Plan | undefined {
     const { maxReplicas } = this;
     const { balanceIntervalMs, balanceOperatorLimit } = this.config;

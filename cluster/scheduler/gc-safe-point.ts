@@ -11,14 +11,21 @@ export class GcSafePoint {
 
   constructor(private readonly disk: SchedulerDisk) {}
 
-  /** Raises the safe point unless it is greater. @returns the current one @throws TypeKVError `DiskError` */
+  /**
+   * Raises the safe point to `safePoint`, unless it is already greater.
+   * @returns the resulting safe point
+   * @throws TypeKVError `DiskError`
+   */
   async raiseTo(safePoint: bigint): Promise<bigint> {
     const bound = await this.bound();
     await bound.raiseTo(safePoint);
     return bound.current;
   }
 
-  /** @throws TypeKVError `DiskError` */
+  /**
+   * Returns the safe point.
+   * @throws TypeKVError `DiskError` if it cannot be loaded
+   */
   async current(): Promise<bigint> {
     return (await this.bound()).current;
   }

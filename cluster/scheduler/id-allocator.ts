@@ -21,7 +21,10 @@ export class IdAllocator {
     }
   }
 
-  /** Makes sure that `take` has an id, unless others take all of them first. @throws TypeKVError `DiskError` */
+  /**
+   * Reserves another batch of ids on the disk if none is left, so that the synchronous `take` can return one.
+   * @throws TypeKVError `DiskError`
+   */
   async reserve(): Promise<void> {
     if (this.next >= this.bound.current) await this.bound.raiseTo(this.next + this.batch);
   }

@@ -13,7 +13,7 @@ import type { RegionOrder } from './operator';
 import { type SchedulerConfig, schedulerConfigWithDefaults } from './scheduler-config';
 import { StoreTable } from './store-table';
 
-/** A region of the model: its members, leader and pending peers, without Raft. */
+/** The initial size and placement of a region in a `ModelCluster`. */
 export interface ModelRegion {
   readonly size: number;
   /** The stores of its peers; the leader's first. */
@@ -32,14 +32,14 @@ export class ModelCluster {
   readonly table: StoreTable;
   /** The orders that regions have executed. */
   orders: RegionOrder[] = [];
-  /** The heartbeats that were refused. All are newer than those before them, so there should be none. */
+  /** The heartbeats that the solution rejected as stale. The model sends no stale heartbeats, so this list should stay empty. */
   readonly refused: RegionInfo[] = [];
   now = 0;
-  /** How long the snapshot of a new peer takes. 0: until the region's next report. */
+  /** How long a new peer needs to receive its snapshot, in milliseconds. With 0, it has caught up at the region's next heartbeat. */
   snapshotMs = 0;
-  /** Every leader reports this progress of its snapshots. */
+  /** The snapshot progress that every heartbeat reports. Tests change it to simulate a transfer that advances. */
   snapshotKilobytes: number | undefined;
-  /** When each new peer has its snapshot, by id. */
+  /** The time at which each new peer will have received its snapshot, keyed by peer id. */
   private readonly caughtUpAt = new Map<number, number>();
   private readonly config: Required<SchedulerConfig>;
   private infos: RegionInfo[];
@@ -77,17 +77,17 @@ export class ModelCluster {
     return new Coordinator(this.config, this.table, { take: () => this.nextId++ }, () => this.now);
   }
 
-  /** The scheduler forgets the regions and what it was doing. */
+  /** Simulates a restart of the scheduler, which loses all regions and operators. */
   restartScheduler(): void {
     this.coordinator = this.newCoordinator();
   }
 
-  /** The store is to lose its peers. */
+  /** Marks the store as `Offline`, so that the scheduler moves its peers away. */
   leave(storeId: number): void {
     this.table.put(this.recordOf(storeId, StoreState.Offline));
   }
 
-  /** Splits the region at this position. Both halves have the peers of the region, and those that are pending. */
+  /** Splits the region at this index. Both halves have peers on the same stores, and a pending peer is pending in both. */
   split(position: number): void {
     const info = this.infos[position]!;
     const { region } = info;
@@ -126,7 +126,7 @@ export class ModelCluster {
     this.silent.delete(storeId);
   }
 
-  /** The region at this position reports, if a majority of its peers works, and executes its order. */
+  /** Advances the time by one step. If the region at this index has a quorum, it sends a heartbeat and executes the order in the response. */
   step(position: number): void {
     this.now += STEP_MS;
     for (const storeId of this.storeIds) if (this.works({ storeId })) this.table.hear(storeId);
@@ -143,7 +143,7 @@ export class ModelCluster {
     this.infos[position] = this.executed(caughtUp, order);
   }
 
-  /** All regions report, this many times. */
+  /** Runs one `step` for every region, and repeats that `times` times. */
   round(times = 1): void {
     for (let i = 0; i < times; i++) this.infos.forEach((_, position) => this.step(position));
   }
@@ -164,7 +164,7 @@ export class ModelCluster {
     return !this.silent.has(storeId);
   }
 
-  /** The region with a leader that works; `undefined` if it cannot elect one. */
+  /** Elects a new leader if the region's leader has crashed. Returns `undefined` if the region has no quorum or no up-to-date candidate. */
   private withLeader(info: RegionInfo): RegionInfo | undefined {
     const { peers } = info.region;
     const working = peers.filter((peer) => this.works(peer) && !isLearner(peer));
@@ -200,7 +200,7 @@ export class ModelCluster {
   }
 }
 
-/** The leader has left the joint configuration since the last report. */
+/** Models a leader that leaves a joint configuration between two heartbeats. */
 function withoutJoint(info: RegionInfo | undefined): RegionInfo | undefined {
   return info === undefined || !isJoint(info.region)
     ? info

@@ -2,11 +2,7 @@ import type { RegionInfo } from '#kit/scheduler/region-info';
 
 import { type Operator, Step, nextStep } from './operator';
 
-/**
- * How far an operator has come, as the heartbeats of its region show. An operator is given up if it makes no progress
- * for long, and not if it takes long: the new peer of a large region would be removed again shortly before its snapshot
- * is complete, and so would the next one.
- */
+/** Tracks the progress of an operator from the heartbeats of its region. The timeout restarts whenever the operator makes progress. With a limit on the total time, the move of a large region would be cancelled again and again before its snapshot is complete. */
 export class OperatorProgress {
   private step = -1;
   private snapshotKilobytes = 0;
@@ -26,7 +22,7 @@ export class OperatorProgress {
     return nowMs > this.deadlineMs;
   }
 
-  /** The region has reported. */
+  /** Processes a heartbeat of the region, and extends the deadline if the operator has made progress. */
   update(info: RegionInfo, nowMs: number): void {
     const step = nextStep(this.operator, info);
     const isReceiving = this.receivesMore(info) && step === Step.CatchUp;
@@ -34,7 +30,7 @@ export class OperatorProgress {
     this.step = Math.max(step, this.step);
   }
 
-  /** A transfer that breaks again and again at the same point is no progress. A new leader begins another transfer. */
+  /** Whether the snapshot transfer has come further than ever before in this term. A transfer that keeps failing at the same point does not count as progress. A new leader starts a new transfer, so the count restarts with each term. */
   private receivesMore({ snapshotKilobytes, term }: RegionInfo): boolean {
     if (snapshotKilobytes === undefined) return true;
     const isMore = snapshotKilobytes > (term === this.term ? this.snapshotKilobytes : 0);

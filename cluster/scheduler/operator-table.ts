@@ -9,12 +9,12 @@ import { OperatorProgress } from './operator-progress';
 
 /** How the operators in progress will change a store. */
 export interface Influence {
-  /** Bytes; negative if it loses regions. */
+  /** The change of the store's size in bytes; negative if the store loses regions. */
   readonly size: number;
   readonly leaders: number;
 }
 
-/** The last operator of a region, and what became of it. */
+/** The most recent operator of a region, and its status. */
 export interface OperatorRecord {
   readonly operator: Operator;
   readonly status: OperatorStatus;
@@ -24,7 +24,7 @@ export interface OperatorRecord {
 export class OperatorTable {
   private readonly operators = new Map<number, Operator>();
   private readonly progress = new WeakMap<Operator, OperatorProgress>();
-  /** The new peer of the last operator that was given up, keyed by region id. */
+  /** The id of the peer that the region's last abandoned operator was adding, keyed by region id. */
   private readonly givenUp = new Map<number, number>();
   /** The last operator that has ended, keyed by region id. */
   private readonly ended = new Map<number, OperatorRecord>();
@@ -56,7 +56,10 @@ export class OperatorTable {
     this.progress.set(operator, new OperatorProgress(operator, this.timeoutMs, this.now()));
   }
 
-  /** The region's operator after this heartbeat; `undefined` if it has none any more. */
+  /**
+   * Updates the region's operator with a heartbeat, and ends it if it is done or obsolete.
+   * @returns the operator if it is still running
+   */
   advance(info: RegionInfo): Operator | undefined {
     const operator = this.operators.get(info.region.id);
     if (operator === undefined) return undefined;
@@ -104,7 +107,7 @@ export class OperatorTable {
       if (add?.storeId === storeId && !hasPeer(info.region, add.id)) size += info.approximateSize;
       if (remove?.storeId === storeId && hasPeer(info.region, remove.id)) size -= info.approximateSize;
       const removesLeader = remove?.id === info.leader.id;
-      // A learner cannot lead: another voter does.
+      // If the leader is removed, the new peer takes over, unless it is a learner. Then an existing voter takes over, and we do not know which.
       const newLeader = transferTo ?? (removesLeader && usesLearners !== true ? add : undefined);
       if (newLeader?.storeId === storeId) leaders++;
       if ((newLeader !== undefined || (removesLeader && add !== undefined)) && info.leader.storeId === storeId)

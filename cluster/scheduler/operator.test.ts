@@ -50,7 +50,7 @@ test(
 
 describe('with learners', () => {
   const withLearners: Operator = { ...MOVE, usesLearners: true };
-  /** @param changes the changes of roles since the start */
+  /** The region after a series of membership changes. */
   const after = (info: RegionInfo, ...changes: readonly ChangePeer[][]): RegionInfo => {
     const peers = new Map(info.region.peers.map((peer) => [peer.id, peer]));
     const region = changes.reduce((last, each) => withChangedRoles(last, { changes: each }), info.region);

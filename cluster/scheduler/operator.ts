@@ -15,10 +15,7 @@ export type OperatorPurpose =
   | 'balance leader'
   | 'scatter region';
 
-/**
- * The change that the scheduler wants in one region: its goal, not its steps. The next order follows from the goal and
- * the last heartbeat, so lost orders, repeated orders and changes of the leader need no special case.
- */
+/** A change that the scheduler wants to make to one region. An operator describes the goal, not the steps. The next order is computed from the goal and the last heartbeat, so lost orders, repeated orders and leader changes need no special handling. */
 export interface Operator {
   readonly regionId: number;
   readonly purpose: OperatorPurpose;
@@ -30,11 +27,7 @@ export interface Operator {
   readonly remove?: Peer;
   /** The peer to transfer the leadership to. */
   readonly transferTo?: Peer;
-  /**
-   * Whether the new peer is a learner first. Then one change through a joint configuration makes it a voter and the
-   * peer to remove a learner: the region tolerates as many failures as before at any time. All its stores must be able
-   * to do it.
-   */
+  /** Whether the new peer joins as a learner. One joint-consensus change then promotes it and demotes the old peer, so the region never tolerates fewer failures during the move. All stores of the region must support joint consensus. */
   readonly usesLearners?: boolean;
 }
 
@@ -44,12 +37,12 @@ export type RegionOrder = Pick<RegionHeartbeatResponse, 'changePeer' | 'changePe
 /** The steps of an operator, in their order. Most operators have only some of them. */
 export enum Step {
   Add,
-  /** The new peer gets its snapshot. */
+  /** Wait until the new peer has received its snapshot. */
   CatchUp,
   Transfer,
-  /** The new peer is a learner and becomes a voter. The peer to remove becomes a learner. */
+  /** Promote the new peer from learner to voter, and demote the old peer to learner. */
   Promote,
-  /** The leader leaves the joint configuration by itself. */
+  /** Wait until the leader has left the joint configuration. It needs no order for that. */
   LeaveJoint,
   Remove,
 }
@@ -71,7 +64,10 @@ function isOnlyVoter(peers: readonly Peer[], { id }: Peer): boolean {
   return peers.every((peer) => peer.id === id || isLearner(peer));
 }
 
-/** The next order. @param mayLead whether the leadership may be transferred to this peer, which is not pending */
+/**
+ * The order that makes the region take the operator's next step.
+ * @param mayLead whether an up-to-date peer is an acceptable target of a leadership transfer
+ */
 export function nextOrder(operator: Operator, info: RegionInfo, mayLead: (peer: Peer) => boolean): RegionOrder {
   const { add, remove, transferTo, usesLearners } = operator;
   switch (nextStep(operator, info)) {
@@ -93,7 +89,7 @@ export function nextOrder(operator: Operator, info: RegionInfo, mayLead: (peer: 
   }
 }
 
-/** The only voter stays one until the new peer leads. */
+/** The role changes that promote the new peer and demote the old one. If the old peer is the only voter, it is the leader, so it is not demoted. */
 function promotion({ add, remove }: Operator, { region: { peers } }: RegionInfo): ChangePeer[] {
   const promoted = { peer: add, changeType: ConfChangeType.AddNode };
   const old = peers.find(({ id }) => id === remove?.id);
@@ -101,10 +97,7 @@ function promotion({ add, remove }: Operator, { region: { peers } }: RegionInfo)
   return staysVoter ? [promoted] : [promoted, { peer: old, changeType: ConfChangeType.AddLearnerNode }];
 }
 
-/**
- * The peers that can lead the region instead of the one to remove. The new peer is the first: the balance was computed
- * with it.
- */
+/** The candidates to take over the leadership from the peer that will be removed. The new peer comes first, because `influenceOn` assumes that it becomes the leader. */
 function successors({ add, remove }: Operator, info: RegionInfo): Peer[] {
   const voters = info.region.peers.filter(
     (peer) => peer.id !== remove?.id && !isPending(info, peer.id) && !isLearner(peer),
@@ -112,7 +105,7 @@ function successors({ add, remove }: Operator, info: RegionInfo): Peer[] {
   return [...voters.filter(({ id }) => id === add?.id), ...voters.filter(({ id }) => id !== add?.id)];
 }
 
-/** Whether the region is as the operator wants it. */
+/** Whether the region has reached the operator's goal. */
 export function isDone({ add, remove, transferTo }: Operator, info: RegionInfo): boolean {
   if (remove !== undefined) return !hasPeer(info.region, remove.id);
   if (add !== undefined)
@@ -120,14 +113,14 @@ export function isDone({ add, remove, transferTo }: Operator, info: RegionInfo):
   return info.leader.id === transferTo?.id;
 }
 
-/** Whether something else has changed the region: its epoch is not the one that the operator's own changes lead to. */
+/** Whether the operator is obsolete: the region's epoch shows a split or a membership change that the operator did not make. */
 export function isOvertaken(operator: Operator, info: RegionInfo): boolean {
   const { epoch } = operator;
   const { version, confVer } = info.region.regionEpoch!;
   return version !== epoch.version || !ownChanges(operator, info).includes(confVer - epoch.confVer);
 }
 
-/** How many changes of its peers the operator can have made, as the region is now. */
+/** The possible numbers of membership changes that the operator itself has made, judging by the region's current peers. Each change increments `confVer`. */
 function ownChanges({ add, remove }: Operator, { region }: RegionInfo): number[] {
   const [added, old] = [add, remove].map((peer) => region.peers.find(({ id }) => id === peer?.id));
   const isRemoved = remove !== undefined && old === undefined;
@@ -136,6 +129,6 @@ function ownChanges({ add, remove }: Operator, { region }: RegionInfo): number[]
   if (isJoint(region)) return [2];
   if (old !== undefined && isLearner(old)) return [3];
   if (isRemoved) return [2, 3, 4];
-  // The only voter does not change its role with the new peer.
+  // If the old peer was the only voter, the new peer may have been promoted alone, which is a second change.
   return region.peers.length === 2 ? [1, 2] : [1];
 }

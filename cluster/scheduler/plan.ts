@@ -4,29 +4,29 @@ import type { Peer } from '#kit/wire/meta';
 
 import type { OperatorPurpose } from './operator';
 
-/** A decision, before the new peer has an id. The coordinator makes an operator from it. */
+/** A scheduling decision for one region. The coordinator allocates the id of the new peer, and turns the plan into an `Operator`. */
 export interface Plan {
   readonly regionId: number;
   readonly purpose: OperatorPurpose;
   /** The store to add a peer on. */
   readonly addOn?: number;
-  /** A peer that was added already, and is no replica yet: it still has to catch up, or to become a voter. */
+  /** The new peer of an interrupted move. It is already a member, but still has to catch up or to be promoted. */
   readonly added?: Peer;
   readonly remove?: Peer;
   readonly transferTo?: Peer;
 }
 
-/** The stores as a decision sees them. */
+/** The information about stores on which scheduling decisions are based. */
 export interface StoreView {
   /** All stores, in ascending order of id. */
   readonly ids: readonly number[];
-  /** See `StoreTable`. */
+  /** Whether the store can receive new peers. `StoreTable` defines this state and the next two. */
   isUp(storeId: number): boolean;
   isDown(storeId: number): boolean;
   isLeaving(storeId: number): boolean;
   /** The size of the store's regions in bytes, as it will be when the operators in progress are done. */
   sizeOf(storeId: number): number;
-  /** The number of regions whose leader is on the store, also with the operators in progress. */
+  /** The number of leaders on the store, as it will be when the operators in progress are done. */
   leadersOn(storeId: number): number;
 }
 

@@ -11,7 +11,7 @@ interface SampleStores {
   readonly leaving?: readonly number[];
 }
 
-/** Stores 1 to 5. */
+/** A `StoreView` of the stores 1 to 5. */
 function storesWith({
   sizes = [50, 40, 30, 20, 10],
   leaders = [],

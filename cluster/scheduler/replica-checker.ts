@@ -4,15 +4,14 @@ import type { Peer } from '#kit/wire/meta';
 import { type Plan, type StoreView, emptiestStore } from './plan';
 
 /**
- * Corrects the replicas of one region, as PD's replica checker does. In this order:
+ * Repairs the set of replicas of one region, like the replica checker of TiKV's Placement Driver (PD). The first rule that applies is used:
  *
  * 1. Too few peers: add one on the emptiest store.
- * 2. Too many peers: remove the one of least use.
- * 3. A peer on a store that is down: remove it. Then there are too few. It is removed before another is added: it does
- *    not answer, so with one more member a majority would need the new peer, which has no data yet.
- * 4. A peer on a store that is leaving: add another on the emptiest store, then remove it.
+ * 2. Too many peers: remove the least useful one.
+ * 3. A peer is on a store that is down: remove it, and let rule 1 replace it. Adding first would enlarge the quorum, so that commits would depend on the new peer, which has no data yet.
+ * 4. A peer is on a store that is leaving: add a peer on the emptiest store, then remove the old one.
  *
- * @returns `undefined` if the replicas are as they should be, or no store can take another peer
+ * @returns `undefined` if nothing needs repair, or if no store can take another peer
  */
 export function checkReplicas(info: RegionInfo, stores: StoreView, maxReplicas: number): Plan | undefined {
   const { id: regionId, peers } = info.region;
@@ -43,7 +42,7 @@ export function leastUseful(info: RegionInfo, peers: readonly Peer[], stores: St
   return ordered[0]!;
 }
 
-/** Whether the other peers can commit without `peer`, and without those that are down or pending themselves. */
+/** Whether the region would still have a quorum of healthy, up-to-date peers after `peer` is removed. */
 function hasMajorityWithout(info: RegionInfo, peer: Peer, stores: StoreView): boolean {
   const others = info.region.peers.filter(({ id }) => id !== peer.id);
   const healthy = others.filter(({ id, storeId }) => !stores.isDown(storeId) && !isPending(info, id));

@@ -4,11 +4,9 @@ import type { Plan, StoreView } from './plan';
 import { leastUseful } from './replica-checker';
 
 /**
- * Continues a move without an operator: the scheduler has restarted, or the region was split in the meantime. Such a
- * region has one peer too many, and the newest one is pending. That one would be the first to remove, and its snapshot
- * would be lost.
+ * Resumes a move that has lost its operator, because the scheduler restarted or the region split. Such a region has one peer too many, and its newest peer is pending. `checkReplicas` would remove that peer and waste its snapshot.
  *
- * @returns `undefined` if there is no such move, or if a store is down: its peer has to be removed first
+ * @returns `undefined` if there is no such move, or if a peer is on a store that is down and must be removed first
  */
 export function resumeMove(info: RegionInfo, stores: StoreView, maxReplicas: number): Plan | undefined {
   const { id: regionId, peers } = info.region;

@@ -3,11 +3,7 @@ import type { RegionInfo } from '#kit/scheduler/region-info';
 import { balanceLeader } from './balance-leader';
 import { type Plan, type StoreView, emptiestStore } from './plan';
 
-/**
- * Moves one region away from where its neighbors are, as a client asks for before it writes much into new regions. One
- * peer moves from the fullest of its stores to the emptiest other one. If all its stores are as empty, only its
- * leadership moves.
- */
+/** Plans a move for `ScatterRegion`, which clients call to spread new regions before a bulk load. One peer moves from the region's fullest store to the emptiest other store. If no other store is emptier, at most the leadership moves. */
 export function scatterRegion(info: RegionInfo, stores: StoreView): Plan | undefined {
   const { id: regionId, peers } = info.region;
   const target = emptiestStore(info, stores);

@@ -19,7 +19,7 @@ import { TimestampRequests } from './timestamp-requests';
 export class SchedulerCallClient implements SchedulerClient {
   private orderHandler: RegionOrderHandler | undefined;
   private isClosed = false;
-  /** Rejects a call in flight; one function per call. */
+  /** The `reject` function of each call in flight, so that `close` can fail them all. */
   private readonly inFlight = new Set<(reason: TypeKVError) => void>();
   private readonly header: { readonly clusterId: number };
   private readonly timestamps = new TimestampRequests((count) => this.allocateTimestamps(count));
@@ -69,7 +69,7 @@ export class SchedulerCallClient implements SchedulerClient {
   }
 
   sendRegionHeartbeat({ pendingPeers, ...heartbeat }: RegionHeartbeat): void {
-    // A heartbeat that fails or is refused is like one that was lost.
+    // Errors are ignored. A failed heartbeat is treated as lost, and the region sends another one later.
     this.call(() =>
       this.calls.regionHeartbeat({ header: this.header, pendingPeers: [...pendingPeers], ...heartbeat }),
     ).then(
@@ -151,7 +151,7 @@ function regionAndLeader({ region, leader }: GetRegionResponse): RegionAndLeader
   return region && { region, leader: knownLeader(leader) };
 }
 
-/** In a message, a leader with the id 0 is not known. */
+/** On the wire, a peer with the id 0 stands for an unknown leader. */
 function knownLeader(leader: Peer | undefined): Peer | undefined {
   return leader?.id === 0 ? undefined : leader;
 }

@@ -6,7 +6,7 @@
  *     0x03            all ids below this one may have been allocated
  *     0x04            all timestamps before this millisecond may have been allocated
  *     0x05            the safe point of garbage collection, a timestamp
- *     0x06            the configured number of replicas that a client has replaced by the one in the record of the cluster
+ *     0x06            the configured number of replicas at the time when a client overrode it
  *
  * The cluster is bootstrapped if it has a store: stores are never deleted, only marked as tombstones. Regions are not
  * on the disk. The disk would only have an old copy of them. Their leaders have the truth, and report it within one
@@ -30,17 +30,17 @@ export interface SchedulerState {
   /** The number of peers that each region should have: as configured, or as a client has set it since. */
   readonly maxReplicas: number;
   readonly stores: readonly Store[];
-  /** At least 1. */
+  /** The first id that is certainly unused. At least 1. */
   readonly idBound: number;
   readonly timestampBoundMs: number;
 }
 
 export class SchedulerDisk {
-  /** @param engine open */
+  /** @param engine must already be open */
   constructor(private readonly engine: Engine) {}
 
   /**
-   * Reads the records. A new disk is first given to the cluster.
+   * Reads the scheduler's state. An empty disk is first initialized with the identity of the cluster.
    * @throws TypeKVError `InvalidArgument` if the disk belongs to another cluster; `DiskError`
    */
   async load(cluster: Cluster): Promise<SchedulerState> {
@@ -57,7 +57,10 @@ export class SchedulerDisk {
     }
   }
 
-  /** @returns the number of replicas: what a client has set counts until the configuration changes */
+  /**
+   * Checks or creates the cluster record.
+   * @returns the number of replicas per region. A number that a client has set overrides the configured one, until the configuration changes
+   */
   private async loadCluster(snapshot: EngineSnapshot, cluster: Cluster): Promise<number> {
     const found = await snapshot.get(DEFAULT_COLUMN_FAMILY, CLUSTER_KEY);
     const known = found && Cluster.decode(found);
@@ -69,7 +72,10 @@ export class SchedulerDisk {
     return cluster.maxPeerCount;
   }
 
-  /** A client changes the record. @param configured the number of replicas in the configuration */
+  /**
+   * Stores a cluster record that a client has set.
+   * @param configured the number of replicas in the configuration. It is stored too, so that `load` can detect a changed configuration
+   */
   putCluster(cluster: Cluster, configured: number): Promise<void> {
     const cf = DEFAULT_COLUMN_FAMILY;
     const batch: WriteBatch = [
@@ -87,7 +93,7 @@ export class SchedulerDisk {
     return this.put(ID_BOUND_KEY, encodeIndex(bound));
   }
 
-  /** 0 if there was none yet. */
+  /** Reads the stored value; 0 if it was never written. */
   async timestampBoundMs(): Promise<number> {
     const snapshot = this.engine.snapshot();
     try {
@@ -101,7 +107,7 @@ export class SchedulerDisk {
     return this.put(TIMESTAMP_BOUND_KEY, encodeIndex(boundMs));
   }
 
-  /** 0 if there was none yet. */
+  /** Reads the stored value; 0 if it was never written. */
   async gcSafePoint(): Promise<bigint> {
     const snapshot = this.engine.snapshot();
     try {

@@ -12,16 +12,12 @@ export class SchedulerRefusal extends Error {
   }
 }
 
-/** The request is not a valid one in any state of the cluster, or it is outdated. */
+/** The refusal for a request that is invalid or stale. */
 export function invalidRequest(message: string): SchedulerRefusal {
   return new SchedulerRefusal(SchedulerErrorType.UNKNOWN, message);
 }
 
-/**
- * Answers a request of the cluster `clusterId`: with the fields that `handle` returns, or without them and with an
- * error.
- * @throws what `handle` throws, except for refusals
- */
+/** Checks the cluster id of a request, runs `handle`, and adds the response header to its result. A `SchedulerRefusal` becomes the error in that header. Other errors are rethrown. */
 export async function answerOf<Fields extends object>(
   clusterId: number,
   header: RequestHeader | undefined,

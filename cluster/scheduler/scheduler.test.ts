@@ -32,7 +32,7 @@ async function startedCluster(): Promise<SchedulerCallClient> {
   return client;
 }
 
-/** Lets everything run that does not wait for a crashed disk. */
+/** Waits until all pending work is done, except work that is blocked on a crashed disk. */
 function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
@@ -191,7 +191,7 @@ test('the safe point of garbage collection never decreases, also not by a restar
 test.each([true, false])(
   'a safe point that was answered survives a crash in the middle of the next write; written: %s',
   async (isWritten) => {
-    // The first write gives the disk to the cluster, the next two are safe points.
+    // The first write initializes the disk. The next two store safe points.
     const engine = (await CrashingEngine.opened()).restarted({ atWrite: 3, isWritten });
     const client = await clientOn(engine);
     await client.updateGcSafePoint(5n);
@@ -241,7 +241,7 @@ test.each(CRASHES)(
     };
     void clientOn(engine).then(work);
     await settle();
-    // The writes before the first store: the cluster, ids, timestamps, the store itself.
+    // The first store is durable after four writes: the cluster record, the id bound, the timestamp bound and the store record.
     expect(stores.length > 0).toBe(crash.atWrite > 4);
     const client = await clientOn(engine.restarted());
     const known = (await client.allStores()).map(({ id }) => id);

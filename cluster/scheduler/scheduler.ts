@@ -20,11 +20,9 @@ import { StoreTable } from './store-table';
 import { TimestampOracle } from './timestamp-oracle';
 
 /**
- * The scheduler of a cluster (in TiKV: PD). It allocates ids and timestamps, knows the stores and regions, and decides
- * which regions to move.
+ * The scheduler of a cluster (in TiKV: the Placement Driver, PD). It allocates ids and timestamps, tracks the stores and regions, and decides which regions to move.
  *
- * Stores, ids, timestamps and the safe point are durable. Regions are known from heartbeats only: after a restart, the
- * scheduler knows none until their leaders report. It has no timer; all that it does is the answer to a call.
+ * Stores, ids, timestamps and the safe point are durable. Regions are known only from heartbeats: after a restart, the scheduler knows none until their leaders report. It has no timer, and acts only when it is called.
  */
 export class Scheduler implements SchedulerCalls {
   private readonly ids: IdAllocator;
@@ -32,10 +30,7 @@ export class Scheduler implements SchedulerCalls {
   private readonly gcSafePoint: GcSafePoint;
   readonly stores: StoreTable;
   private readonly coordinator: Coordinator;
-  /**
-   * Completes when the last write of a store is done: they follow one another, so that memory and disk have the same
-   * order.
-   */
+  /** The tail of the queue that serializes writes of store records, so that memory and disk see them in the same order. */
   private storeWrites: Promise<unknown> = Promise.resolve();
 
   private constructor(
@@ -55,8 +50,9 @@ export class Scheduler implements SchedulerCalls {
   }
 
   /**
-   * Starts the scheduler with the state on the disk; a new disk is first given to the cluster.
-   * @param environment.engine open. The caller closes it after the last call
+   * Starts the scheduler with the state on the disk. An empty disk is initialized for this cluster.
+   *
+   * @param environment.engine must be open. The caller closes it after the last call
    * @throws TypeKVError `InvalidArgument` for an invalid configuration or the disk of another cluster; `DiskError`
    */
   static async start(
@@ -137,7 +133,7 @@ export class Scheduler implements SchedulerCalls {
       this.checkBootstrapped();
       const info = requestedInfo(request, this.minSizeOf(request));
       await this.ids.reserve();
-      // From here on nothing waits: heartbeats that arrive together are handled one after the other.
+      // The rest is synchronous, so concurrent heartbeats cannot interleave.
       return this.orderFor(info);
     });
     return wire.RegionHeartbeatResponse.create(fields);
@@ -248,7 +244,7 @@ export class Scheduler implements SchedulerCalls {
     return answerOf(this.config.clusterId, header, handle);
   }
 
-  /** A new leader reports the size 0 until it has measured its region: the region is as large as before. */
+  /** The minimum size to assume for the region of a heartbeat. A new leader reports the size 0 until it has measured its region. In that case the last known size is kept. */
   private minSizeOf({ region, approximateSize }: wire.RegionHeartbeatRequest): number {
     const known = approximateSize === 0 ? this.coordinator.cluster.regions.get(region?.id ?? 0) : undefined;
     return known?.approximateSize ?? this.config.minRegionSize;
@@ -263,16 +259,16 @@ export class Scheduler implements SchedulerCalls {
     return { ...order, regionId: region.id, regionEpoch: region.regionEpoch, targetPeer: leader };
   }
 
-  /**
-   * A store that starts registers as `Up`, perhaps more than once. It does not know whether it was told to leave, so a
-   * leaving store stays one.
-   */
+  /** Keeps an `Offline` store offline. A store registers as `Up` whenever it starts, because it does not know that it is being decommissioned. */
   private withoutReturn(store: Store): Store {
     const isLeaving = this.stores.get(store.id)?.store.state === StoreState.Offline;
     return isLeaving && store.state === StoreState.Up ? { ...store, state: StoreState.Offline } : store;
   }
 
-  /** @param check returns the record to write; throws a refusal if the store may not be written now */
+  /**
+   * Writes a store record to the disk and then to memory, after all earlier such writes.
+   * @param check returns the record to write, or throws a `SchedulerRefusal`
+   */
   private writeStore(requested: Store, check: (store: Store) => Store): Promise<object> {
     const write = this.storeWrites.then(async () => {
       const store = check(requested);
@@ -302,7 +298,10 @@ export class Scheduler implements SchedulerCalls {
     );
   }
 
-  /** @throws SchedulerRefusal if the region is not known */
+  /**
+   * Looks a region up by its id.
+   * @throws SchedulerRefusal if the region is not known
+   */
   private knownRegion(regionId: number): RegionInfo {
     const known = this.coordinator.cluster.regions.get(regionId);
     if (known === undefined)
@@ -310,7 +309,10 @@ export class Scheduler implements SchedulerCalls {
     return known;
   }
 
-  /** @throws SchedulerRefusal if the region is not known, or the request has an older epoch */
+  /**
+   * Checks that the region in a request is current, and returns it.
+   * @throws SchedulerRefusal if the region is not known, or the request has an older epoch
+   */
   private checkKnown(region: Region): Region {
     const known = this.knownRegion(region.id).region.regionEpoch!;
     const { version, confVer } = region.regionEpoch!;

@@ -6,7 +6,7 @@ export interface StoreInfo {
   readonly store: Store;
   /** The statistics in its last heartbeat. */
   readonly statistics: StoreStats | undefined;
-  /** When it was last heard, in milliseconds of the scheduler's clock. */
+  /** When the scheduler last heard from the store, in milliseconds of the scheduler's clock. */
   readonly heardAtMs: number;
 }
 
@@ -16,7 +16,7 @@ export class StoreTable {
   private heardAtMs: number;
 
   /**
-   * All stores count as heard now: a restarted scheduler does not know for how long they were silent.
+   * Every store starts as if it had just sent a heartbeat, because a restarted scheduler does not know how long it has been silent.
    * @param downAfterMs a store is down if it is silent for longer than this
    */
   constructor(
@@ -36,10 +36,7 @@ export class StoreTable {
     return this.stores.get(storeId);
   }
 
-  /**
-   * The first store of the region that has not registered. It may run an earlier release, whose stores never register
-   * and cannot change regions: then the region must stay as it is.
-   */
+  /** The id of a store that has a peer of the region and has not registered, if there is one. Such a store may run an earlier release that cannot split or move regions, so the region must not be changed. */
   unregistered({ peers }: Region): number | undefined {
     return peers.find(({ storeId }) => !this.stores.has(storeId))?.storeId;
   }
@@ -60,7 +57,10 @@ export class StoreTable {
     this.stores.set(store.id, { store, statistics, heardAtMs: this.now() });
   }
 
-  /** A store has sent something. @param statistics if it was the store's heartbeat */
+  /**
+   * Records that a store is alive.
+   * @param statistics the statistics from a store heartbeat. A region heartbeat has none
+   */
   hear(storeId: number, statistics?: StoreStats): void {
     this.forgiveSilence();
     const info = this.stores.get(storeId);
@@ -80,15 +80,12 @@ export class StoreTable {
     return info.store.state === StoreState.Tombstone || this.now() - info.heardAtMs > this.downAfterMs;
   }
 
-  /** Whether the store is to lose its peers, but still works. */
+  /** Whether the store is being decommissioned (`Offline`), and is still alive. */
   isLeaving(storeId: number): boolean {
     return this.stores.get(storeId)?.store.state === StoreState.Offline && !this.isDown(storeId);
   }
 
-  /**
-   * If no store has sent a heartbeat for long, the scheduler was paused or partitioned, not the stores: otherwise the
-   * first heartbeat after it would make all other stores look down.
-   */
+  /** If no store at all was heard for a long time, we assume that the scheduler itself was paused or partitioned, and restart the timeouts of all stores. Otherwise the first heartbeat after the pause would make all other stores look down. */
   private forgiveSilence(): void {
     const now = this.now();
     if (now - this.heardAtMs > this.downAfterMs / 2)

@@ -4,12 +4,9 @@ import { LOGICAL_LIMIT, type TimestampParts } from '#kit/timestamp';
 import type { DurableBound } from './durable-bound';
 
 /**
- * Allocates timestamps: each one once, in ascending order, also across restarts (Percolator, section 2.3: the timestamp
- * oracle; in PD: TSO).
+ * Allocates unique, ascending timestamps, also across restarts (the timestamp oracle of Percolator, section 2.3; TSO in TiKV).
  *
- * The milliseconds are those of the clock if possible. They are ahead of it if the clock was set back, or if a
- * millisecond has no more timestamps. Also then they pass as fast as the clock, because the locks of crashed clients
- * expire by them.
+ * The physical part of a timestamp follows the clock. It runs ahead of the clock if the clock was set back, or if the logical counter of a millisecond is exhausted. Even then it advances at the speed of the clock, because lock TTLs are measured with it.
  */
 export class TimestampOracle {
   /** The last allocated timestamp. */
@@ -20,7 +17,7 @@ export class TimestampOracle {
   private aheadMs: number;
 
   /**
-   * @param bound in milliseconds: no allocated timestamp is at or after it
+   * @param bound the durable upper bound, in milliseconds. All allocated timestamps are below it
    * @param batchMs how far one write to the disk moves the bound
    * @param now the clock, in milliseconds. It may begin at any value after a restart
    */

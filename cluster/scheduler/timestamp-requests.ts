@@ -5,18 +5,14 @@ interface Waiting {
   readonly reject: (reason: unknown) => void;
 }
 
-/**
- * Requests timestamps. Calls at the same moment share one request: a client with many transactions would otherwise send
- * as many requests. A call never waits for the answer to an earlier request, and never gets a timestamp that was
- * requested before it.
- */
+/** Batches requests for timestamps: calls in the same microtask share one request to the scheduler. A call never waits for an earlier request, and never gets a timestamp that was requested before the call. */
 export class TimestampRequests {
   private waiting: Waiting[] = [];
 
   /** @param request allocates consecutive timestamps, from 1 to `LOGICAL_LIMIT`, and returns the last of them */
   constructor(private readonly request: (count: number) => Promise<TimestampParts>) {}
 
-  /** The next timestamp. Of several calls, the first one gets the smallest. */
+  /** Returns a new timestamp. Calls in one batch get ascending timestamps in the order of the calls. */
   next(): Promise<bigint> {
     return new Promise((resolve, reject) => {
       this.waiting.push({ resolve, reject });

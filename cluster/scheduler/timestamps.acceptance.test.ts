@@ -1,4 +1,4 @@
-/** Goal: timestamps stay unique and ascending in large numbers. */
+/** Goal: timestamps stay unique and ascending when very many are requested. */
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { LOGICAL_LIMIT } from '#kit/timestamp';
 
@@ -8,7 +8,7 @@ import { CrashingEngine } from './testing/crashing-engine';
 import { encodedCalls } from './testing/encoded-calls';
 import { expectAscending, requestAll } from './testing/timestamp-clients';
 
-/** A scheduler whose clock does not advance: the timestamps of one millisecond run out. */
+/** A scheduler with a frozen clock, so that the logical counter of a millisecond gets exhausted. */
 async function startedCalls(): Promise<SchedulerCalls> {
   const engine = await CrashingEngine.opened();
   return encodedCalls(await Scheduler.start({ clusterId: 1 }, { engine, runtime: { now: () => 7 } }));

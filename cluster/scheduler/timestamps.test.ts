@@ -46,7 +46,7 @@ test(
       clockMs += 20;
       found.push(await client.timestamp());
       const [before, after] = found.slice(-2).map((timestamp) => decomposeTimestamp(timestamp).physicalMs);
-      // Otherwise the locks of crashed clients would not expire.
+      // Timestamps must advance with the clock. Otherwise the locks of crashed clients would not expire.
       expect(after! - before!).toBe(20);
     }
     expectAscending(found);

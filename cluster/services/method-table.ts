@@ -1,7 +1,4 @@
-/**
- * The methods of a service, as one table: per method the messages of its request and its response. The types of both
- * sides, their names at run time and the gRPC service follow from the table, so a new method is one line.
- */
+/** A service is described by one table that maps each method to its request and response messages. The TypeScript types of client and server, the list of method names and the gRPC service are derived from that table. */
 
 /** Encodes and decodes one kind of message. The generated code has one per message, with the name of its type. */
 export interface MessageCodec<Message> {
@@ -9,7 +6,7 @@ export interface MessageCodec<Message> {
   decode(bytes: Uint8Array): Message;
 }
 
-/** The messages of a method. Every table has them. */
+/** The codecs of a method's request and response. Every entry of a method table has at least these fields. */
 export interface MethodMessages {
   readonly request: MessageCodec<unknown>;
   readonly response: MessageCodec<unknown>;

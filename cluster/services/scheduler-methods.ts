@@ -12,10 +12,7 @@ export const SCHEDULER_METHODS = {
   getStore: { request: wire.GetStoreRequest, response: wire.GetStoreResponse },
   getAllStores: { request: wire.GetAllStoresRequest, response: wire.GetAllStoresResponse },
   storeHeartbeat: { request: wire.StoreHeartbeatRequest, response: wire.StoreHeartbeatResponse },
-  /**
-   * The response is the order for the region; it has neither a change of peers nor a transfer if there is nothing to
-   * do.
-   */
+  /** The response carries the scheduler's order for the region: a membership change, a leadership transfer, or nothing. */
   regionHeartbeat: { request: wire.RegionHeartbeatRequest, response: wire.RegionHeartbeatResponse },
   getRegion: { request: wire.GetRegionRequest, response: wire.GetRegionResponse },
   /** The region before the one that contains the key. */
@@ -35,15 +32,13 @@ export const SCHEDULER_METHODS = {
 } as const satisfies Record<string, MethodMessages>;
 
 /**
- * The methods as functions, so that any network can be between the two sides. `Scheduler` answers them,
- * `SchedulerCallClient` makes the calls.
+ * The scheduler's methods as plain functions, independent of the transport. `Scheduler` implements them, and `SchedulerCallClient` calls them.
  *
- * A refused request has a response whose `header.error` says why; it did not take effect. A rejected promise means that
- * the outcome is unknown: the disk or the network failed.
+ * If a request is refused, `header.error` of the response says why, and the request had no effect. A rejected promise means that the outcome is unknown: the disk or the network failed.
  */
 export interface SchedulerCalls extends CallsOf<MessagesOf<typeof SCHEDULER_METHODS>> {}
 
-/** The methods that every store answers, whether it is the scheduler or not: with them, clients find the scheduler. */
+/** The methods that every store answers, even if it is not the scheduler. Clients use them to find the scheduler. */
 export const MEMBER_METHODS = {
   getMembers: { request: wire.GetMembersRequest, response: wire.GetMembersResponse },
 } as const satisfies Record<string, MethodMessages>;

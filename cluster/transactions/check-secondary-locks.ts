@@ -6,10 +6,11 @@ import { WriteKind } from '#kit/mvcc/write';
 import { type CheckSecondaryLocksRequest, CheckSecondaryLocksResponse, type LockInfo } from '#kit/wire/kvrpc';
 
 /**
- * Finds out whether a transaction with async commit has locked all of `request.keys`. If so, the response has the
- * locks. If the transaction has committed one of the keys, it has the commit timestamp. Otherwise a lock is missing:
- * the key is rolled back, so that it cannot be locked later, and the response has neither. The transaction can then not
- * commit any more.
+ * Checks whether an async-commit transaction has locked all of `request.keys`. There are three outcomes:
+ *
+ * - All keys are locked: the response has the locks.
+ * - A key is committed: the response has the commit timestamp.
+ * - A key has neither a lock nor a commit: the response is empty. The key is rolled back, so that a late prewrite fails and the transaction can never commit.
  */
 export function kvCheckSecondaryLocks(
   store: MvccStore,

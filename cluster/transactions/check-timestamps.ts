@@ -8,8 +8,8 @@ import { printTimestamp } from '#kit/timestamp';
 import type { CommitRequest, CommitResponse, KeyError, ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 /**
- * Refuses a start timestamp after which no commit is possible. The rollback of such a transaction would be the newest
- * record of its key forever, and every later write of the key would conflict with it.
+ * Rejects the start timestamp `MAX_TIMESTAMP`, after which no commit timestamp exists. The rollback record of such a transaction would stay the newest record of its key forever, and every later write of the key would conflict with it.
+ *
  * @throws TypeKVError `InvalidArgument`
  */
 export function checkStart(startVersion: bigint): void {
@@ -20,22 +20,19 @@ export function checkStart(startVersion: bigint): void {
   );
 }
 
-/** `kvCommit`. A commit timestamp that is not after the start of the transaction is refused, with `abort`. */
+/** Calls `kvCommit` after checking that the commit timestamp is after the start timestamp. If it is not, the response has an `abort` error. */
 export function commitLater(store: MvccStore, request: CommitRequest): Promise<CommitResponse> {
   const error = orderError(request);
   return error === undefined ? kvCommit(store, request) : Promise.resolve({ error });
 }
 
-/** `kvResolveLock`, with the same check. The commit timestamp 0 means: roll back. */
+/** Calls `kvResolveLock` after checking that the commit timestamp is after the start timestamp. The commit timestamp 0 requests a rollback, and is not checked. */
 export function resolveLater(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse> {
   const error = request.commitVersion === 0n ? undefined : orderError(request);
   return error === undefined ? kvResolveLock(store, request) : Promise.resolve({ error });
 }
 
-/**
- * A commit before the start would change snapshots that others have already read, and a repeated commit would not find
- * the first one.
- */
+/** Returns an error unless the commit timestamp is between the start timestamp and `MAX_TIMESTAMP`. An earlier commit would change snapshots that other transactions have already read, and a retry of the commit would not find its record. */
 function orderError({
   startVersion,
   commitVersion,

@@ -1,7 +1,4 @@
-/**
- * Goal: garbage collection deletes exactly what no transaction from the safe point on reads. Method: random histories,
- * read before and after.
- */
+/** Goal: garbage collection deletes exactly the versions that no transaction at or after the safe point can read. Method: random histories, read before and after the collection. */
 import fc from 'fast-check';
 import { kvScan } from '#labs/lab4c/scan';
 import { putValue, putWrite } from '#labs/lab4a/mvcc';
@@ -20,7 +17,7 @@ const KINDS = [WriteKind.Put, WriteKind.Delete, WriteKind.Rollback, WriteKind.Lo
 /** The writes of consecutive transactions to a key. */
 type History = readonly WriteKind[];
 
-/** Per key its history; the transactions of the keys have consecutive timestamps. */
+/** The MVCC records for one history per key. The transactions get consecutive timestamps. */
 function recordsOf(histories: readonly History[]): WriteOperation[] {
   const batch: WriteOperation[] = [];
   let timestamp = 0n;
@@ -46,7 +43,10 @@ async function storeWith(histories: readonly History[]) {
     write: (batch) => (writes.push(batch.length), memory.engine.write(batch, { sync: true })),
   }));
   const readAt = async (version: bigint) => (await kvScan(store, ScanRequest.create({ limit: 1_000, version }))).pairs;
-  /** Sends requests until the region is done. @returns how many */
+  /**
+   * Sends `kvGC` requests until the whole region is collected.
+   * @returns the number of requests
+   */
   const collect = async (
     safePoint: bigint,
     afterEach: () => Promise<void> = async () => undefined,

@@ -4,20 +4,14 @@ import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type CommittedWrite, WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { type GCRequest, GCResponse } from '#kit/wire/kvrpc';
 
-/**
- * A request does not read or delete more records than this, so that it takes a short time and its batch fits into a
- * message.
- */
+/** Limits on the records that one request reads and deletes. They keep the request short, and its batch small enough for one Raft message. */
 const READS_MAX = 10_000;
 const DELETES_MAX = 1_000;
 
 /**
- * Deletes versions in the region that no transaction with a start timestamp of `request.safePoint` or later reads, from
- * `request.startKey` on. Of each key, the newest version up to the safe point stays, unless it is a delete. The
- * response says where the next request begins.
+ * Deletes the region's versions that no transaction at `request.safePoint` or later can read, starting at `request.startKey`. For each key, the newest version up to the safe point is kept, unless it is a delete. The response says where the next request continues.
  *
- * The caller makes sure that no transaction with an earlier start timestamp exists any more: it has resolved their
- * locks, and their clients have given up. Such a transaction would miss versions, and conflicts with them.
+ * The caller must ensure that all transactions that started before the safe point have ended, and that their locks are resolved. Such a transaction would miss deleted versions in its reads and its conflict checks.
  */
 export async function kvGC(store: MvccStore, { safePoint, startKey }: GCRequest): Promise<GCResponse> {
   const { keys, nextKey } = await store.read(safePoint, (transaction) => findGarbage(transaction, startKey));
@@ -29,7 +23,7 @@ export async function kvGC(store: MvccStore, { safePoint, startKey }: GCRequest)
   });
 }
 
-/** Whether a record is garbage. Takes the records of one key, the newest first. */
+/** Returns a stateful predicate that tells whether a write record is garbage. Call it with the records of one key, from the newest to the oldest. */
 function garbageFilter(safePoint: bigint): (record: CommittedWrite) => boolean {
   let isHidden = false;
   return ({ commitTimestamp, kind }) => {
@@ -42,8 +36,8 @@ function garbageFilter(safePoint: bigint): (record: CommittedWrite) => boolean {
 
 /**
  * Finds user keys that have garbage, in ascending order.
- * @param transaction its start timestamp is the safe point
- * @param start in the key space of the region
+ * @param transaction has the safe point as its start timestamp
+ * @param start the encoded key at which the search begins
  */
 async function findGarbage({ reader, startTimestamp: safePoint }: MvccTransaction, start: Uint8Array) {
   const records = reader.iterator('write', { start });
@@ -69,12 +63,15 @@ async function findGarbage({ reader, startTimestamp: safePoint }: MvccTransactio
   }
 }
 
-/** @returns whether all garbage of the key is deleted: the request may have deleted enough before */
+/**
+ * Adds deletes for the garbage of one key to the batch, until the batch reaches `DELETES_MAX`.
+ * @returns whether all garbage of the key fitted into the batch
+ */
 async function deleteGarbage(transaction: MvccTransaction, key: Uint8Array): Promise<boolean> {
   const { batch } = transaction;
   const garbage = await garbageOf(transaction, key);
   const room = Math.max(0, DELETES_MAX - batch.length);
-  // The oldest first: a delete must stay as long as there is a version that it hides.
+  // Delete the oldest records first. If a tombstone were deleted before the versions that it hides, they would become visible again.
   for (const { kind, startTimestamp, commitTimestamp } of garbage.reverse().slice(0, room)) {
     batch.push({ type: 'delete', cf: 'write', key: versionKey(key, commitTimestamp) });
     if (kind === WriteKind.Put) batch.push({ type: 'delete', cf: 'default', key: versionKey(key, startTimestamp) });
@@ -82,7 +79,7 @@ async function deleteGarbage(transaction: MvccTransaction, key: Uint8Array): Pro
   return garbage.length <= room;
 }
 
-/** The newest first. */
+/** The write records of the key that are garbage, from the newest to the oldest. */
 async function garbageOf(
   { reader, startTimestamp: safePoint }: MvccTransaction,
   key: Uint8Array,

@@ -9,9 +9,9 @@ import { type LockInfo, ScanResponse } from '#kit/wire/kvrpc';
 import { entriesOfRegion } from './entries-of-region';
 
 export interface Computation {
-  /** What to compute: see `ComputeRequest`. */
+  /** The encoded description of the computation, from `ComputeRequest.data`. */
   readonly data: Uint8Array;
-  /** `Infinity`: only the limits of the coprocessor itself. */
+  /** The maximum number of result rows; `Infinity` if the request sets no limit. */
   readonly maxRows: number;
   /** The entries, in batches and in the order of the request. The coprocessor may stop after any of them. */
   readonly entries: AsyncIterable<readonly KeyValue[]>;
@@ -19,38 +19,32 @@ export interface Computation {
 
 export interface Computed {
   readonly data: Uint8Array;
-  /** The key of the last entry that it has used, if it has stopped there. */
+  /** If the coprocessor stopped before the end of its input: the key of the last entry that it processed. */
   readonly last?: Uint8Array;
 }
 
-/**
- * Computes something from the entries of a region at the store that has them. A store does not know what: the program
- * that starts the store supplies it.
- */
+/** Runs a computation, such as a part of an SQL query, on the store that has the data. The store treats requests and results as opaque bytes. The program that starts the store supplies the implementation. */
 export interface Coprocessor {
-  /** The prefix of its keys on the stores. `compute` sees them without it: see `TransactionOptions.keyPrefix`. */
+  /** The prefix of the keys that this coprocessor may read. It is removed from the keys that `compute` receives. See `TransactionOptions.keyPrefix`. */
   readonly keyPrefix: Uint8Array;
-  /** @throws NotImplemented if it does not know what to compute, for example because the client is newer */
+  /**
+   * Runs one computation.
+   * @throws NotImplemented if the computation is not supported, for example because the client is newer than the store
+   */
   compute(computation: Computation): Promise<Computed>;
 }
 
-/** Reading ends at a lock of another transaction. */
+/** Thrown to abort a computation when its scan meets a lock of another transaction. */
 class LockMet extends Error {
   constructor(readonly lock: LockInfo) {
     super('a key is locked');
   }
 }
 
-/**
- * A request reads about so many keys at most, so that it never takes long. Deleted ones count, too: there can be many
- * of them in a row.
- */
+/** The approximate maximum number of keys that one request reads, which bounds its duration. Deleted keys count too, because there can be long runs of them. */
 const KEYS_MAX = 16_384;
 
-/**
- * Calls the coprocessor with the entries of all ranges, as of one snapshot. At the first lock, it ends, and the
- * response has only the lock.
- */
+/** Passes the entries of the requested ranges, from one snapshot, to the coprocessor. If the scan meets a lock, the response contains only that lock. */
 export function compute(store: MvccStore, request: ComputeRequest, coprocessor: Coprocessor): Promise<ComputeResponse> {
   const { data, startTs, pagingSize, isDescending } = request;
   const keys = new KeySpace(coprocessor.keyPrefix);
@@ -60,7 +54,7 @@ export function compute(store: MvccStore, request: ComputeRequest, coprocessor: 
   });
   const run = data.length === 0 ? listEntries : coprocessor.compute;
   return store.read(startTs, async (transaction) => {
-    /** Where reading has ended early, if it has. */
+    /** The key at which the scan stopped, if it reached `KEYS_MAX`. */
     let end: Uint8Array | undefined;
     async function* entries(): AsyncGenerator<readonly KeyValue[]> {
       let left = KEYS_MAX;
@@ -91,11 +85,11 @@ function usedUntil(key: Uint8Array, ranges: readonly Required<KeyRange>[], isDes
   return isDescending ? { start: key, end: ranges.at(-1)!.end } : { start: ranges[0]!.start, end: key };
 }
 
-/** One response has at most so many entries, and about so many bytes. */
+/** The limits of a response of `listEntries`: the number of entries, and their approximate size in bytes. */
 const LISTED_MAX = 256;
 const LISTED_BYTES_MAX = 1024 * 1024;
 
-/** The computation without data: the entries themselves. */
+/** The built-in computation for a request with empty `data`: it returns the entries unchanged. Clients use it to scan backwards. */
 async function listEntries({ entries, maxRows }: Computation): Promise<Computed> {
   const limit = Math.min(maxRows, LISTED_MAX);
   const pairs: KeyValue[] = [];

@@ -1,7 +1,4 @@
-/**
- * Goal: a store answers with a commit timestamp only if it has decided on one. Method: prewrites on one store in
- * memory; a scripted scheduler.
- */
+/** Goal: a prewrite returns a commit timestamp only if the store has recorded it. Method: prewrites on one store in memory, with a scripted scheduler. */
 import { TypeKVError } from '#kit/errors';
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
@@ -12,7 +9,7 @@ import { transactionCalls } from './transaction-service';
 
 const PROTOCOLS = [{ tryOnePc: true }, { useAsyncCommit: true }];
 
-/** @param timestamps what the scheduler answers, one call after the other */
+/** @param timestamps the scheduler's answers, one per call */
 async function started(...timestamps: readonly (bigint | Error)[]) {
   const store = await MemoryStore.started();
   const answers = [...timestamps];
@@ -45,7 +42,7 @@ test.each([new Unavailable('no answer'), new TypeKVError('InvalidArgument', 'sch
       expect(await prewrite('ab', protocol)).toBe(0n);
       expect(await store.records('lock')).toHaveLength(2);
       expect(await store.records('write')).toEqual([]);
-      // Another attempt, or another part of the transaction, does not decide either: a key is locked without a minimum.
+      // One key already has an ordinary lock, so a later prewrite that includes it must also return 0.
       expect(await prewrite('abc', protocol)).toBe(0n);
       expect(await store.records('write')).toEqual([]);
     }

@@ -19,22 +19,14 @@ export interface EarlyCommitEnvironment {
 }
 
 /**
- * A prewrite that also decides on a commit timestamp, so that the transaction needs no second phase. It is the prewrite
- * of lab4b, whose locks are changed before they are written:
+ * A prewrite in which the store also chooses the commit timestamp, so that the client need not wait for a second phase. It runs the prewrite of lab4b, and changes the locks in its batch before they are written:
  *
- * - **One-phase commit** (`tryOnePc`), if all keys of the transaction are in the request: commits take the place of the
- *   locks.
- * - **Async commit** (`useAsyncCommit`): each lock gets a minimum for the commit timestamp.
+ * - **One-phase commit** (`tryOnePc`), if all keys of the transaction are in the request: the locks are replaced by commit records.
+ * - **Async commit** (`useAsyncCommit`): each lock gets a minimum commit timestamp.
  *
- * If that is not possible, the locks stay as they are, and the response has the timestamp 0: the client must commit in
- * two phases. This happens if the scheduler gives no timestamp after the start of the transaction, or if an earlier
- * attempt has left a lock without a minimum.
+ * If the store cannot choose a timestamp, it writes ordinary locks and returns the timestamp 0, and the client falls back to two-phase commit. This happens if the scheduler gives no timestamp after the start of the transaction, or if an earlier attempt has left an ordinary lock.
  *
- * Why may a store choose the timestamp? It must be greater than that of every read that did not see the write. The
- * timestamp is allocated after the barrier was closed. So a read with a greater timestamp starts later, waits at the
- * barrier, and then sees the lock or the write. Another store could answer such a read only as a later leader. But the
- * batch is written in the term of the snapshot, so it is before the reads of a later leader in the log, or it has no
- * effect.
+ * Why this is safe: the commit timestamp must be greater than the timestamp of every read that missed the write. It is allocated after the read barrier was closed. So a read with a greater timestamp starts later, waits at the barrier, and then sees the lock or the write. Another store could serve such a read only as the leader of a later term. But the batch is written in the term of its snapshot, so it either precedes that leader's reads in the log, or has no effect.
  */
 export async function kvPrewriteEarly(
   store: MvccStore,
@@ -42,8 +34,7 @@ export async function kvPrewriteEarly(
   { timestamp, barrier }: EarlyCommitEnvironment,
 ): Promise<PrewriteResponse> {
   const open = barrier.close(request.mutations.map(({ key }) => key));
-  // The keys are checked meanwhile. If another transaction writes one of them after the start of this one, this one
-  // cannot commit: so the order is right.
+  // Request the timestamp now, in parallel with the conflict check. It cannot end up below a concurrent commit of the same key, because such a commit is a write conflict and aborts this transaction.
   const allocated = timestampAfter(request.startVersion, timestamp);
   allocated.catch(() => undefined);
   const allocate = (): Promise<bigint> => allocated;
@@ -66,7 +57,7 @@ export async function kvPrewriteEarly(
   }
 }
 
-/** 0 if the scheduler gives none, or if the client got its start timestamp from another clock. */
+/** Allocates a timestamp after `startVersion`. Returns 0 if the scheduler does not answer, or if `startVersion` is ahead of the scheduler's clock. */
 async function timestampAfter(startVersion: bigint, timestamp: () => Promise<bigint>): Promise<bigint> {
   try {
     const allocated = await timestamp();
@@ -77,7 +68,7 @@ async function timestampAfter(startVersion: bigint, timestamp: () => Promise<big
   }
 }
 
-/** The request is a repeated one if the transaction has committed: then its commit timestamp. */
+/** The commit timestamp of the transaction if it has already committed one of the keys. In that case the prewrite is a retry. */
 async function commitOf(transaction: MvccTransaction, keys: readonly Uint8Array[]): Promise<bigint | undefined> {
   for (const key of keys) {
     const write = await currentWrite(transaction, key);
@@ -90,14 +81,17 @@ function responseAt({ tryOnePc }: PrewriteRequest, timestamp: bigint): PrewriteR
   return PrewriteResponse.create(tryOnePc ? { onePcCommitTs: timestamp } : { minCommitTs: timestamp });
 }
 
-/** Changes the locks in the batch. @returns the timestamp of the response */
+/**
+ * Rewrites the locks in the batch of a prewrite, for one-phase commit or async commit.
+ * @returns the timestamp for the response; 0 to fall back to two-phase commit
+ */
 type Decide = (
   transaction: MvccTransaction,
   request: PrewriteRequest,
   allocate: () => Promise<bigint>,
 ) => Promise<bigint>;
 
-/** Commits take the place of the locks. */
+/** One-phase commit: replaces the locks in the batch with commit records. */
 const commitNow: Decide = async (transaction, request, allocate) => {
   const { batch, startTimestamp } = transaction;
   const commitTimestamp = (await locksBefore(transaction, request)).length > 0 ? 0n : await allocate();
@@ -114,8 +108,8 @@ const commitNow: Decide = async (transaction, request, allocate) => {
 };
 
 /**
- * Adds the fields of async commit to the locks.
- * @returns the greatest minimum of the keys. Those of a repeated request have theirs already
+ * Async commit: adds the minimum commit timestamp to the locks in the batch, and the list of secondary keys to the primary lock. Locks from an earlier attempt keep their timestamp.
+ * @returns the greatest minimum commit timestamp of the request's keys
  */
 const setMinimum: Decide = async (transaction, request, allocate) => {
   const { batch } = transaction;
@@ -134,7 +128,7 @@ const setMinimum: Decide = async (transaction, request, allocate) => {
   return minima.reduce((greatest, minimum) => (minimum > greatest ? minimum : greatest), 0n);
 };
 
-/** The locks that the transaction has on keys of the request since an earlier attempt. */
+/** The locks that an earlier attempt of this prewrite has left on the keys of the request. */
 async function locksBefore(transaction: MvccTransaction, { mutations }: PrewriteRequest): Promise<Lock[]> {
   const locks = await Promise.all(mutations.map(({ key }) => getLock(transaction, key)));
   return locks.flatMap((lock) => (lock?.startTimestamp === transaction.startTimestamp ? lock : []));

@@ -6,24 +6,23 @@ import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { KvPair } from '#kit/wire/kvrpc';
 
-/** How many keys are read at once. The first ones are fewer: many requests need only some. */
+/** The number of keys in the first batch of a scan, and in the largest. Batches start small and grow, because many requests need only a few keys. */
 const FIRST_BATCH = 16;
 const BATCH_MAX = 256;
 
-/** More than a region can have. */
+/** A scan limit that is greater than the number of keys in any region. */
 const NO_LIMIT = 2 ** 32 - 1;
 
 export interface ReadPart {
   readonly entries: readonly KvPair[];
-  /** How many keys were read. Deleted ones count, too. */
+  /** The number of keys that count against the request's limit, including deleted keys. */
   readonly keys: number;
-  /** What is not read yet; `undefined`: nothing. */
+  /** The range that remains to be read; `undefined` after the last batch. */
   readonly rest: Required<KeyRange> | undefined;
 }
 
 /**
- * What a transaction sees of a range in one region, part by part. A part can be empty. A key that is locked has the
- * error instead of a value, as with `kvScan`.
+ * Scans a range of one region at the transaction's timestamp, in batches. A batch can be empty. As in `kvScan`, a locked key has an error instead of a value.
  * @param isDescending whether the last key comes first
  */
 export async function* entriesOfRegion(
@@ -55,9 +54,8 @@ function divide(
 }
 
 /**
- * Where the range is divided, so that its first part has `keys` keys with versions, whether they are deleted or not.
- * Without this limit, a request could pass any number of deleted keys to find one that is not. @returns `undefined` if
- * the range has fewer
+ * Finds the boundary of the next batch: the point after `keys` keys, counting deleted keys too. A limit on live keys alone would not bound the work, because any number of deleted keys can lie between two live ones.
+ * @returns `undefined` if the range has fewer keys
  */
 async function boundaryAfter(
   { reader }: MvccTransaction,
@@ -67,7 +65,7 @@ async function boundaryAfter(
 ): Promise<Uint8Array | undefined> {
   let range = { start: lockKey(start), end: lockKey(end) };
   for (let count = 1; ; count++) {
-    // An iterator per key: it need not pass the other versions.
+    // Seek with a new iterator for each key, to skip the older versions of the previous key.
     const versions = reader.iterator('write', { start: range.start, end: range.end, isDescending });
     const version = await versions.next().finally(() => versions.close());
     if (version === undefined) return undefined;
@@ -85,7 +83,7 @@ async function entriesIn(transaction: MvccTransaction, { start, end }: Required<
   return (await kvScan(region, { startKey: start, limit: NO_LIMIT, version: transaction.startTimestamp })).pairs;
 }
 
-/** For handlers of the labs that are called inside of another request: all of them see its snapshot. */
+/** A read-only `MvccStore` on the snapshot of `transaction`. It lets one request call a lab4 handler several times with the same snapshot. */
 function onlyReading(transaction: MvccTransaction): MvccStore {
   const refuse = (): never => {
     throw new AssertionError('a read writes');

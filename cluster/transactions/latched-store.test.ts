@@ -18,7 +18,7 @@ async function started() {
   return { engine, store: new LatchedStore(new Latches(), open) };
 }
 
-/** The number of records that the request finds for a key; it adds one. */
+/** A read-modify-write request: it counts the records of a key, adds one, and returns the count. */
 async function addRecord({ reader, batch, startTimestamp }: MvccTransaction, key: Uint8Array): Promise<number> {
   const records = reader.iterator('write');
   let found = 0;

@@ -7,7 +7,7 @@ import type { StorageReader } from '#kit/storage';
 
 import type { Latches } from './latches';
 
-/** The data of one region, as of one moment. */
+/** A snapshot of one region, and the means to write to that region. */
 export interface OpenRegion {
   /** A snapshot. The receiver closes it. */
   readonly reader: StorageReader;
@@ -16,17 +16,14 @@ export interface OpenRegion {
    * snapshot by a request that does not use the same latches.
    */
   write(batch: WriteBatch): Promise<void>;
-  /**
-   * Asks whether the snapshot was current. Only if that is not known yet. Called for a request that writes nothing: if
-   * it fails, the answer could be wrong.
-   */
+  /** Confirms with a quorum that the snapshot was current, and rejects otherwise. It is set only for a snapshot that was taken locally. A request that writes nothing must call it before it answers. */
   readonly confirm?: (() => Promise<void>) | undefined;
 }
 
-/** Opens a region. The snapshot need not be known to be current, because `write` or `confirm` follows. */
+/** Opens a region for one request. The snapshot may be unconfirmed, because the later call of `write` or `confirm` fails if it was stale. */
 export type OpenFor = (purpose: 'read' | 'update') => Promise<OpenRegion>;
 
-/** Runs the requests of transactions on one region. */
+/** Runs transactional requests on one region. An update holds the latches of its keys from its snapshot until its batch is written, which makes it atomic. */
 export class LatchedStore implements MvccStore {
   readonly #latches: Latches;
   readonly #open: OpenFor;
@@ -41,7 +38,7 @@ export class LatchedStore implements MvccStore {
     request: (transaction: MvccTransaction) => Promise<Response>,
   ): Promise<Response> {
     const region = await this.#open('read');
-    // The others are asked after the snapshot was taken. So it is current if they agree, and can be read meanwhile.
+    // The leadership is confirmed after the snapshot was taken, so success proves that the snapshot was current. The read can run in parallel with the confirmation.
     const [{ response }] = await Promise.all([this.#run(region, startTimestamp, [], request), region.confirm?.()]);
     return response;
   }
@@ -81,8 +78,8 @@ export class LatchedStore implements MvccStore {
 }
 
 /**
- * @throws TypeKVError `InvalidArgument` if the batch changes a key without its latch: another request could change it
- *   too
+ * Checks that the request holds the latch of every key in its batch. Without the latch, it could race with another request.
+ * @throws TypeKVError `InvalidArgument`
  */
 function checkLatched(batch: WriteBatch, keys: readonly Uint8Array[]): void {
   const latched = new Set(keys.map(toHex));

@@ -1,17 +1,14 @@
 import { toHex } from '#kit/bytes';
 
-/**
- * The latches of a store: each key can be held by one request at a time. They exist only in memory, and only for the
- * short time in which a request checks a key and writes it. The locks of transactions are data.
- */
+/** A store's per-key mutexes. A request holds the latch of a key only while it checks and writes that key. Latches exist only in memory, unlike the locks of transactions, which are stored and replicated. */
 export class Latches {
-  /** Keyed by key. The promise completes when the last request in the key's queue has released its latches. */
+  /** The tail of each key's queue, keyed by the key in hexadecimal. The promise completes when the last request in the queue has released its latches. */
   private readonly queues = new Map<string, Promise<void>>();
 
   /**
-   * Waits for the latches of `keys`, in the order of the calls. A request joins the queues of all its keys at once. So
-   * no two requests wait for each other.
-   * @returns a function that releases them
+   * Acquires the latches of `keys`, first come, first served. A request joins the queues of all its keys in one step, so there are no deadlocks.
+   *
+   * @returns a function that releases the latches
    */
   async acquire(keys: readonly Uint8Array[]): Promise<() => void> {
     const names = new Set(keys.map(toHex));

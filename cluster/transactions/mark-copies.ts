@@ -8,7 +8,7 @@ import type { StorageReader } from '#kit/storage';
 
 import type { OpenRegion } from './latched-store';
 
-/** Marks what a prewrite writes as copies of another cluster. */
+/** Wraps a store so that the locks and commit records of a prewrite get an `origin`, which marks them as copied from another cluster. */
 export function markCopies(store: MvccStore, origin: number): MvccStore {
   return {
     read: (startTimestamp, run) => store.read(startTimestamp, run),
@@ -33,10 +33,7 @@ function markedWrite<Put extends { readonly value: Uint8Array }>(put: Put, origi
   return write.kind === WriteKind.Rollback ? put : { ...put, value: encodeWrite({ ...write, origin }) };
 }
 
-/**
- * Lets the mark of a lock pass to the record that takes its place. The requests of lab4 do not know the mark. They read
- * the lock before they commit it, so no further read is necessary.
- */
+/** Wraps a region so that the `origin` of a lock is carried over to the commit record that replaces it. The handlers of lab4 do not know this field. They read each lock before they commit it, so the wrapper observes these reads and needs none of its own. */
 export function keepMarks(region: OpenRegion): OpenRegion {
   const marks = new Map<string, Lock>();
   const see = (key: Uint8Array, value: Uint8Array | undefined): void => {
@@ -58,7 +55,7 @@ function withMarks(batch: WriteBatch, marks: ReadonlyMap<string, Lock>): WriteBa
   });
 }
 
-/** The results are the promises of the reader, so that nothing waits longer. */
+/** Wraps a reader so that `see` is called with every lock that is read. It returns the reader's own promises, so it adds no delay. */
 function observedLocks(
   reader: StorageReader,
   see: (key: Uint8Array, value: Uint8Array | undefined) => void,

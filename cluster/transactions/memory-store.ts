@@ -13,10 +13,7 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
-/**
- * Implements the methods of `Store` that its services use, without replication: a command takes effect at once. For
- * tests and simulations.
- */
+/** An unreplicated store in memory, on which a command takes effect at once. For tests, simulations and SQL without a cluster. */
 export class MemoryStore {
   readonly engine = new MemEngine();
   /** In ascending order of keys. */
@@ -84,7 +81,7 @@ export class MemoryStore {
     return this.regions.find((region) => contains(rangeOf(region), key))!;
   }
 
-  /** Followers see the writes of all regions. */
+  /** The region with this id. Unlike on a real store, `followWrites` reports the writes of all regions. */
   peer(regionId: number): { readonly region: Region; followWrites(): WriteFollower } | undefined {
     const region = this.regions.find(({ id }) => id === regionId);
     return region && { region, followWrites: () => this.writes.follow() };

@@ -1,14 +1,14 @@
 import { toHex } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 
-/**
- * Makes reads wait while a prewrite decides on a commit timestamp. A read that comes meanwhile can have a later
- * timestamp, and must then see the lock or the write.
- */
+/** Blocks reads of keys for which a prewrite is choosing a commit timestamp (one-phase commit and async commit). Such a read can have a later timestamp than the commit, so it must wait until it can see the lock or the write. */
 export class ReadBarrier {
   private readonly closed = new Set<{ readonly keys: ReadonlySet<string>; readonly opened: Promise<void> }>();
 
-  /** From now on reads of these keys wait. @returns a function that lets them continue */
+  /**
+   * Blocks reads of these keys.
+   * @returns a function that unblocks them
+   */
   close(keys: readonly Uint8Array[]): () => void {
     let open = (): void => undefined;
     const barrier = { keys: new Set(keys.map(toHex)), opened: new Promise<void>((resolve) => (open = resolve)) };
@@ -19,15 +19,15 @@ export class ReadBarrier {
     };
   }
 
-  /** Completes when the prewrites of `key` that have begun are done. Without a key: all prewrites. */
+  /** Waits for the prewrites in progress that block `key`. Without a key, waits for all prewrites in progress. */
   async pass(key?: Uint8Array): Promise<void> {
     const name = key && toHex(key);
     await this.wait((keys) => name === undefined || keys.has(name));
   }
 
-  /** Completes when the prewrites that have begun and have a key in one of the ranges are done. */
+  /** Waits for the prewrites in progress that block a key in one of the ranges. */
   async passIn(ranges: readonly Required<KeyRange>[]): Promise<void> {
-    // Hexadecimal digits have the order of the bytes.
+    // Hexadecimal strings sort in the same order as the bytes that they encode.
     const named = ranges.map(({ start, end }) => [toHex(start), toHex(end)] as const);
     await this.wait((keys) => [...keys].some((key) => named.some(([start, end]) => key >= start && key < end)));
   }

@@ -174,7 +174,7 @@ test(
     const tooLong = new Uint8Array(MAX_TRANSACTION_KEY_BYTES + 1);
     const refused = { code: 'KeyTooLarge', message: 'a key has 3632 bytes; the most in a transaction is 3631' };
     await expect(calls.kvPrewrite(prewriteOf(['a', tooLong]))).rejects.toMatchObject(refused);
-    // Nobody could ask for the status of such a transaction: its locks would stay forever.
+    // The status of a transaction with such a primary key could never be checked, so its locks would stay forever.
     await expect(calls.kvPrewrite(prewriteOf(['a'], { primaryLock: tooLong }))).rejects.toMatchObject(refused);
     await expect(calls.kvGet(GetRequest.create({ key: tooLong }))).rejects.toMatchObject(refused);
     expect(store.commands).toEqual([]);

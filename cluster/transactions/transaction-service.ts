@@ -53,21 +53,18 @@ interface RequestEnvironment {
 }
 
 export interface TransactionServiceOptions {
-  /** Before this key there can be raw data. Default: there are none. */
+  /** The end of the key range of the raw API. Default: the store has no raw data. */
   readonly rawEnd?: Uint8Array;
   /**
    * In the production profile, a request with many keys reads ahead, and a read runs while the other stores confirm
    * that this one still leads. Default `course`.
    */
   readonly profile?: Profile;
-  /**
-   * Whether an update reads the data of this store instead of a snapshot through the log. Default: only in the
-   * production profile.
-   */
+  /** Whether an update reads a local snapshot of the leader, without a round of Raft. Default: true only in the production profile. */
   readonly readsLocally?: boolean;
-  /** Default: none. Then the store does not have the method `coprocessor`. */
+  /** Handles the method `coprocessor`. Default: the store does not offer that method. */
   readonly coprocessor?: Coprocessor;
-  /** Is shared with other readers that must see the writes up to a timestamp. Default: a new one. */
+  /** Pass a barrier to share it with other readers of the store, such as change feeds. Default: a new one. */
   readonly barrier?: ReadBarrier;
 }
 
@@ -78,11 +75,11 @@ interface Handler<Method extends keyof StoreMethods> {
     request: StoreMethods[Method]['request'],
     environment: RequestEnvironment,
   ) => Promise<StoreMethods[Method]['response']>;
-  /** The user keys that a request may store. */
+  /** The user keys that the request names. Their lengths are checked, and the first one selects the region. */
   readonly keysOf?: (request: StoreMethods[Method]['request']) => readonly Uint8Array[];
-  /** Where the range of a request begins. It may be the next key after the longest one. */
+  /** The start of the range that the request scans. Its length is not checked: it can be one byte longer than the longest key. */
   readonly startOf?: (request: StoreMethods[Method]['request']) => Uint8Array;
-  /** Where it ends. Missing: the request does not say it. */
+  /** The end of the range that the request scans; `undefined` if it has none. */
   readonly endOf?: (request: StoreMethods[Method]['request']) => Uint8Array | undefined;
 }
 
@@ -158,10 +155,11 @@ export function transactionCalls(
   return Object.fromEntries(calls) as TransactionCalls;
 }
 
-/** With fewer keys, reading the entries after them costs more than it saves. */
+/** The minimum number of keys in a request for read-ahead. With fewer keys, read-ahead costs more than it saves. */
 const READ_AHEAD_KEYS = 16;
 
 /**
+ * Validates a request, and runs its handler on the region.
  * @throws TypeKVError `KeyTooLarge`, `InvalidArgument`; Unavailable if it is not known whether the request took effect
  */
 async function answer(
@@ -204,7 +202,7 @@ async function answer(
   }
 }
 
-/** All that belongs to the keys, from the first one to the last one. */
+/** The smallest encoded range that contains the locks and all versions of the keys. */
 function rangeAround(keys: readonly Uint8Array[]): KeyRange {
   const [first, last] = [1, -1].map((sign) =>
     keys.reduce((found, key) => (sign * compareBytes(key, found) < 0 ? key : found)),
@@ -222,7 +220,7 @@ async function scan(store: MvccStore, request: ScanRequest, { barrier }: Request
   return kvScan(request.endKey === undefined ? store : endingBefore(request.endKey, store), request);
 }
 
-/** What is behind the end can be much, and deleted: a scan would look at all of it for one more key. */
+/** Wraps a store so that its reads stop at `end`. Otherwise a scan could step over many deleted keys after `end` while it looks for one more live key. */
 function endingBefore(end: Uint8Array, store: MvccStore): MvccStore {
   return {
     read: (version, run) =>
@@ -247,13 +245,16 @@ function prewrite(
 ): Promise<PrewriteResponse> {
   checkOrigin(sent);
   const store = sent.origin === undefined ? plain : markCopies(plain, sent.origin);
-  // The status of a transaction whose lock has the TTL 0 would look like the status of one that was rolled back.
+  // Use a TTL of at least 1, because `kvCheckTxnStatus` reports a rolled-back transaction with the TTL 0.
   const request = { ...sent, lockTtl: Math.max(1, sent.lockTtl) };
   const isEarly = (request.useAsyncCommit || request.tryOnePc) && timestamp !== undefined;
   return isEarly ? kvPrewriteEarly(store, request, { barrier, timestamp }) : kvPrewrite(store, request);
 }
 
-/** @throws TypeKVError `InvalidArgument` */
+/**
+ * Checks that the origin of a copied write fits into one byte.
+ * @throws TypeKVError `InvalidArgument`
+ */
 function checkOrigin({ origin = 1 }: PrewriteRequest): void {
   if (origin < 1 || origin > 255)
     throw new TypeKVError('InvalidArgument', `the origin of a copy must be from 1 to 255, not ${origin}`);
@@ -263,17 +264,16 @@ interface ReadPlan {
   readonly isUpdate: boolean;
   /** The range that is read ahead; `undefined`: none. */
   readonly ahead: KeyRange | undefined;
-  /** The keys whose versions are read ahead. */
+  /** The keys whose newest versions are prefetched in parallel, for a request with too few keys for read-ahead. */
   readonly few: readonly Uint8Array[] | undefined;
-  /** Whether to read what this store has applied. */
+  /** Whether to take the snapshot from the leader's applied state, without a round of Raft. */
   readonly isLocal: boolean;
 }
 
 /**
- * Latches exist on one store. So the batch must be written in the term of the snapshot: in between, no other store has
- * led the region and changed it. For the same reason, an update may read what this store has applied without asking the
- * others: if its batch is written in that term, no other store has led the region before. An update without a batch
- * asks the others in the end, and a read asks them while it reads.
+ * Opens the region for one request. Latches exclude only requests on this store. So the batch is written with the term of the snapshot, and is refused if another store has led the region in between.
+ *
+ * The same check makes a local snapshot safe for an update: if the write succeeds in that term, the snapshot was current. An update that writes nothing confirms the leadership at its end, and a read confirms it in parallel.
  */
 async function open(
   regions: RegionAccess,
@@ -288,7 +288,7 @@ async function open(
   if (ahead !== undefined) cover('a request read ahead');
   const reader = ahead ? new ReadAhead(plain, ahead) : plain;
   if (few !== undefined && few.length > 1) fetchVersions(plain, few);
-  // Reads of transactions begin behind the raw keys.
+  // A scan that starts after the raw keys cannot meet raw data, so it needs no filter.
   const seesRawLocks = rawEnd !== undefined && (ahead?.start === undefined || compareBytes(ahead.start, rawEnd) < 0);
   const region: OpenRegion = {
     reader: seesRawLocks ? new WithoutRawLocks(reader, rawEnd) : reader,
@@ -301,17 +301,17 @@ async function open(
   return isUpdate ? keepMarks(region) : region;
 }
 
-/** The request looks at one key after the other. A `VersionCache` then has the versions already, or waits for them. */
+/** Prefetches the newest version of each key in parallel, to warm the `VersionCache`. The handler would otherwise load them one by one. */
 function fetchVersions(reader: StorageReader, keys: readonly Uint8Array[]): void {
   for (const key of keys) {
     const versions = reader.iterator('write', versionRange(key, {}));
     const close = (): void => versions.close();
-    // The request gets the error itself.
+    // An error can be ignored here, because the handler gets it again when it reads the key.
     versions.next().then(close, close);
   }
 }
 
-/** More than an operation needs in a message, besides its key and value. */
+/** An upper bound of the encoding overhead of one operation in a message, in bytes. */
 const OPERATION_BYTES = 32;
 
 function checkSize(batch: WriteBatch): void {

@@ -2,11 +2,7 @@ import { compareBytes } from '#kit/bytes';
 import type { EngineIterator, EngineSnapshot, IteratorRange } from '#kit/engine';
 import { describeMvccRecord } from '#kit/mvcc/describe-mvcc';
 
-/**
- * Hides the raw data in the column family `lock`. `kvResolveLock` reads all locks of a region, and a region can have
- * both raw data and locks. The locks of clients whose keys have no prefix are among the raw keys, so they are told from
- * raw data by their form.
- */
+/** A snapshot that hides raw data in the column family `lock`. `kvResolveLock` reads all locks of a region, and would fail on data that the raw API has written there. A client without a key prefix has its locks among the raw keys, so an entry in that range is hidden only if it does not decode as a lock. */
 export class WithoutRawLocks implements EngineSnapshot {
   /** @param rawEnd the end of the raw keys */
   constructor(

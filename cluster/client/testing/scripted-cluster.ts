@@ -28,7 +28,7 @@ export type ScriptedAnswer =
 
 const NOTHING = { regionError: undefined, error: '', value: EMPTY_BYTES, notFound: false, kvs: [] };
 
-/** A cluster that answers as a test says, one call after the other, and the clients that call it. For tests. */
+/** A fake connection that returns a scripted list of answers, and clients that use it. For tests of the retry logic. */
 export class ScriptedCluster implements StoreConnection {
   readonly calls: ReceivedCall[] = [];
   readonly client: KvClient;
@@ -37,7 +37,7 @@ export class ScriptedCluster implements StoreConnection {
   /** The duration of each call. */
   callMs = 1;
 
-  /** @param answers in their order; the last one for all later calls */
+  /** @param answers one answer per call. The last answer is repeated for all further calls */
   constructor(
     private readonly answers: readonly ScriptedAnswer[],
     options: Partial<RegionRequestsOptions> = {},

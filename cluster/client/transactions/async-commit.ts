@@ -6,19 +6,17 @@ import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 import { inBackground } from './in-background';
 
-/** The lock of the primary key has all other keys, so there must not be too many. TiDB has the same limit. */
+/** The maximum number of keys for async commit. The limit exists because the primary lock lists all other keys. TiDB has the same limit. */
 export const ASYNC_COMMIT_KEYS_MAX = 256;
 
-/**
- * Async commit: the transaction has committed as soon as all of its keys are locked. So its client waits for one phase
- * only. The stores decide on the commit timestamp: see `kvPrewriteEarly`.
- *
- * If the client crashes, others read from the lock of the primary key which locks there must be (`LockResolver`).
- */
+/** Async commit: the transaction is committed as soon as all of its keys are locked, so the client waits only for the prewrites. The stores choose the commit timestamp (see `kvPrewriteEarly`). The primary lock lists all keys. If the client crashes, a `LockResolver` checks their locks to determine the outcome. */
 export class AsyncCommit {
   constructor(private readonly requests: CommitRequests) {}
 
-  /** @returns `undefined` if a store could not decide on a timestamp. Then the transaction must commit in two phases */
+  /**
+   * Runs the protocol.
+   * @returns `undefined` if a store could not choose a commit timestamp. The caller must then fall back to two-phase commit
+   */
   async run(): Promise<CommitOutcome | undefined> {
     const { all, secondaries } = this.requests;
     try {
@@ -34,27 +32,26 @@ export class AsyncCommit {
     }
   }
 
-  /** @param commitTimestamp 0: the locks do not decide */
+  /**
+   * Reports the transaction as committed, and turns its locks into commit records in the background.
+   * @param commitTimestamp 0 if a store could not choose one. Then the result is `undefined`: fall back to two-phase commit
+   */
   private commitAt(commitTimestamp: bigint): CommitOutcome | undefined {
     if (commitTimestamp === 0n) return undefined;
     inBackground(this.requests.commit(this.requests.all, commitTimestamp));
     return { kind: 'committed', commitTimestamp };
   }
 
-  /**
-   * A prewrite failed, or had no answer. Without an answer it may have locked the last key, and others may already have
-   * found that the transaction has committed. So the client must not roll back what is locked. It decides as they do:
-   * by the locks.
-   */
+  /** Determines the outcome after a prewrite has failed or timed out. An unanswered prewrite may have locked the last key, and another client may already treat the transaction as committed. So this client must not simply roll back. It checks the locks, as a `LockResolver` would. */
   private async settle(error: Error): Promise<CommitOutcome | undefined> {
     const checked = await this.requests.checkLocks(this.requests.all);
     if (checked === undefined) return { kind: 'unknown' };
     const { commitTs, locks } = checked;
     if (commitTs > 0n) return this.commitAt(commitTs);
     if (locks !== undefined) return this.commitAt(commitTimestampOf(locks.map(({ minCommitTs }) => minCommitTs)));
-    // After the lifetime, the record of a commit can be deleted.
+    // After the transaction's lifetime, garbage collection may have deleted its commit records. Missing records then prove nothing.
     if (this.requests.isTooOld()) return { kind: 'unknown' };
-    // A key without a lock is rolled back now. So nobody can commit the others any more.
+    // `checkLocks` has rolled back a key that had no lock. The transaction can never commit now, so it is safe to roll back the other keys.
     inBackground(this.requests.rollback());
     if (error instanceof RequestRefused) throw error;
     return { kind: 'aborted', reason: error.message };

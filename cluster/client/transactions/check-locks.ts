@@ -4,16 +4,16 @@ import type { LockInfo } from '#kit/wire/kvrpc';
 import { sendByRegion } from './requests-by-region';
 
 export interface CheckedLocks {
-  /** Greater than 0 if the transaction has committed one of the keys. */
+  /** The commit timestamp if one of the keys is committed, otherwise 0. */
   readonly commitTs: bigint;
   /** The locks of the transaction on all of the keys; `undefined` if one is missing. */
   readonly locks: readonly LockInfo[] | undefined;
 }
 
 /**
- * Finds out which of the keys a transaction has locked or committed. A key with neither is rolled back: see
- * `kvCheckSecondaryLocks`.
- * @returns `undefined` if a region does not answer, and the others do not decide without it
+ * Checks whether a transaction has locked or committed the keys. A key that is neither locked nor committed is rolled back: see `kvCheckSecondaryLocks`.
+ *
+ * @returns `undefined` if a region does not answer and the answers of the other regions do not determine the outcome
  */
 export async function checkLocks(
   requests: RegionRequests,
@@ -32,9 +32,10 @@ export async function checkLocks(
 }
 
 /**
- * The commit timestamp of a transaction with async commit, whose keys are all locked.
- * @param minima of all locks. 0: a store could not decide on one
- * @returns 0 if the locks do not decide: the transaction commits in two phases
+ * The commit timestamp of an async-commit transaction whose keys are all locked: the greatest `minCommitTs` of its locks.
+ *
+ * @param minima the `minCommitTs` of each lock. It is 0 if the store could not choose one
+ * @returns 0 if any lock has no `minCommitTs`. Such a transaction falls back to two-phase commit
  */
 export function commitTimestampOf(minima: readonly bigint[]): bigint {
   return minima.includes(0n) ? 0n : greatest(minima);

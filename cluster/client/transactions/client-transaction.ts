@@ -32,7 +32,7 @@ export interface TransactionScan {
 
 export interface TransactionPage {
   readonly entries: readonly KeyValue[];
-  /** Where the next page starts; `undefined`: there are no other entries. */
+  /** The key at which the next page continues; `undefined` if this is the last page. */
   readonly next: Uint8Array | undefined;
 }
 
@@ -86,10 +86,7 @@ export class ClientTransaction {
     return found.slice(0, range.limit);
   }
 
-  /**
-   * The first entries of the range: as many as one store returns at once. There may be none, and the transaction's own
-   * writes are not limited.
-   */
+  /** Reads the first page of the range, with one request to a store. The page may be empty although more pages follow. It may exceed `limit`, because the transaction's own writes are merged in. */
   async scanPage({ start, end: userEnd, limit }: TransactionScan): Promise<TransactionPage> {
     this.checkOpen();
     const next = this.keys.position(start);
@@ -106,9 +103,8 @@ export class ClientTransaction {
   }
 
   /**
-   * Computes something at the store that has the first key of the ranges, without the transaction's own writes: see
-   * `hasWritten`.
-   * @throws NotOffered if the store cannot do it
+   * Runs a coprocessor request on the store that has the first key of the ranges. The store does not see the buffered writes of this transaction, so check `hasWritten` first.
+   * @throws NotOffered if the store does not support the computation
    */
   async compute({ ranges, ...computation }: StoreComputation): Promise<ComputedPart> {
     this.checkOpen();
@@ -124,7 +120,7 @@ export class ClientTransaction {
     return ranges.some((range) => this.writes.hasIn(this.stored(range)));
   }
 
-  /** Divides ranges by region, as far as the client knows the regions: their stores can compute at the same time. */
+  /** Groups the ranges by region, according to the region cache, so that the caller can run one `compute` per region in parallel. */
   async byRegion(ranges: readonly BoundedRange[]): Promise<readonly (readonly BoundedRange[])[]> {
     const parts = await this.reads.byRegion(ranges.map((range) => this.stored(range)));
     return parts.map((part) => part.map((range) => this.own(range)));
@@ -139,9 +135,8 @@ export class ClientTransaction {
   }
 
   /**
-   * The last entries of a range, the last one first. There may be none, and the transaction's own writes are not
-   * limited.
-   * @returns `next`: the end of the next page
+   * Like `scanPage`, but reads the last page of the range, in descending order of keys.
+   * @returns a page whose `next` is the exclusive end of the remaining range
    */
   async scanPageBack({ start, end, limit }: BoundedRange & { readonly limit: number }): Promise<TransactionPage> {
     this.checkOpen();
@@ -160,7 +155,7 @@ export class ClientTransaction {
       return { entries: entries.reverse(), next: next && this.keys.userKey(next) };
     } catch (error) {
       if (!(error instanceof NotOffered)) throw error;
-      // A store without a coprocessor reads in ascending order only.
+      // A store without a coprocessor cannot scan backwards. Read the whole range and reverse it.
       return { entries: (await this.scan({ start, end, limit: Infinity })).reverse(), next: undefined };
     }
   }
@@ -194,7 +189,7 @@ export class ClientTransaction {
     this.writes.rollbackTo(savepoint);
   }
 
-  /** Makes all savepoints invalid. Until then, the transaction remembers every write that it replaces. */
+  /** Discards all savepoints, and frees the undo log that the transaction keeps for them. */
   releaseSavepoints(): void {
     this.writes.releaseSavepoints();
   }
@@ -219,7 +214,7 @@ export class ClientTransaction {
     return commitTransaction(this.options, new CommitRequests(this.options, this.resolver, writes));
   }
 
-  /** Forgets all writes. No store has seen them. */
+  /** Ends the transaction and discards its buffered writes. This needs no request, because no store has seen them. */
   rollback(): void {
     this.isOver = true;
   }

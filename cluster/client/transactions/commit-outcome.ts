@@ -1,10 +1,10 @@
 /** How a transaction ended, as far as its client knows. */
 export type CommitOutcome =
-  /** All of its writes take effect at `commitTimestamp`; `undefined` if it wrote nothing. */
+  /** All writes take effect at `commitTimestamp`, which is `undefined` for a read-only transaction. */
   | { readonly kind: 'committed'; readonly commitTimestamp: bigint | undefined }
-  /** It has no effect and never will. The client can start it again. */
+  /** The transaction has no effect and never will. It is safe to retry. */
   | { readonly kind: 'aborted'; readonly reason: string }
-  /** A region whose answer decides did not answer: it may have committed. */
+  /** The deciding request got no answer, so the transaction may or may not have committed. */
   | { readonly kind: 'unknown' };
 
 /** The transaction cannot commit. The message says why. */

@@ -21,7 +21,7 @@ export interface TransactionWrites {
 
 /** The requests with which a client commits a transaction, or rolls it back. */
 export class CommitRequests {
-  /** The primary key comes first. */
+  /** All mutations of the transaction. The first one is that of the primary key. */
   readonly all: readonly Mutation[];
   readonly primary: Mutation;
   readonly secondaries: readonly Mutation[];
@@ -36,9 +36,10 @@ export class CommitRequests {
   }
 
   /**
-   * Locks the keys of `mutations`. Resolves the locks of other transactions on them.
-   * @param fields of the requests, in addition to those that every prewrite has
-   * @returns the responses of the last attempt, without errors
+   * Locks the keys of `mutations`. If other transactions have locks on these keys, it resolves them or waits.
+   *
+   * @param fields additional fields for the prewrite requests, such as `useAsyncCommit`
+   * @returns the responses of the last attempt, which have no errors
    * @throws Aborted if another transaction has written a key; Unavailable
    */
   async prewrite(
@@ -46,7 +47,7 @@ export class CommitRequests {
     fields: Partial<PrewriteRequest> = {},
   ): Promise<readonly PrewriteResponse[]> {
     let responses: PrewriteResponse[] = [];
-    // A prewrite is repeatable, so it does no harm that an earlier attempt has locked some of the keys.
+    // A prewrite is idempotent, so a retry can include the keys that an earlier attempt has already locked.
     await this.untilUnlocked(async () => {
       responses = await this.prewriteOnce(mutations, fields);
       return responses.flatMap((response) => response.errors);
@@ -61,7 +62,7 @@ export class CommitRequests {
    */
   untilUnlocked(attempt: () => Promise<readonly KeyError[]>): Promise<void> {
     const locksMet = async (): Promise<LockInfo[]> => {
-      // After the lifetime, a store may not know any more with which writes the transaction conflicts.
+      // After the transaction's lifetime, garbage collection may have deleted the records that would reveal a write conflict.
       this.checkAge();
       const errors = await attempt();
       const refused = errors.find(({ locked }) => locked === undefined);
@@ -71,10 +72,7 @@ export class CommitRequests {
     return this.resolver.untilUnlocked(locksMet, (locks) => this.checkOlder(locks));
   }
 
-  /**
-   * Only waits for transactions that started before this one. A later one will commit after the start of this one,
-   * which is a conflict. And if transactions never wait for later ones, no two of them wait for each other.
-   */
+  /** Aborts the transaction if a younger transaction holds one of the locks. Waiting would rarely help: if the younger one commits, that is a write conflict. And because transactions wait only for older ones, there are no deadlocks. */
   private checkOlder(locks: readonly LockInfo[]): void {
     const { startVersion } = this.writes;
     const later = locks.find(({ lockVersion }) => lockVersion > startVersion);
@@ -116,7 +114,7 @@ export class CommitRequests {
     return Math.ceil(this.options.runtime.now() - this.writes.beganAt) + this.options.lockTtlMs;
   }
 
-  /** Not started. For the time from the first prewrite to the commit. */
+  /** Creates the heartbeat that keeps the primary lock alive between the first prewrite and the commit. The caller starts and stops it. */
   heartbeat(): TtlHeartbeat {
     const { startVersion } = this.writes;
     return new TtlHeartbeat(this.options, { startVersion, primaryLock: this.primary.key, ttlMs: () => this.ttlMs() });
@@ -127,7 +125,7 @@ export class CommitRequests {
     if (this.isTooOld()) throw new Aborted(TOO_OLD);
   }
 
-  /** Whether others may have deleted versions and records that matter to the transaction. */
+  /** Whether the transaction has exceeded its lifetime, so that garbage collection may have deleted versions that it depends on. */
   isTooOld(): boolean {
     return isTooOld(this.options, this.writes.beganAt);
   }
@@ -140,7 +138,10 @@ export class CommitRequests {
     });
   }
 
-  /** Rolls back those of the keys that are not locked. @returns `undefined` if that is not known of all keys */
+  /**
+   * Checks which of the keys this transaction has locked or committed. A key that is neither is rolled back.
+   * @returns `undefined` if a failed request leaves the outcome open
+   */
   async checkLocks(mutations: readonly Mutation[]): Promise<CheckedLocks | undefined> {
     const keys = mutations.map(({ key }) => key);
     try {
@@ -151,10 +152,7 @@ export class CommitRequests {
     }
   }
 
-  /**
-   * Only if nobody can have committed the transaction. Otherwise some keys would be rolled back, and the others
-   * committed.
-   */
+  /** Rolls back all keys. Call it only if the transaction cannot have committed. Otherwise some keys would be rolled back and others committed. */
   rollback() {
     const { startVersion, mutations } = this.writes;
     return sendByRegion(this.options.requests, mutations, {

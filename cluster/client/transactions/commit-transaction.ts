@@ -5,10 +5,7 @@ import { OnePhaseCommit } from './one-phase-commit';
 import type { TransactionOptions } from './transaction-options';
 import { TwoPhaseCommit } from './two-phase-commit';
 
-/**
- * Commits a transaction in the fastest way that the options allow. Two phases are always possible. The prewrites are
- * repeated then, which does no harm to keys that are already locked.
- */
+/** Commits a transaction with the fastest protocol that the options allow: one-phase commit, then async commit, then two-phase commit. A fallback repeats the prewrites, which is safe because they are idempotent. */
 export async function commitTransaction(
   options: Required<TransactionOptions>,
   requests: CommitRequests,

@@ -1,7 +1,4 @@
-/**
- * Goal: how a transaction ends. Method: clients, the store's service and the reference of lab4 in memory, in virtual
- * time.
- */
+/** Goal: a commit is atomic, and its client reports the true outcome. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { bytesOf } from '#kit/bytes';
 import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
@@ -47,7 +44,7 @@ test('transactions that lock each other’s keys do not wait for each other', as
     const [first, second] = [await client.begin(), await client.begin()];
     put(first, 'afn');
     put(second, 'bfn');
-    // The first one locks f first, and the second one n.
+    // Provoke a deadlock: the first transaction locks f before n, and the second one locks n before f.
     cluster.fault = ({ method, request }) => {
       if (method !== 'kvPrewrite') return undefined;
       const { startVersion, mutations } = request as PrewriteRequest;

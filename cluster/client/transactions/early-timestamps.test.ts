@@ -3,7 +3,7 @@ import type { TransactionOptions } from './transaction-options';
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Timestamps that count up, and a clock that stands still. */
+/** A pool whose requests the test answers by hand, with the timestamps 1, 2, 3 …, and a clock that the test sets. */
 function source(): {
   readonly early: EarlyTimestamps;
   readonly clock: { now: number };
@@ -23,7 +23,7 @@ test('there is a timestamp for each one that was taken, and nobody gets the same
   expect(asked).toHaveLength(1);
   asked.splice(0).forEach((answer) => answer());
   await settled();
-  // Those that were missing meanwhile are requested together.
+  // The two timestamps that were taken during the first request are requested together.
   expect(asked).toHaveLength(2);
   asked.splice(0).forEach((answer) => answer());
   await settled();

@@ -2,24 +2,27 @@ import type { TransactionOptions } from './transaction-options';
 
 export interface EarlyTimestamp {
   readonly timestamp: bigint;
-  /** In milliseconds of the runtime's clock. */
+  /** When the timestamp was requested, in milliseconds of the runtime's clock. */
   readonly requestedAt: number;
 }
 
-/** The older a timestamp is, the more transactions may have committed since, and conflict. */
+/** A prefetched timestamp is discarded after this many milliseconds, because an old start timestamp makes write conflicts more likely. */
 const AGE_MAX_MS = 200;
 
-/** Timestamps that are requested before somebody needs them: who takes one does not wait for the scheduler. */
+/** A pool of prefetched timestamps, so that a transaction can start without a round trip to the scheduler. */
 export class EarlyTimestamps {
-  /** The newest one is the last. */
+  /** The unused timestamps, from the oldest to the newest. */
   private stock: EarlyTimestamp[] = [];
-  /** How many to request next. */
+  /** The number of timestamps to fetch with the next request. */
   private missing = 0;
   private isWaiting = false;
 
   constructor(private readonly options: Pick<Required<TransactionOptions>, 'timestamp' | 'runtime'>) {}
 
-  /** @returns `undefined` if there is none. In any case, there is one more a little later */
+  /**
+   * Takes the newest timestamp from the pool. Every call also prefetches one more in the background.
+   * @returns `undefined` if the pool has no recent timestamp
+   */
   take(): EarlyTimestamp | undefined {
     const taken = this.stock.pop();
     this.missing++;
@@ -29,14 +32,14 @@ export class EarlyTimestamps {
     return undefined;
   }
 
-  /** Nobody waits for them. So all that are missing after an answer share the next request. */
+  /** Refills the pool. Only one request is in flight at a time. All timestamps that are taken meanwhile are replaced by one further request. */
   private async fill(): Promise<void> {
     this.isWaiting = true;
     while (this.missing > 0) {
       const requestedAt = this.options.runtime.now();
       const requests = Array.from({ length: this.missing }, () => this.options.timestamp());
       this.missing = 0;
-      // Without an answer, there are fewer.
+      // Prefetching is optional. If the scheduler does not answer, the pool just stays smaller.
       const timestamps = await Promise.all(requests).catch(() => []);
       for (const timestamp of timestamps) this.stock.push({ timestamp, requestedAt });
     }

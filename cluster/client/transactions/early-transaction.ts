@@ -4,18 +4,15 @@ import { ClientTransaction, type TransactionPage, type TransactionScan } from '.
 import type { CommitOutcome } from './commit-outcome';
 import type { ComputedPart } from './snapshot-reads';
 
-/** The work needs a transaction with a new timestamp. Nothing was written. */
+/** The operation is not safe with a prefetched timestamp. Nothing was written: retry in a normal transaction. */
 export class TimestampTooEarly extends Error {
   override readonly name = 'TimestampTooEarly';
 }
 
 /**
- * A transaction whose start timestamp is older than the transaction. So it could miss what others have committed before
- * it began. But if it writes every key that it has read, and commits, then nobody has changed them since the timestamp:
- * a new timestamp would have given the same result.
+ * A transaction with a prefetched start timestamp. The timestamp was allocated before the transaction began, so its reads can miss recent commits. That is harmless if the transaction writes every key that it has read: the commit then succeeds only if none of these keys has changed, so a fresh timestamp would have given the same result.
  *
- * It reads single keys only. If anything else happens, its work must be repeated in another transaction: after
- * `TimestampTooEarly`, after a conflict, and also after an error of the work, which may come from old data.
+ * It supports only reads of single keys. After any failure, the caller must retry in a normal transaction: after `TimestampTooEarly`, after a conflict, and also after an error of its own logic, which stale data may have caused.
  */
 export class EarlyTransaction extends ClientTransaction {
   private readonly read: Uint8Array[] = [];

@@ -1,13 +1,12 @@
 import { ResponseTooLarge } from '#cluster/client/request-refused';
 
-/**
- * How many entries to request at once. If a response is too large for a message, later requests ask for half as many.
- */
+/** An adaptive limit for the number of entries per request. It is halved whenever a response is too large for one message. */
 export class EntryLimit {
   constructor(private limit: number) {}
 
   /**
-   * @param max how many entries are needed
+   * Calls `attempt`, and retries with half the limit as long as it throws `ResponseTooLarge`.
+   * @param max the number of entries that the caller needs
    * @param attempt sends a request for at most `limit` entries
    */
   async fit<Result>(max: number, attempt: (limit: number) => Promise<Result>): Promise<Result> {

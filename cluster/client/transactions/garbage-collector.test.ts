@@ -1,4 +1,4 @@
-/** Goal: a collection loses no write, whatever crashed clients have left, and wherever it is interrupted. */
+/** Goal: garbage collection loses no committed write, even if crashed clients have left locks, or if it is interrupted. */
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 import type { CommitRequest } from '#kit/wire/kvrpc';
@@ -30,10 +30,7 @@ async function read({ client }: Started): Promise<string> {
   return found.map(({ key, value }) => `${new TextDecoder().decode(key)}=${new TextDecoder().decode(value)}`).join(' ');
 }
 
-/**
- * Three versions of each key, and a transaction whose client crashed after the commit of its primary key, a. The others
- * are still locked.
- */
+/** Writes three versions of each key. Then a client crashes after it has committed its primary key a, and leaves its other keys locked. */
 async function leaveGarbage(all: Started): Promise<void> {
   const { cluster } = all;
   for (const value of ['1', '2']) await put(all, 'abfnz', value);
@@ -43,7 +40,7 @@ async function leaveGarbage(all: Started): Promise<void> {
       : undefined;
   await put(all, 'afn', '3');
   cluster.fault = () => undefined;
-  // Now only the locks know that it has written f and n.
+  // Overwrite the primary key, so that its commit record becomes garbage while f and n are still locked.
   await put(all, 'a', '4');
 }
 
@@ -70,7 +67,7 @@ test(
       await put(all, 'a', '1');
       const reader = await all.client.begin();
       await put(all, 'a', '2');
-      // All later timestamps are one hour ahead.
+      // Simulate a jump of the scheduler's clock: all later timestamps are one hour ahead.
       const { cluster } = all;
       const timestamp = cluster.timestamp.bind(cluster);
       jest.spyOn(cluster, 'timestamp').mockImplementation(async () => (await timestamp()) + (3_600_000n << 18n));

@@ -18,11 +18,9 @@ const RETRY_MS = 10_000;
 const LOCKS_PER_REQUEST_MAX = 256;
 
 /**
- * Deletes old versions in the whole cluster. At most one collector should run; more of them do no harm.
+ * Deletes old MVCC versions in the whole cluster. One collector is enough, but several can run safely.
  *
- * The **safe point** is a timestamp in the past: all transactions that started before it are over, because their
- * clients give up earlier (`lifetimeMs`). The collector first ends the transactions up to the safe point whose locks
- * are still there. Then the versions that only they could read can be deleted.
+ * The **safe point** is a timestamp so old that all transactions that started before it have ended: clients abort a transaction after `lifetimeMs`. The collector first resolves the remaining locks up to the safe point. Then it deletes the versions that no later transaction can read.
  */
 export class GarbageCollector {
   private readonly options: Required<TransactionOptions>;
@@ -38,16 +36,14 @@ export class GarbageCollector {
   }
 
   /**
-   * Collects once. This takes more than twice the lifetime of transactions: the safe point is the present, and the
-   * collector waits until it is old enough.
+   * Runs one collection. It takes a timestamp, waits for twice the lifetime of transactions, and then uses that timestamp as the safe point.
+   *
    * @returns the safe point
-   * @throws Unavailable if a store or the scheduler does not answer. Some versions may be deleted by then; the next
-   *   collection deletes the rest
+   * @throws Unavailable if a store or the scheduler does not answer. Some versions may be deleted by then; the next collection deletes the rest
    */
   async collect(): Promise<bigint> {
     const present = await this.options.timestamp();
-    // Waits instead of subtracting, because the clock of the scheduler can jump. Twice the lifetime: requests of a
-    // transaction that was just given up may still be in flight, and clocks do not run at the same speed.
+    // We wait instead of subtracting the lifetime from the timestamp, because the scheduler's clock can jump. The factor 2 allows for clock drift, and for requests of a just aborted transaction that are still in flight.
     await this.options.runtime.sleep(2 * this.options.lifetimeMs);
     const safePoint = await this.scheduler.updateGcSafePoint(present);
     await this.inEachRegion((startKey) => this.endTransactions(startKey, safePoint));
@@ -75,12 +71,12 @@ export class GarbageCollector {
   }
 
   /**
-   * @param work does something from a key on, in the region that contains it. Returns where to continue; an empty key
-   *   at the end
+   * Calls `work` repeatedly until it has covered all keys of transactions.
+   * @param work processes keys from `startKey` on, within one region. It returns the key at which to continue, or an empty key at the end
    */
   private async inEachRegion(work: (startKey: Uint8Array) => Promise<Uint8Array>): Promise<void> {
     const { keyPrefix } = this.options;
-    // Before the keys of transactions there are raw data, which are no versions.
+    // Start at the prefix of transactions. The keys before it belong to the raw API and have no versions.
     let key = keyPrefix.length === 0 ? EMPTY_BYTES : lockKey(keyPrefix);
     do key = await work(key);
     while (key.length > 0);

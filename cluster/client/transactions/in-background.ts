@@ -1,10 +1,7 @@
 import { RequestRefused } from '#cluster/client/request-refused';
 import { TypeKVError } from '#kit/errors';
 
-/**
- * Nobody waits for this work of a transaction. If a store refuses it, or if the client is closed meanwhile, other
- * clients do it later, when they meet a lock.
- */
+/** Runs best-effort work of a transaction, such as committing secondary keys, without waiting for it. A refused request or a closed client is ignored, because other clients resolve the remaining locks when they meet them. */
 export function inBackground(work: Promise<unknown>): void {
   work.catch((error: unknown) => {
     if (!(error instanceof RequestRefused || error instanceof TypeKVError)) throw error;

@@ -1,7 +1,4 @@
-/**
- * Goal: an old transaction does nothing, because its versions may be deleted. Method: clients, the store's service and
- * the reference of lab4 in memory, in virtual time.
- */
+/** Goal: a transaction that has exceeded its lifetime neither reads nor commits, because garbage collection may have deleted its versions. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
 import { bytesOf } from '#kit/bytes';
 
 import { put, started } from './testing/sample-transactions';
@@ -32,7 +29,7 @@ test(
     let commits = 0;
     cluster.fault = ({ method }) => {
       if (method !== 'kvCommit' || ++commits > 1) return undefined;
-      // The first attempt commits. Then the garbage collector deletes the record, because there is a newer one.
+      // The first attempt commits. Then a newer write makes its commit record garbage, and the collector deletes it.
       void cluster.clock.sleep(900).then(async () => {
         const reader = cluster.store.engine.snapshot();
         const record = await reader.iterator('write').next();

@@ -9,7 +9,7 @@ import { type CheckedLocks, checkLocks, commitTimestampOf } from './check-locks'
 import { sendByRegion } from './requests-by-region';
 import type { TransactionOptions } from './transaction-options';
 
-/** The status of a transaction: the TTL of its lock, or its commit timestamp. Both 0: it was rolled back. */
+/** The status of a transaction: in progress if `lockTtl` is positive, committed if `commitVersion` is positive, and rolled back if both are 0. */
 type Status = Pick<CheckTxnStatusResponse, 'lockTtl' | 'commitVersion'>;
 
 /**
@@ -38,7 +38,7 @@ export class LockResolver {
     const met = new Set<bigint>();
     let deadline = 0;
     for (let locks = await attempt(); locks.length > 0; locks = await attempt()) {
-      // A scan can meet the locks of many crashed clients, one after the other. Each that is resolved is progress.
+      // A scan can meet the locks of many crashed clients, one after the other. Meeting only new transactions counts as progress, and restarts the deadline.
       if (!locks.some(({ lockVersion }) => met.has(lockVersion))) deadline = runtime.now() + lockWaitMs;
       for (const { lockVersion } of locks) met.add(lockVersion);
       if (runtime.now() >= deadline)
@@ -53,8 +53,8 @@ export class LockResolver {
   }
 
   /**
-   * Ends the transactions that have the locks, also if their locks have not expired.
-   * @throws Unavailable if that is not possible now
+   * Commits or rolls back the transactions that own the locks, even if the locks have not expired.
+   * @throws Unavailable if a store does not answer
    */
   async endAll(locks: readonly LockInfo[]): Promise<void> {
     const remaining = await this.resolveAll(locks, MAX_TIMESTAMP);
@@ -70,8 +70,9 @@ export class LockResolver {
   }
 
   /**
-   * @param now decides which locks have expired
-   * @returns those that are still there
+   * Resolves the locks, one transaction after the other.
+   * @param now the timestamp against which TTLs are checked
+   * @returns the locks that could not be resolved
    */
   private async resolveAll(locks: readonly LockInfo[], now: bigint): Promise<LockInfo[]> {
     const transactions = new Map<bigint, LockInfo[]>();
@@ -82,8 +83,8 @@ export class LockResolver {
   }
 
   /**
-   * @param locks of one transaction
-   * @returns whether the transaction has ended, and its locks in the regions of these keys are gone
+   * Commits or rolls back the locks of one transaction, unless it is still in progress.
+   * @returns whether the locks are gone
    */
   private async resolve(locks: readonly LockInfo[], now: bigint): Promise<boolean> {
     const { primaryLock, lockVersion: startVersion, useAsyncCommit } = locks[0]!;
@@ -99,10 +100,7 @@ export class LockResolver {
     return replies.every((reply) => reply.kind === 'answered' && reply.response.error === undefined);
   }
 
-  /**
-   * With async commit, a transaction has committed if all of its keys are locked. The lock of the primary key says
-   * which keys these are. If one of them is missing, it is rolled back, so that nobody finds another answer later.
-   */
+  /** The status of an async-commit transaction. It is committed if all keys that its primary lock lists are locked. A key without a lock is rolled back, so that a late prewrite cannot change the outcome. */
   private async statusOfAsyncCommit(lock: LockInfo, now: bigint): Promise<Status> {
     const { primaryLock: primaryKey, lockVersion: startVersion, lockTtl } = lock;
     if (!isExpired(lock, now)) return { lockTtl, commitVersion: 0n };
@@ -113,7 +111,7 @@ export class LockResolver {
     const { commitTs, locks } = await this.locksOf(startVersion, primary.secondaries);
     if (locks === undefined) return { lockTtl: 0, commitVersion: commitTs };
     const commitVersion = commitTimestampOf([primary, ...locks].map(({ minCommitTs }) => minCommitTs));
-    // A store could not decide on a timestamp. So the client commits in two phases, and the primary key decides.
+    // If a lock has no `minCommitTs`, the client has fallen back to two-phase commit. Then the primary key determines the status.
     return commitVersion === 0n ? this.statusOf(primaryKey, startVersion, now) : { lockTtl: 0, commitVersion };
   }
 

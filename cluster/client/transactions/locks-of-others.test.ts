@@ -1,7 +1,4 @@
-/**
- * Goal: what happens at a lock of another transaction. Method: clients, the store's service and the reference of lab4
- * in memory, in virtual time.
- */
+/** Goal: a transaction that meets a lock waits for it or resolves it correctly. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { composeTimestamp } from '#kit/timestamp';
@@ -11,7 +8,7 @@ import { MemoryCluster } from './testing/memory-cluster';
 import { decoder, get, put, started, textOf, write } from './testing/sample-transactions';
 import type { TransactionClient } from './transaction-client';
 
-/** A transaction that stops forever when it is about to send a request. */
+/** Simulates a client that crashes during its commit, just before it sends a given request. */
 async function crashedAt(
   { cluster, client }: { cluster: MemoryCluster; client: TransactionClient },
   at: (key: string, method: string) => boolean,
@@ -75,14 +72,14 @@ test('heartbeats keep the locks of a commit that takes longer than a TTL', async
     const slow = await client.begin();
     put(slow, 'afn');
     let timestamps = 0;
-    // The commit timestamp comes late.
+    // Delay the commit timestamp, so that the transaction holds its locks for a long time.
     jest.spyOn(cluster, 'timestamp').mockImplementation(async function (this: MemoryCluster) {
       if (++timestamps === 1) await this.clock.sleep(8_000);
       return original.call(this);
     });
     const committed = slow.commit();
     await cluster.clock.sleep(6_000);
-    // It waits for the lock, and does not see the write: the commit timestamp is later.
+    // The reader waits for the lock. It does not see the write, because the commit timestamp is after its start.
     expect(await get(await client.begin(), 'n')).toBeUndefined();
     expect((await committed).kind).toBe('committed');
     expect(await get(await client.begin(), 'n')).toBe('new');
@@ -118,7 +115,7 @@ test('at most one heartbeat waits for a slow store, and none is sent when the tr
     expect(waiting).toHaveLength(sent);
   };
   await cluster.clock.run(run());
-  // Each is given up after 100 ms, when the next one is due.
+  // Each unanswered heartbeat times out after 100 ms, when the next one is due.
   const pauses = waiting.slice(1).map((at, i) => at - waiting[i]!);
   expect(pauses.length).toBeGreaterThan(10);
   expect(Math.min(...pauses)).toBeGreaterThanOrEqual(100);

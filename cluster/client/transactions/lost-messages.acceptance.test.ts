@@ -1,8 +1,4 @@
-/**
- * Goal: with any lost messages, a transaction takes effect completely or not at all, and its client learns which.
- * Method: every protocol; from some request of the client on, regions lose its messages for a while, and the stores do
- * not always get a timestamp. Others read during and after the loss.
- */
+/** Goal: whichever messages are lost, a transaction is atomic, and the outcome that its client reports is true. Method: for each commit protocol, the client's messages are dropped for a while, starting at a random request, and stores sometimes get no timestamp. Other clients read during and after the loss. */
 import fc from 'fast-check';
 import { RegionRequests } from '#cluster/client/region-requests';
 import type { StoreConnection } from '#cluster/client/store-connection';
@@ -25,7 +21,7 @@ interface Loss {
   /** The first request of the client that is lost. */
   readonly from: number;
   readonly regions: readonly number[];
-  /** A client tries for 10 s, and the TTL of its locks is 3 s. */
+  /** The duration of the loss. For comparison, a client retries for 10 s, and its locks expire after 3 s. */
   readonly endsAfterMs: number;
 }
 
@@ -65,10 +61,7 @@ function lossyClient(
   return new TransactionClient({ ...cluster.options(options), requests });
 }
 
-/**
- * The outcome, and how many of the keys are written: of the first key during the loss, and of both after the answer,
- * and much later.
- */
+/** Commits a transaction during a loss of messages. Returns its outcome, and how many of its writes readers see during the loss (first key only), after the commit call, and much later. */
 async function run(
   cluster: MemoryCluster,
   client: TransactionClient,

@@ -8,10 +8,7 @@ import type { PrewriteResponse } from '#kit/wire/kvrpc';
 import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 
-/**
- * One-phase commit, for a transaction whose keys are all in one region: the region writes the commits at once, without
- * locks. See `kvPrewriteEarly`.
- */
+/** One-phase commit, for a transaction whose keys are all in one region. A single prewrite writes the commit records directly, without locks. See `kvPrewriteEarly`. */
 export class OnePhaseCommit {
   /** Whether the keys are in one region, as far as the client knows. */
   private isOneRegion = true;
@@ -24,8 +21,8 @@ export class OnePhaseCommit {
   ) {}
 
   /**
-   * @returns `undefined` if the transaction must commit in another way: its keys are in several regions, or the store
-   *   could not decide on a timestamp
+   * Runs the protocol.
+   * @returns `undefined` if the caller must fall back to another protocol: the keys are in several regions, or the store could not choose a commit timestamp
    */
   async run(): Promise<CommitOutcome | undefined> {
     let last: RegionReply<PrewriteResponse> | undefined;
@@ -56,18 +53,18 @@ export class OnePhaseCommit {
     return reply;
   }
 
-  /** If the lost request has not taken effect by now, it never will: the primary key is rolled back then. */
+  /** Determines the outcome after an unanswered request. If that request has not taken effect yet, the check rolls back the primary key, so that it never will. */
   private async settle(): Promise<CommitOutcome | undefined> {
     const checked = await this.requests.checkLocks([this.requests.primary]);
     if (checked === undefined) return { kind: 'unknown' };
-    // A lock is from a store that could not decide on a timestamp. Only this client can commit it.
+    // If the key is locked, the store could not choose a commit timestamp. `commitTs` is 0 then, and this client falls back to another protocol.
     if (checked.commitTs > 0n || checked.locks !== undefined) return committedAt(checked.commitTs);
-    // After the lifetime, the record of a commit can be deleted.
+    // After the transaction's lifetime, garbage collection may have deleted its commit record. A missing record then proves nothing.
     return this.requests.isTooOld() ? { kind: 'unknown' } : { kind: 'aborted', reason: 'a request was lost' };
   }
 }
 
-/** @param commitTimestamp 0: the keys are locked, and not committed */
+/** The outcome for the timestamp in a response. 0 means that the store has only locked the keys, so the caller must fall back to another protocol. */
 function committedAt(commitTimestamp: bigint): CommitOutcome | undefined {
   return commitTimestamp === 0n ? undefined : { kind: 'committed', commitTimestamp };
 }

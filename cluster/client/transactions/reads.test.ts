@@ -1,7 +1,4 @@
-/**
- * Goal: what a transaction reads. Method: clients, the store's service and the reference of lab4 in memory, in virtual
- * time.
- */
+/** Goal: a transaction reads its snapshot and its own writes. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
@@ -91,7 +88,7 @@ test('a transaction writes what its caller has put, also if the arrays are chang
   const { cluster, client } = await started();
   const run = async (): Promise<KeyValue[]> => {
     const writer = await client.begin();
-    // `slice` of a Buffer does not copy.
+    // Use Buffers, because their `slice` returns a view and would defeat a careless copy.
     const [key, value] = [Buffer.from('a'), Buffer.from('1')];
     writer.put(key, value);
     key.write('b');

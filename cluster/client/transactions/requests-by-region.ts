@@ -9,7 +9,7 @@ import type { Region } from '#kit/wire/meta';
 /** The maximum number of keys in one request, so that no request holds up a region for long. */
 export const KEYS_PER_REQUEST_MAX = 256;
 
-/** The maximum size of the keys and values in one request, in bytes. A larger item is alone in its request. */
+/** The maximum size of the keys and values in one request, in bytes. A larger item gets a request of its own. */
 const REQUEST_BYTES_MAX = 1024 * 1024;
 
 interface WithKey {
@@ -43,9 +43,7 @@ export async function sendByRegion<Method extends keyof StoreMethods, Item exten
   return replies.flat();
 }
 
-/**
- * Only a guess: the client may know old regions. If it cannot look up a region, all items from there on are one group.
- */
+/** Groups the items by region, according to the region cache, which may be outdated. If a look-up fails, all remaining items form one group. */
 async function groupByRegion<Item extends WithKey>(
   requests: RegionRequests,
   items: readonly Item[],
@@ -58,7 +56,7 @@ async function groupByRegion<Item extends WithKey>(
   return groups;
 }
 
-/** The position after the last of the items from `next` on that are in the region. */
+/** The index of the first item after `next` that is outside the region, or the number of items if there is none. */
 function endInRegion(items: readonly WithKey[], next: number, region: Region): number {
   const range = rangeOf(region);
   const end = items.findIndex(({ key }, i) => i > next && !contains(range, lockKey(key)));
@@ -85,7 +83,7 @@ async function sendGroup<Method extends keyof StoreMethods, Item extends WithKey
   return replies;
 }
 
-/** The first items that fit into a request: at least one. */
+/** The longest prefix of `items` that fits into one request. It has at least one item. */
 function withinSize<Item extends WithKey>(items: readonly Item[]): readonly Item[] {
   let bytes = 0;
   const end = items.findIndex(

@@ -1,4 +1,4 @@
-/** Goal: `run` repeats a transaction exactly if it had no effect. */
+/** Goal: `run` retries a transaction if and only if the attempt certainly had no effect. */
 import { bytesOf } from '#kit/bytes';
 
 import { get, put, started, write } from './testing/sample-transactions';

@@ -1,7 +1,4 @@
-/**
- * Goal: a read returns what is stored, or fails: no error is taken for a value. Method: a cluster in memory, some of
- * whose answers are replaced.
- */
+/** Goal: a read returns the stored data or fails; it never mistakes an error for a value. Method: a cluster in memory, some of whose answers are replaced. */
 import * as fc from 'fast-check';
 
 import { RegionRequests } from '#cluster/client/region-requests';
@@ -18,7 +15,7 @@ import { TransactionClient } from './transaction-client';
 
 type Started = Awaited<ReturnType<typeof started>>;
 
-/** @param replaced the answer to a request; `undefined`: that of the store */
+/** @param replaced returns a fake answer to a request, or `undefined` to let the store answer */
 async function begin(
   { cluster }: Started,
   replaced: (method: string, request: object) => object | undefined,
@@ -84,7 +81,7 @@ test('a scan whose responses do not fit into a message finds all entries in smal
 });
 
 test('a scan finds each entry once, whatever the bytes are at which the regions end', async () => {
-  // Some are no encoded keys: raw data decide where a region is split.
+  // Some region boundaries are not valid encoded keys, because a region can be split at a raw key.
   const bounds = fc.uniqueArray(
     fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 12 }), fc.constantFrom('ab', 'b', 'cd').map(bytesOf)),
     {

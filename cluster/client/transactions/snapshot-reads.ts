@@ -13,7 +13,7 @@ import { TOO_OLD, type TransactionOptions, isTooOld } from './transaction-option
 
 export interface StoredEntries {
   readonly entries: readonly KeyValue[];
-  /** There are no other entries before this key; `undefined`: there are no other entries. */
+  /** The key at which the scan continues; `undefined` if it has reached the end of all keys. */
   readonly after: Uint8Array | undefined;
 }
 
@@ -21,9 +21,9 @@ export interface StoredEntries {
 export type BoundedRange = Required<KeyRange>;
 
 export interface StoreComputation {
-  /** For the coprocessor of the store: see `Coprocessor`. */
+  /** The encoded description of the computation. The store passes it to its `Coprocessor`. */
   readonly data: Uint8Array;
-  /** At least one, in ascending order, without a common key. */
+  /** The key ranges to read: at least one, disjoint, and in ascending order. */
   readonly ranges: readonly BoundedRange[];
   /** How many rows of the result are needed. Default: all. */
   readonly maxRows?: number;
@@ -33,7 +33,7 @@ export interface StoreComputation {
 
 export interface ComputedPart {
   readonly data: Uint8Array;
-  /** The ranges that the data are not about. */
+  /** The ranges that the store has not processed. They need another request. */
   readonly rest: readonly BoundedRange[];
 }
 
@@ -60,7 +60,7 @@ export class SnapshotReads {
     return response!;
   }
 
-  /** At most `maxEntries` entries of the range, of one region. Without an end, there can be entries of other owners. */
+  /** Reads at most `maxEntries` entries from the first region of the range. If the range has no end, the result can include keys with another key prefix. */
   scan(range: KeyRange & { readonly start: Uint8Array }, maxEntries: number): Promise<StoredEntries> {
     return this.entryLimit.fit(maxEntries, (limit) => this.scanOnce(range, limit));
   }
@@ -91,9 +91,8 @@ export class SnapshotReads {
   }
 
   /**
-   * Computes something at the store that has the first key of the ranges, or the last one, from as many entries as it
-   * reads at once.
-   * @throws NotOffered
+   * Sends one coprocessor request to the region with the first key of the ranges, or with the last key if `isDescending`. The store may process only some of the keys: see `ComputedPart.rest`.
+   * @throws NotOffered if the store does not support the computation
    */
   async compute({ data, ranges, maxRows = 0, isDescending = false }: StoreComputation): Promise<ComputedPart> {
     const fields = { data, ranges: [...ranges], startTs: this.version, pagingSize: maxRows, isDescending };
@@ -132,12 +131,12 @@ export class SnapshotReads {
   }
 }
 
-/** `undefined`: there are no keys after the region. */
+/** The first user key after the region; `undefined` for the last region. */
 function firstKeyAfter({ endKey }: Pick<Region, 'endKey'>): Uint8Array | undefined {
   return endKey.length === 0 ? undefined : firstUserKeyFrom(endKey);
 }
 
-/** @param key `undefined`: after all keys */
+/** The parts of the ranges from `key` on. If `key` is `undefined`, nothing remains. */
 function rangesFrom(key: Uint8Array | undefined, ranges: readonly BoundedRange[]): BoundedRange[] {
   if (key === undefined) return [];
   return ranges.flatMap(({ start, end }) =>
@@ -163,8 +162,8 @@ export async function readKey(
 }
 
 /**
- * @throws Unavailable for every other error. A response with an error has no value: to take it as empty or "not found"
- *   would be wrong
+ * Extracts the locks from the key errors of a read.
+ * @throws Unavailable for any other key error. Ignoring it would make the key look empty or missing
  */
 function locksAmong(errors: readonly (KeyError | undefined)[]): LockInfo[] {
   return errors.flatMap((error) => {

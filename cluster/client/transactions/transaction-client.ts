@@ -13,7 +13,7 @@ import { readKey } from './snapshot-reads';
 import { NotCommitted, OutcomeUnknown } from './transaction-errors';
 import { type TransactionOptions, transactionOptions } from './transaction-options';
 
-/** The default time for a transaction with all its repetitions, in milliseconds. */
+/** The default timeout of `run`, including all retries, in milliseconds. */
 const RUN_MS = 30_000;
 
 /** Begins transactions on a cluster. */
@@ -35,8 +35,8 @@ export class TransactionClient {
   }
 
   /**
-   * Begins a transaction without a request to the scheduler, for work that can be repeated: see `EarlyTransaction`.
-   * @returns `undefined` if there is no timestamp for it
+   * Begins a transaction with a prefetched timestamp, which saves a round trip to the scheduler. The caller must be able to retry its work: see `EarlyTransaction`.
+   * @returns `undefined` if prefetching is off, or if no recent timestamp is available
    */
   beginEarly(): EarlyTransaction | undefined {
     const taken = this.early?.take();
@@ -44,8 +44,7 @@ export class TransactionClient {
   }
 
   /**
-   * Reads the data as of an earlier start timestamp of the same cluster. The transaction counts as old as the timestamp
-   * is.
+   * Begins a transaction that reads the snapshot at an earlier timestamp of this cluster. Its lifetime counts from that timestamp.
    * @throws Unavailable if the scheduler does not answer
    */
   async beginAt(startTimestamp: bigint): Promise<ClientTransaction> {
@@ -55,14 +54,11 @@ export class TransactionClient {
     return new ClientTransaction(this.options, this.resolver, startTimestamp, now - ageMs);
   }
 
-  /**
-   * The newest value of one key; `undefined` if the key does not exist. It needs no timestamp, so it is one request
-   * instead of two. Several such reads are no snapshot. For the errors, see `ClientTransaction`.
-   */
+  /** Reads the newest committed value of one key; `undefined` if the key does not exist. It needs no timestamp, which saves one round trip. Several such reads do not form a consistent snapshot. For the errors, see `ClientTransaction`. */
   async getNewest(key: Uint8Array): Promise<Uint8Array | undefined> {
     const stored = new KeySpace(this.options.keyPrefix).stored(key);
     const { response, locks } = await readKey(this.options, stored, MAX_TIMESTAMP);
-    // Others may write the key again and again. A transaction waits only for those that began before it.
+    // A read at `MAX_TIMESTAMP` is blocked by every lock, so it could starve on a busy key. Fall back to a transaction, which waits only for older transactions.
     if (locks.length > 0) return (await this.begin()).get(key);
     return response.notFound ? undefined : response.value;
   }
@@ -102,7 +98,7 @@ export class TransactionClient {
       };
     } catch (error) {
       transaction?.rollback();
-      // Only reads throw it: nothing was written.
+      // `Unavailable` comes only from `begin` and from reads. Nothing was written, so a retry is safe.
       if (error instanceof Unavailable) return { outcome: { kind: 'aborted', reason: error.message } };
       throw error;
     }

@@ -6,7 +6,7 @@ export class NotCommitted extends Error {
   override readonly name = 'NotCommitted';
 }
 
-/** No answer to a write: it may have taken effect, or may still do so. Read the data before you write again. */
+/** A write got no answer. It may have taken effect, or may still do so. Read the data before you write again. */
 export class OutcomeUnknown extends Error {
   override readonly name = 'OutcomeUnknown';
 }

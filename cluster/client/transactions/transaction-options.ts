@@ -10,35 +10,23 @@ export interface TransactionOptions {
   /** Allocates a timestamp (`SchedulerClient.timestamp`). Rejects with `Unavailable` if no answer comes. */
   readonly timestamp: () => Promise<bigint>;
   readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
-  /**
-   * How long the locks of a transaction last without news from its client, in milliseconds. If the client crashes,
-   * others wait this long. Default 3,000, as in TiKV.
-   */
+  /** The time to live (TTL) of a transaction's locks, in milliseconds. Heartbeats extend it. If the client crashes, other transactions wait this long. Default 3,000, as in TiKV. */
   readonly lockTtlMs?: number;
   /**
    * How long a request waits for the lock of another transaction, with all retries, in milliseconds. Default 10,000.
    */
   readonly lockWaitMs?: number;
-  /**
-   * After this time a transaction is given up, in milliseconds. Versions that only older transactions read may be
-   * deleted (`GarbageCollector`); so all clients of a cluster must use the same value, and no message may be in flight
-   * for longer. Default 10 minutes, as in TiDB.
-   */
+  /** The maximum duration of a transaction, in milliseconds. `GarbageCollector` deletes versions that only older transactions could read. So all clients of a cluster must use the same value, and no message may be in flight for longer. Default 10 minutes, as in TiDB. */
   readonly lifetimeMs?: number;
-  /**
-   * The prefix of all keys of transactions on the stores. Programs do not see it. All clients of a cluster must use the
-   * same one. Default: empty.
-   */
+  /** A prefix that the client adds to every key that it sends, and removes from every key that it returns. All clients of a cluster must use the same one. Default: empty. */
   readonly keyPrefix?: Uint8Array;
   /** Whether transactions use async commit (`AsyncCommit`). Default: false. */
   readonly usesAsyncCommit?: boolean;
   /** Whether transactions with all keys in one region commit in one phase (`OnePhaseCommit`). Default: false. */
   readonly usesOnePhaseCommit?: boolean;
-  /** Whether `beginEarly` has timestamps. Default: false. */
+  /** Whether the client prefetches timestamps for `beginEarly`. Default: false. */
   readonly usesEarlyTimestamps?: boolean;
-  /**
-   * The number of a copier, from 1 to 255: its writes are marked as copies of another cluster. Default 0: no copier.
-   */
+  /** For a client that copies a change feed into this cluster: a number from 1 to 255 that marks its writes as copies. Default 0: writes are not marked. */
   readonly origin?: number;
 }
 
@@ -54,9 +42,8 @@ const DEFAULTS = {
 };
 
 /**
- * Fills in the defaults. A call for a timestamp without an answer is repeated: a timestamp that nobody uses does no
- * harm.
- * @throws TypeKVError `InvalidArgument`
+ * Fills in the defaults, and wraps `timestamp` so that it retries. Retrying is safe, because an unused timestamp does no harm.
+ * @throws TypeKVError `InvalidArgument` if a duration is invalid
  */
 export function transactionOptions(options: TransactionOptions): Required<TransactionOptions> {
   const complete = { ...DEFAULTS, ...options };
@@ -76,14 +63,17 @@ function checkMilliseconds(name: string, value: number, min: number): void {
 export const TOO_OLD = 'the transaction has taken longer than its lifetime';
 
 /**
- * Whether others may have deleted versions that a transaction reads, or records with which it conflicts.
- * @param beganAt in milliseconds of the runtime's clock
+ * Whether a transaction has exceeded its lifetime. Garbage collection may then have deleted versions that it reads, or records that would reveal a conflict.
+ * @param beganAt when the transaction began, in milliseconds of the runtime's clock
  */
 export function isTooOld({ runtime, lifetimeMs }: Required<TransactionOptions>, beganAt: number): boolean {
   return runtime.now() - beganAt > lifetimeMs;
 }
 
-/** @throws Unavailable if there is no answer within `lockWaitMs` */
+/**
+ * Requests a timestamp, with retries.
+ * @throws Unavailable if the scheduler does not answer within `lockWaitMs`
+ */
 async function untilAnswered({ timestamp, runtime, lockWaitMs }: Required<TransactionOptions>): Promise<bigint> {
   const deadline = runtime.now() + lockWaitMs;
   const backoff = new Backoff(runtime);

@@ -3,12 +3,11 @@ import { MAX_BATCH_BYTES } from '#kit/limits';
 import { lockKey } from '#kit/mvcc/keys';
 import type { Mutation } from '#kit/wire/kvrpc';
 
-/** The bytes that the rollback of a key writes, besides three keys that begin with the encoded user key. */
+/** The fixed overhead of rolling back one key, in bytes. The rollback also writes the encoded key three times. */
 const ROLLBACK_BYTES = 128;
 
 /**
- * If the client crashes, one request ends the transaction on all keys of a region. Its writes must fit into a message
- * between stores. The values do not count: the prewrites have stored them.
+ * Limits the size of a transaction. If its client crashes, a single request resolves all its locks in a region, and the writes of that request must fit into one Raft message. Values do not count, because the prewrites have already stored them.
  *
  * @throws TypeKVError `InvalidArgument` if the transaction has too many keys: about 80,000 with 20 bytes each
  */

@@ -8,16 +8,14 @@ import type { TransactionOptions } from './transaction-options';
 export interface HeartbeatSubject {
   readonly startVersion: bigint;
   readonly primaryLock: Uint8Array;
-  /** The TTL that the lock needs now. */
+  /** Returns the TTL to request in the next heartbeat, in milliseconds since the start of the transaction. */
   readonly ttlMs: () => number;
 }
 
 /**
- * Extends the TTL of a transaction's primary lock while its client commits it. Large transactions take longer than one
- * TTL.
+ * Extends the TTL of a transaction's primary lock during the commit, because a large transaction can take longer than one TTL.
  *
- * At most one heartbeat is in flight. All of them need the latch of the primary key, as the commit does: on a slow
- * store, they would queue up in front of it.
+ * At most one heartbeat is in flight. Heartbeats need the latch of the primary key, as the commit does, so on a slow store a queue of them would delay the commit.
  */
 export class TtlHeartbeat {
   private timer: Timer | undefined;
@@ -37,7 +35,7 @@ export class TtlHeartbeat {
     return Math.ceil(this.options.lockTtlMs / 3);
   }
 
-  /** A heartbeat without an answer is given up when the next one is due, which has a longer TTL. */
+  /** Sends one heartbeat and schedules the next. A heartbeat that gets no answer within one interval is replaced by a new one with a longer TTL. */
   private async beat(): Promise<void> {
     const { startVersion, primaryLock, ttlMs } = this.subject;
     while (!this.isStopped) {

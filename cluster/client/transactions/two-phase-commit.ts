@@ -7,14 +7,12 @@ import type { TransactionOptions } from './transaction-options';
 import type { TtlHeartbeat } from './ttl-heartbeat';
 
 /**
- * Two-phase commit (Percolator, figure 6). The transaction has committed as soon as its primary key has.
+ * Two-phase commit (Percolator, figure 6). The transaction is committed as soon as its primary key is.
  *
- * 1. Prewrite the primary key, then all other keys in parallel. A reader that meets one of their locks looks for the
- *    lock of the primary key, so that one must exist first.
- * 2. Get the commit timestamp, after the last prewrite. A reader with a later timestamp then meets a lock or the
- *    commit.
- * 3. Commit the primary key. This decides.
- * 4. Commit the other keys in the background. If the client crashes, readers do it.
+ * 1. Prewrite the primary key, then all other keys in parallel. A reader that meets a secondary lock checks the primary lock, so the primary lock must exist first.
+ * 2. Get the commit timestamp, after the last prewrite. A reader with a later timestamp then meets a lock or the commit.
+ * 3. Commit the primary key. This is the commit point.
+ * 4. Commit the other keys in the background. If the client crashes, readers commit them.
  */
 export class TwoPhaseCommit {
   constructor(
@@ -23,8 +21,8 @@ export class TwoPhaseCommit {
   ) {}
 
   /**
-   * @throws RequestRefused if a store cannot execute the request in any state, for example because a value is too
-   *   large. Then nothing takes effect
+   * Runs the protocol.
+   * @throws RequestRefused if a request is invalid, for example because a value is too large. Then nothing takes effect
    */
   async run(): Promise<CommitOutcome> {
     const heartbeat = this.requests.heartbeat();
@@ -39,7 +37,7 @@ export class TwoPhaseCommit {
     }
   }
 
-  /** Locks all keys, and then gets the commit timestamp. If that fails, it rolls back: no store has seen a commit. */
+  /** Locks all keys, and then gets the commit timestamp. After a failure it rolls back, which is safe because no commit request was sent yet. */
   private async prewriteAll(heartbeat: TtlHeartbeat): Promise<bigint> {
     const { primary, secondaries } = this.requests;
     try {
@@ -63,7 +61,7 @@ export class TwoPhaseCommit {
       return { kind: 'committed', commitTimestamp: commitVersion };
     }
     if (reply?.kind === 'unknown') return { kind: 'unknown' };
-    // Without an answer, an earlier attempt can have committed the key. By now its record can be deleted.
+    // The store reports an error, but an earlier, unanswered attempt may have committed the key. After the transaction's lifetime, garbage collection may have deleted that commit record.
     if (reply?.kind === 'answered' && this.requests.isTooOld()) return { kind: 'unknown' };
     inBackground(this.requests.rollback());
     const error = reply?.kind === 'answered' ? reply.response.error : undefined;

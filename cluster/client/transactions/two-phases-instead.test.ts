@@ -1,7 +1,4 @@
-/**
- * Goal: a transaction that cannot commit early loses nothing: it commits in two phases, or its client says truly that
- * it does not.
- */
+/** Goal: if one-phase commit or async commit is not possible, the transaction falls back to two-phase commit, or its client correctly reports that it failed. */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
 

@@ -3,11 +3,11 @@ import type { KeyRange, KeyValue } from '#kit/engine';
 import { contains } from '#kit/store/key-range';
 import { type Mutation, Op } from '#kit/wire/kvrpc';
 
-/** The writes of a transaction before its commit: the last one of each key. They are on no store yet. */
+/** Buffers the writes of a transaction in the client until it commits. It keeps the last write of each key. */
 export class WriteBuffer {
   /** Keyed by the key in hexadecimal digits. */
   private readonly mutations = new Map<string, Mutation>();
-  /** What each write replaced, since the first savepoint; `undefined`: there is no savepoint. */
+  /** The undo log: for each write since the first savepoint, the mutation that it replaced. `undefined` if there is no savepoint. */
   private replaced: { readonly id: string; readonly mutation: Mutation | undefined }[] | undefined;
 
   /** Copies the bytes: the caller may use its arrays again before the commit. */
@@ -17,7 +17,7 @@ export class WriteBuffer {
     this.mutations.set(id, { op, key: copyBytes(key), value: copyBytes(value) });
   }
 
-  /** @returns the number of writes since the first savepoint */
+  /** Creates a savepoint. Its value is the current length of the undo log. */
   savepoint(): number {
     this.replaced ??= [];
     return this.replaced.length;
@@ -35,10 +35,7 @@ export class WriteBuffer {
     this.replaced = undefined;
   }
 
-  /**
-   * Whether the transaction has written `key`, and what. A key that was only locked has not been written. The bytes
-   * must not be changed.
-   */
+  /** The buffered put or delete of `key`; `undefined` if the key was not written, or only locked. The caller must not modify the bytes. */
   get(key: Uint8Array): Mutation | undefined {
     const mutation = this.mutations.get(toHex(key));
     return mutation?.op === Op.Lock ? undefined : mutation;

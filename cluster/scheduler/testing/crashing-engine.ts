@@ -17,8 +17,8 @@ export class CrashingEngine implements Engine {
   }
 
   /**
-   * The same disk after a restart.
-   * @param crash the number of the write at which it crashes next, from 1, and whether the disk has it
+   * Returns an engine with the same data, as after a restart.
+   * @param crash `atWrite` is the number of the write (from 1) during which the new engine crashes. `isWritten` says whether that write reaches the disk
    */
   restarted(crash = { atWrite: Infinity, isWritten: false }): CrashingEngine {
     return new CrashingEngine(this.disk, crash);
