@@ -94,7 +94,7 @@ function transactionsOf(client: ClusterClient): TransactionClient {
       keyPrefix: SQL_PREFIX,
       usesOnePhaseCommit: true,
       usesAsyncCommit: true,
-      usesEarlyTimestamps: true,
+      prefetchesTimestamps: true,
     });
   } catch (error) {
     throw error instanceof NoTransactions ? new UsageError(`SQL needs transactions: ${error.message}.`) : error;

@@ -22,7 +22,10 @@ import { RegionFeeds } from './region-feeds';
 
 export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
 
-/** The handlers of a store for transactions and for change feeds. They share one `ReadBarrier`, because both must wait for prewrites that are choosing a commit timestamp. */
+/**
+ * The handlers of a store for transactions and for change feeds. They share one `ReadBarrier`, because both must wait
+ * for prewrites that are choosing a commit timestamp.
+ */
 export function callsWithChanges(
   store: Store,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,

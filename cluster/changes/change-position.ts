@@ -2,7 +2,10 @@ import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import { nextUserKey } from '#kit/mvcc/keys';
 
-/** A cursor in a change feed: the first change that the reader has not received yet. Changes are ordered by commit timestamp, then by key. */
+/**
+ * A cursor in a change feed: the first change that the reader has not received yet. Changes are ordered by commit
+ * timestamp, then by key.
+ */
 export interface ChangePosition {
   readonly timestamp: bigint;
   readonly key: Uint8Array;

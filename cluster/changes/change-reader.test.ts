@@ -1,4 +1,7 @@
-/** Goal: a reader receives every change, whichever protocol committed it, and no lock stalls it forever. Method: a cluster in memory, with a virtual clock. */
+/**
+ * Goal: a reader receives every change, whichever protocol committed it, and no lock stalls it forever. Method: a
+ * cluster in memory, with a virtual clock.
+ */
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { GarbageCollector } from '#cluster/client/transactions/garbage-collector';
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
@@ -74,7 +77,8 @@ test('a feed waits for a store that is choosing a commit timestamp', async () =>
   const writer: ClientTransaction = await cluster.clock.run(cluster.client({ usesOnePhaseCommit: true }).begin());
   put(writer, 'a');
   let reading: ReturnType<ChangeReader['next']> | undefined;
-  // Provoke a race: the store's commit timestamp is allocated, but before the store receives it, the feed gets a later timestamp and reads.
+  // Provoke a race: the store's commit timestamp is allocated, but before the store receives it, the feed gets a later
+  // timestamp and reads.
   cluster.storeTimestamp = async () => {
     const timestamp = await cluster.timestamp();
     cluster.storeTimestamp = () => cluster.timestamp();

@@ -12,7 +12,10 @@ export interface ChangeReaderOptions extends RegionChangesOptions {
   /** The safe point of garbage collection (`SchedulerClient.gcSafePoint`). */
   readonly safePoint: () => Promise<bigint>;
   readonly expiredLocks: Pick<ExpiredLocks, 'end'>;
-  /** If the resolved timestamp has not advanced for this many milliseconds, the reader resolves the expired locks of crashed clients. */
+  /**
+   * If the resolved timestamp has not advanced for this many milliseconds, the reader resolves the expired locks of
+   * crashed clients.
+   */
   readonly lockTtlMs: number;
 }
 
@@ -52,7 +55,8 @@ export class ChangeReader {
    */
   async next(): Promise<ResolvedChanges> {
     await this.regions.read();
-    // Garbage collection raises the safe point before it deletes versions, so a check after the read detects every deletion that the read could have missed. Every poll checks, because a lock can stall the feed for a long time.
+    // Garbage collection raises the safe point before it deletes versions, so a check after the read detects every
+    // deletion that the read could have missed. Every poll checks, because a lock can stall the feed for a long time.
     await this.checkSafePoint();
     const found = this.merger.take();
     await this.watch(found.resolved);

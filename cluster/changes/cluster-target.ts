@@ -3,13 +3,17 @@ import { COPIER_PREFIX } from '#cluster/keys/key-ranges';
 import { bytesOf, concatBytes, textOf } from '#kit/bytes';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
 
-/** The origin with which a copier marks its writes. One value is enough, because a feed only checks whether a write has an origin. */
+/**
+ * The origin with which a copier marks its writes. One value is enough, because a feed only checks whether a write has
+ * an origin.
+ */
 export const COPY_ORIGIN = 1;
 
 const NAME_KEY = concatBytes(COPIER_PREFIX, bytesOf('name'));
 
 /**
- * Returns the name of a source cluster. A target cluster stores its position in the feed under this name. The first copier that calls this function creates the name.
+ * Returns the name of a source cluster. A target cluster stores its position in the feed under this name. The first
+ * copier that calls this function creates the name.
  * @param client a client of the source cluster, without a key prefix
  */
 export function clusterName(client: TransactionClient): Promise<string> {
@@ -37,7 +41,10 @@ export class ClusterTarget implements CopyTarget {
     this.positionKey = concatBytes(COPIER_PREFIX, bytesOf(`from/${name}`));
   }
 
-  /** The timestamp of the source cluster up to which all changes have been copied; `undefined` if nothing was copied yet. */
+  /**
+   * The timestamp of the source cluster up to which all changes have been copied; `undefined` if nothing was copied
+   * yet.
+   */
   async position(): Promise<bigint | undefined> {
     const stored = await (await this.client.begin()).get(this.positionKey);
     return stored && BigInt(textOf(stored));

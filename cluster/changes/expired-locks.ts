@@ -18,7 +18,10 @@ export class ExpiredLocks {
     this.resolver = new LockResolver(this.options);
   }
 
-  /** Resolves the expired locks in the range whose start timestamp is at most `maxVersion`. If a store does not answer, the remaining locks are left for the next call. */
+  /**
+   * Resolves the expired locks in the range whose start timestamp is at most `maxVersion`. If a store does not answer,
+   * the remaining locks are left for the next call.
+   */
   async end(range: KeyRange, maxVersion: bigint): Promise<void> {
     try {
       let next: Uint8Array | undefined = range.start ?? EMPTY_BYTES;

@@ -15,11 +15,16 @@ export interface ChangesPage {
 /** The maximum size of the keys and values in one page, in bytes. A larger change gets a page of its own. */
 const PAGE_BYTES = 4 * 1024 * 1024;
 
-/** A store's state for one reader of one region's feed. It buffers changes until the reader acknowledges them, because the reader repeats its request if a response is lost. A request acknowledges all changes before its position. */
+/**
+ * A store's state for one reader of one region's feed. It buffers changes until the reader acknowledges them, because
+ * the reader repeats its request if a response is lost. A request acknowledges all changes before its position.
+ */
 export class FeedSession {
   /** The unacknowledged changes with commit timestamps up to `resolved`, in the order of the feed. */
   private complete: Change[] = [];
-  /** The changes with commit timestamps after `resolved`. They are keyed by timestamp and key, which removes duplicates. */
+  /**
+   * The changes with commit timestamps after `resolved`. They are keyed by timestamp and key, which removes duplicates.
+   */
   private readonly later = new Map<string, Change>();
   private resolved: bigint;
   /** The tail of the queue that serializes requests. Requests can overlap, because a reader retries after a timeout. */

@@ -35,7 +35,10 @@ export class RegionChanges {
     await Promise.all(starts.map((start, i) => this.readFrom(start, starts[i + 1] ?? this.options.range.end)));
   }
 
-  /** The first key of each region in the range, according to the region cache. The list is outdated if a region has split. */
+  /**
+   * The first key of each region in the range, according to the region cache. The list is outdated if a region has
+   * split.
+   */
   private async regionStarts(): Promise<Uint8Array[]> {
     const { requests, range } = this.options;
     const starts: Uint8Array[] = [];

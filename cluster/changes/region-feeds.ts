@@ -32,7 +32,10 @@ interface OpenFeed {
   readonly follower: () => WriteFollower | undefined;
 }
 
-/** The open feed sessions of a store, one per reader and region. A session that is not polled for a minute is dropped, and the next request of its reader opens a new one. */
+/**
+ * The open feed sessions of a store, one per reader and region. A session that is not polled for a minute is dropped,
+ * and the next request of its reader opens a new one.
+ */
 export class RegionFeeds {
   private readonly regions: RegionAccess;
   private readonly open = new Map<string, OpenFeed>();

@@ -76,7 +76,10 @@ export class KvClient {
     return { kind: 'answered', response: found };
   }
 
-  /** Sends a read. Every failure is reported as `unknown`: a read has no effect, so callers need not distinguish `refused`. */
+  /**
+   * Sends a read. Every failure is reported as `unknown`: a read has no effect, so callers need not distinguish
+   * `refused`.
+   */
   private async read<Method extends 'rawGet' | 'rawScan'>(
     ...request: RawRequest<Method>
   ): Promise<RegionReply<RawMethods[Method]['response']>> {

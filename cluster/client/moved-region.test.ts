@@ -1,4 +1,7 @@
-/** Goal: a client finds the leader of a region after the region has moved. Method: fake stores whose answers depend on where the region currently is, in virtual time. */
+/**
+ * Goal: a client finds the leader of a region after the region has moved. Method: fake stores whose answers depend on
+ * where the region currently is, in virtual time.
+ */
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { notLeader, staleCommand } from '#kit/store/region-errors';

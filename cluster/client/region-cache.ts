@@ -8,7 +8,10 @@ import type { Peer, Region } from '#kit/wire/meta';
 /** Looks up the region that contains a key. Rejects with `Unavailable` if it is not known at the moment. */
 export type RegionSource = (key: Uint8Array) => Promise<Region>;
 
-/** If all requests to a cached region have failed for this many milliseconds, the client asks the scheduler for the region again. An election usually takes less time, so the crash of a leader causes no load on the scheduler. */
+/**
+ * If all requests to a cached region have failed for this many milliseconds, the client asks the scheduler for the
+ * region again. An election usually takes less time, so the crash of a leader causes no load on the scheduler.
+ */
 const DOUBT_AFTER_MS = 3_000;
 
 /** A cached region, and which of its peers to ask next. */
@@ -24,7 +27,10 @@ export class CachedRegion {
     return this.region.peers[this.next % this.region.peers.length]!;
   }
 
-  /** Whether the leader hint of a `NotLeader` error is empty or names a known peer. If it names an unknown peer, the cached region is outdated. */
+  /**
+   * Whether the leader hint of a `NotLeader` error is empty or names a known peer. If it names an unknown peer, the
+   * cached region is outdated.
+   */
   hasPeer(leader: Peer | undefined): boolean {
     return leader === undefined || this.positionOf(leader) >= 0;
   }
@@ -50,7 +56,8 @@ export class CachedRegion {
   }
 
   /**
-   * Records a failed attempt. If attempts keep failing, all cached peers may have been removed from the region. Their errors do not reveal this: a peer that was removed while it was down returns no leader hint, or an old one.
+   * Records a failed attempt. If attempts keep failing, all cached peers may have been removed from the region. Their
+   * errors do not reveal this: a peer that was removed while it was down returns no leader hint, or an old one.
    * @returns whether the caller should look the region up again
    */
   failed(nowMs: number): boolean {
@@ -83,7 +90,10 @@ export class RegionCache {
     return added;
   }
 
-  /** Looks a region up again. The cached entry is replaced only by a newer epoch, because the source can be slow, down, or outdated itself. */
+  /**
+   * Looks a region up again. The cached entry is replaced only by a newer epoch, because the source can be slow, down,
+   * or outdated itself.
+   */
   async refresh(doubtful: CachedRegion, key: Uint8Array): Promise<void> {
     if (!this.isCurrent(doubtful)) return;
     try {
@@ -109,7 +119,10 @@ export class RegionCache {
     if (this.isCurrent(outdated)) this.delete(outdated.region.id);
   }
 
-  /** Replaces an outdated region with the regions from an `EpochNotMatch` error. Regions that are older than the cached ones are ignored: they come from a leader that has not applied all entries yet. */
+  /**
+   * Replaces an outdated region with the regions from an `EpochNotMatch` error. Regions that are older than the cached
+   * ones are ignored: they come from a leader that has not applied all entries yet.
+   */
   replace(outdated: CachedRegion, current: readonly Region[]): void {
     this.forget(outdated);
     for (const region of current) {
@@ -125,7 +138,10 @@ function isOlder(region: Region, known: Region): boolean {
   return versionOf(region) < versionOf(known) || confVerOf(region) < confVerOf(known);
 }
 
-/** A `RegionSource` that asks the scheduler. It rejects with `Unavailable` if the scheduler does not answer or does not know the region. */
+/**
+ * A `RegionSource` that asks the scheduler. It rejects with `Unavailable` if the scheduler does not answer or does not
+ * know the region.
+ */
 export function regionsOf(scheduler: Pick<SchedulerClient, 'getRegion'>): RegionSource {
   return async (key) => {
     const found = await scheduler.getRegion(key);

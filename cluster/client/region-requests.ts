@@ -17,7 +17,10 @@ export interface RegionRequestsOptions {
   readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random'>;
   /** The timeout of one attempt, in milliseconds. Default 1,000. */
   readonly tryTimeoutMs?: number;
-  /** The upper bound of the adaptive timeout of one attempt (see `TryTimeout`), in milliseconds. Default: `tryTimeoutMs`, which makes the timeout fixed. */
+  /**
+   * The upper bound of the adaptive timeout of one attempt (see `TryTimeout`), in milliseconds. Default:
+   * `tryTimeoutMs`, which makes the timeout fixed.
+   */
   readonly tryTimeoutMsMax?: number;
   /**
    * The timeout of a request with all its retries, in milliseconds. The delays between them are in `backoff.ts`.
@@ -30,7 +33,10 @@ export interface RegionRequestsOptions {
 
 const DEFAULTS = { tryTimeoutMs: 1_000, timeoutMs: 10_000, retryDelayMaxMs: 500 };
 
-/** The read-only methods. Their errors are passed to the caller even after an unanswered attempt, because that attempt cannot have changed anything. */
+/**
+ * The read-only methods. Their errors are passed to the caller even after an unanswered attempt, because that attempt
+ * cannot have changed anything.
+ */
 const READS: readonly (keyof StoreMethods)[] = ['rawGet', 'rawScan', 'kvGet', 'kvScan', 'kvScanLock', 'coprocessor'];
 
 export type RegionReply<Response> =
@@ -40,7 +46,10 @@ export type RegionReply<Response> =
       readonly response: Response;
       /** The region that gave the response. It can differ from the region that was asked first. */
       readonly region: Region;
-      /** Whether an earlier attempt got no answer. That attempt may have taken effect, or may still do so, regardless of this response. */
+      /**
+       * Whether an earlier attempt got no answer. That attempt may have taken effect, or may still do so, regardless of
+       * this response.
+       */
       readonly hasLostAttempt: boolean;
     };
 
@@ -50,9 +59,11 @@ export type RegionReply<Response> =
  * - A region error (`NotLeader`, `StaleCommand` and others) means that the request had no effect. It is retried.
  * - If all peers keep failing, the region is looked up again, because it may have moved.
  * - An unanswered request is retried if its method is idempotent (`isRepeatable` in `STORE_METHODS`).
- * - Any other unanswered request ends as `unknown`. It may have taken effect, and a retry could apply it again after another client's write.
+ * - Any other unanswered request ends as `unknown`. It may have taken effect, and a retry could apply it again after
+ *   another client's write.
  *
- * A request that ends as `refused` has changed nothing. So a request with an unanswered attempt never ends as `refused`, but as `unknown`.
+ * A request that ends as `refused` has changed nothing. So a request with an unanswered attempt never ends as
+ * `refused`, but as `unknown`.
  */
 export class RegionRequests {
   private readonly options: Omit<Required<RegionRequestsOptions>, 'tryTimeoutMsMax'>;
@@ -70,7 +81,9 @@ export class RegionRequests {
    * Sends a request, with retries, until a store answers or `timeoutMs` has passed.
    *
    * @param key selects the region. It is encoded like the boundaries of regions
-   * @param request builds the request for one attempt, or returns `undefined` to stop retrying. The region can differ between attempts, so a request with several keys must include only the keys in `region`. A store answers only if its region still has that range, so the region in the reply tells the caller which keys remain
+   * @param request builds the request for one attempt, or returns `undefined` to stop retrying. The region can differ
+   *   between attempts, so a request with several keys must include only the keys in `region`. A store answers only if
+   *   its region still has that range, so the region in the reply tells the caller which keys remain
    * @throws RequestRefused if the request is invalid; nothing was changed
    */
   async send<Method extends keyof StoreMethods>(
@@ -99,7 +112,8 @@ export class RegionRequests {
             Math.min(this.tryTimeout.next(lostAttempts), left),
           );
         } catch (error) {
-          // `RequestRefused` promises that nothing was changed. After an unanswered write we cannot promise that, so the result is `unknown`.
+          // `RequestRefused` promises that nothing was changed. After an unanswered write we cannot promise that, so
+          // the result is `unknown`.
           if (lostAttempts > 0 && error instanceof RequestRefused && !READS.includes(method)) break;
           throw error;
         }

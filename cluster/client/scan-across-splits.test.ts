@@ -1,4 +1,7 @@
-/** Goal: a scan returns each key exactly once, even if regions split during the scan. Method: a client on real stores; the test splits a region before or during a call. */
+/**
+ * Goal: a scan returns each key exactly once, even if regions split during the scan. Method: a client on real stores;
+ * the test splits a region before or during a call.
+ */
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { KvService } from '#cluster/store/service/kv-service';
 import { StoreCluster, putOf, splitOf } from '#cluster/store/testing/store-cluster';
@@ -11,7 +14,10 @@ import type { CallResult, StoreConnection } from './store-connection';
 
 const KEYS = ['a', 'f', 'm', 'p', 't', 'z'];
 
-/** Starts a cluster with `KEYS` in one region, and a client. The hooks `beforeCall` and `whileCall` run before and during each call of the client, and receive its number (from 1). */
+/**
+ * Starts a cluster with `KEYS` in one region, and a client. The hooks `beforeCall` and `whileCall` run before and
+ * during each call of the client, and receive its number (from 1).
+ */
 async function started(
   beforeCall: (cluster: StoreCluster, call: number) => unknown,
   duringCall: typeof beforeCall = () => undefined,
@@ -78,7 +84,8 @@ test('a split that is applied together with the read', async () => {
       .store(1)
       .execute(command)
       .then(({ response }) => (splits += response.adminResponse === undefined ? 0 : 1));
-  // The read and the split queue up behind the disk write of the put. So they are appended together, and applied in one batch.
+  // The read and the split queue up behind the disk write of the put. So they are appended together, and applied in one
+  // batch.
   const { client } = await started(
     (cluster, call) => (call === 1 ? execute(cluster, putOf(cluster.leader(7)!.region, 'a', '2')) : undefined),
     (cluster, call) => (call === 1 ? execute(cluster, splitOf(cluster.leader(7)!.region, 'm', 8)) : undefined),

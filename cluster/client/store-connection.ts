@@ -15,7 +15,10 @@ export function mapResult<From, To>(result: CallResult<From>, map: (response: Fr
 
 /** A client's connection to the stores. Implementations: the simulated network, and gRPC. */
 export interface StoreConnection {
-  /** Calls a method of a store and waits at most `timeoutMs`. A network failure is reported in the result, never as a rejection. */
+  /**
+   * Calls a method of a store and waits at most `timeoutMs`. A network failure is reported in the result, never as a
+   * rejection.
+   */
   call<Method extends keyof StoreMethods>(
     storeId: number,
     method: Method,

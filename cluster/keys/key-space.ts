@@ -9,7 +9,9 @@ import { contains, rangeOfPrefix } from '#kit/store/key-range';
  * `TransactionOptions.keyPrefix`.
  */
 export class KeySpace {
-  /** The exclusive end of the keys with the prefix; `undefined` if they have no upper bound, as with an empty prefix. */
+  /**
+   * The exclusive end of the keys with the prefix; `undefined` if they have no upper bound, as with an empty prefix.
+   */
   readonly end: Uint8Array | undefined;
 
   constructor(private readonly prefix: Uint8Array) {
@@ -25,7 +27,10 @@ export class KeySpace {
     return this.position(key);
   }
 
-  /** Adds the prefix to a bound of a scan. The length is not checked, because a bound can be one byte longer than the longest key. */
+  /**
+   * Adds the prefix to a bound of a scan. The length is not checked, because a bound can be one byte longer than the
+   * longest key.
+   */
   position(key: Uint8Array = EMPTY_BYTES): Uint8Array {
     return this.prefix.length === 0 ? key : concatBytes(this.prefix, key);
   }

@@ -4,7 +4,9 @@ import type { Engine, EngineIterator, EngineSnapshot, IteratorRange, WriteBatch 
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 /**
- * An `Engine` on top of the scheduler's Raft group. Every read and write goes through Raft and is tied to one term, so it is refused once another leader is elected. A deposed scheduler therefore cannot write, and cannot read stale state.
+ * An `Engine` on top of the scheduler's Raft group. Every read and write goes through Raft and is tied to one term, so
+ * it is refused once another leader is elected. A deposed scheduler therefore cannot write, and cannot read stale
+ * state.
  *
  * All methods throw the errors of `RegionAccess`.
  */

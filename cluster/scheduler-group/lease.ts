@@ -1,18 +1,26 @@
 import type { Runtime } from '#kit/runtime';
 
-/** The default duration of the lease, in milliseconds. It is shorter than an election timeout, because each new scheduler must wait this long before it serves timestamps. */
+/**
+ * The default duration of the lease, in milliseconds. It is shorter than an election timeout, because each new
+ * scheduler must wait this long before it serves timestamps.
+ */
 const LEASE_MS = 400;
 
-/** A new leader waits this many lease durations for the old lease to expire. The margin allows for clocks whose rates differ by 1 %. */
+/**
+ * A new leader waits this many lease durations for the old lease to expire. The margin allows for clocks whose rates
+ * differ by 1 %.
+ */
 const DRIFT_FACTOR = 1.03;
 
 /**
- * A leader lease: it lets the leader answer from its memory, without a round of Raft per request. Without a lease, a deposed leader that has not noticed the election could return stale answers.
+ * A leader lease: it lets the leader answer from its memory, without a round of Raft per request. Without a lease, a
+ * deposed leader that has not noticed the election could return stale answers.
  *
  * - The leader confirms its leadership with a linearizable read. The lease counts from the start of that read.
  * - A new leader waits until the lease of its predecessor must have expired.
  *
- * So the leases of two leaders never overlap, whatever the network does, as long as the clocks run at about the same speed.
+ * So the leases of two leaders never overlap, whatever the network does, as long as the clocks run at about the same
+ * speed.
  */
 export class Lease {
   private confirmedAt = -Infinity;
@@ -33,16 +41,19 @@ export class Lease {
   }
 
   /**
-   * Waits until the lease is valid, and renews it if necessary. The leader may then answer a request that arrived before this call.
+   * Waits until the lease is valid, and renews it if necessary. The leader may then answer a request that arrived
+   * before this call.
    * @throws the error of `confirm` if this member is no longer the leader
    */
   async hold(): Promise<void> {
-    const early = this.startsAt - this.runtime.now();
-    if (early > 0) await this.runtime.sleep(early);
-    // A renewal in flight may have started before the request arrived, so check the lease again after it. A renewal that starts after that is sufficient for this request, even if it takes longer than the lease lasts.
+    const waitMs = this.startsAt - this.runtime.now();
+    if (waitMs > 0) await this.runtime.sleep(waitMs);
+    // A renewal in flight may have started before the request arrived, so check the lease again after it. A renewal
+    // that starts after that is sufficient for this request, even if it takes longer than the lease lasts.
     if (this.remaining() <= 0) await this.renewing;
     if (this.remaining() <= 0) await this.renew();
-    // Renew in the background at half time, so that requests rarely wait. If this fails, the next request that needs a renewal reports the error.
+    // Renew in the background at half time, so that requests rarely wait. If this fails, the next request that needs a
+    // renewal reports the error.
     if (this.remaining() < this.durationMs / 2) this.renew().catch(() => undefined);
   }
 

@@ -1,4 +1,7 @@
-/** Goal: whichever stores fail or leave, the scheduler's replicas end up on healthy stores. Method: execute the orders of `memberOrder` until there are no more. */
+/**
+ * Goal: whichever stores fail or leave, the scheduler's replicas end up on healthy stores. Method: execute the orders
+ * of `memberOrder` until there are no more.
+ */
 import { StoreTable } from '#cluster/scheduler/store-table';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { isJoint, isLearner, withChangedRoles } from '#kit/store/roles';

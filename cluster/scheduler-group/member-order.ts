@@ -9,11 +9,14 @@ import { isJoint } from '#kit/store/roles';
 import { groupSize } from './group-region';
 
 /**
- * Chooses the next membership change of the scheduler's own Raft group, to keep its replicas on healthy stores. It uses the same rules as for data regions (`checkReplicas`). The result depends only on the current state, so a new scheduler continues a change that its predecessor has started.
+ * Chooses the next membership change of the scheduler's own Raft group, to keep its replicas on healthy stores. It uses
+ * the same rules as for data regions (`checkReplicas`). The result depends only on the current state, so a new
+ * scheduler continues a change that its predecessor has started.
  *
  * @param info the group's region
  * @param nextId allocates the id of a new member
- * @returns an empty order if there is nothing to change, if a new member is still receiving its data, or if the store of a member has not registered yet, as in a new cluster
+ * @returns an empty order if there is nothing to change, if a new member is still receiving its data, or if the store
+ *   of a member has not registered yet, as in a new cluster
  */
 export async function memberOrder(
   info: RegionInfo,
@@ -37,7 +40,9 @@ export async function memberOrder(
   return nextOrder(operator, info, ({ storeId }) => stores.isUp(storeId));
 }
 
-/** A `StoreView` in which all stores are empty. The scheduler's state is small, so its placement ignores their sizes. */
+/**
+ * A `StoreView` in which all stores are empty. The scheduler's state is small, so its placement ignores their sizes.
+ */
 function viewOf(stores: StoreTable): StoreView {
   return {
     ids: stores.all().map(({ store }) => store.id),

@@ -57,7 +57,7 @@ const MEMBERS_INTERVAL_MS = 500;
 const INSPECT_TIMEOUT_MS = 1_000;
 
 /** The state that a member has while it leads the group, and so is the scheduler. It lasts for one Raft term. */
-interface Office {
+interface LeadershipTerm {
   readonly term: number;
   readonly lease: Lease;
   readonly scheduler: Promise<Scheduler>;
@@ -73,7 +73,7 @@ export class SchedulerGroup {
   /** The methods of the scheduler. They reject with `Unavailable` on a member that is not the leader. */
   readonly calls: SchedulerCalls;
   private readonly store: Store;
-  private office: Office | undefined;
+  private leadership: LeadershipTerm | undefined;
 
   constructor(
     private readonly options: SchedulerGroupOptions,
@@ -84,7 +84,7 @@ export class SchedulerGroup {
     const { engine, runtime, transport, failed } = environment;
     const observer = {
       changed: (peer: ObservedPeer) => this.changed(peer),
-      removed: () => this.leaveOffice(),
+      removed: () => this.stepDown(),
       acknowledged: () => undefined,
     };
     this.store = new code.Store(
@@ -155,24 +155,24 @@ export class SchedulerGroup {
   }
 
   async stop(): Promise<void> {
-    this.leaveOffice();
+    this.stepDown();
     await this.store.stop();
   }
 
   private changed(peer: ObservedPeer): void {
     const { role, term } = peer.inspect();
     const isScheduler = role === 'leader';
-    if (isScheduler && this.office?.term === term) return;
-    this.leaveOffice();
-    if (isScheduler) this.office = this.takeOffice(term, peer.region.regionEpoch);
+    if (isScheduler && this.leadership?.term === term) return;
+    this.stepDown();
+    if (isScheduler) this.leadership = this.becomeScheduler(term, peer.region.regionEpoch);
   }
 
-  private leaveOffice(): void {
-    this.office?.end();
-    this.office = undefined;
+  private stepDown(): void {
+    this.leadership?.end();
+    this.leadership = undefined;
   }
 
-  private takeOffice(term: number, regionEpoch: ObservedPeer['region']['regionEpoch']): Office {
+  private becomeScheduler(term: number, regionEpoch: ObservedPeer['region']['regionEpoch']): LeadershipTerm {
     const { runtime, failed, elected } = this.environment;
     const engine = new GroupEngine(this.store, { regionId: GROUP_REGION_ID, peer: undefined, regionEpoch, term });
     const scheduler = this.startScheduler(engine, term);
@@ -187,14 +187,18 @@ export class SchedulerGroup {
     };
   }
 
-  /** While this member leads in `term`, periodically moves replicas of the group away from stores that are down or leaving. */
+  /**
+   * While this member leads in `term`, periodically moves replicas of the group away from stores that are down or
+   * leaving.
+   */
   private async keepMembers(scheduler: Scheduler, term: number): Promise<void> {
-    while (this.office?.term === term) {
+    while (this.leadership?.term === term) {
       try {
         await this.orderMembers(scheduler, term);
       } catch (error) {
-        // An error from a change of leadership can be ignored. The next round computes its order from the current state.
-        if (this.office?.term === term && !isAboutTheTerm(error)) throw error;
+        // An error from a change of leadership can be ignored. The next round computes its order from the current
+        // state.
+        if (this.leadership?.term === term && !isLeadershipError(error)) throw error;
       }
       await this.environment.runtime.sleep(MEMBERS_INTERVAL_MS);
     }
@@ -221,13 +225,14 @@ export class SchedulerGroup {
     const { runtime, wallClock } = this.environment;
     const config = { ...this.options.scheduler, firstId: FIRST_ALLOCATED_ID };
     for (;;) {
-      // Yield even before the first attempt. The caller is an observer callback of the store, and must not re-enter the store.
+      // Yield even before the first attempt. The caller is an observer callback of the store, and must not re-enter the
+      // store.
       await runtime.sleep(0);
-      if (this.office?.term !== term) throw new Unavailable('this store is the scheduler no more');
+      if (this.leadership?.term !== term) throw new Unavailable('this store is the scheduler no more');
       try {
         return await this.code.Scheduler.start(config, { engine, runtime: { now: wallClock } });
       } catch (error) {
-        if (!isAboutTheTerm(error)) throw error;
+        if (!isLeadershipError(error)) throw error;
         await runtime.sleep(RETRY_MS);
       }
     }
@@ -235,23 +240,27 @@ export class SchedulerGroup {
 
   /** @throws Unavailable if another store is the scheduler, or none */
   private async call(method: keyof SchedulerCalls, request: never): Promise<unknown> {
-    const { office } = this;
-    if (office === undefined) throw new Unavailable('this store is not the scheduler');
+    const { leadership } = this;
+    if (leadership === undefined) throw new Unavailable('this store is not the scheduler');
     try {
-      const scheduler = await office.scheduler;
-      // Only timestamps need the lease: each must be greater than all that any leader has returned before. The other methods write through Raft, or return regions with an epoch, by which stale answers are detected.
-      if (method === 'tso') await office.lease.hold();
-      if (this.office !== office) throw new Unavailable('this store is the scheduler no more');
+      const scheduler = await leadership.scheduler;
+      // Only timestamps need the lease: each must be greater than all that any leader has returned before. The other
+      // methods write through Raft, or return regions with an epoch, by which stale answers are detected.
+      if (method === 'tso') await leadership.lease.hold();
+      if (this.leadership !== leadership) throw new Unavailable('this store is the scheduler no more');
       return await (scheduler[method] as (request: never) => Promise<unknown>)(request);
     } catch (error) {
-      throw isAboutTheTerm(error)
+      throw isLeadershipError(error)
         ? new Unavailable(`this store is the scheduler no more: ${(error as Error).message}`)
         : error;
     }
   }
 }
 
-/** Whether the error means that another leader was elected, or that this one cannot reach a quorum. It compares the name instead of using `instanceof`, because a solution is loaded with its own copy of the class. */
-function isAboutTheTerm(error: unknown): boolean {
+/**
+ * Whether the error means that another leader was elected, or that this one cannot reach a quorum. It compares the name
+ * instead of using `instanceof`, because a solution is loaded with its own copy of the class.
+ */
+function isLeadershipError(error: unknown): boolean {
   return error instanceof Unavailable || (error instanceof Error && error.name === 'RegionRefusal');
 }

@@ -27,7 +27,10 @@ export interface SchedulerSearchOptions {
 /** The mean pause between two rounds of attempts, in milliseconds. */
 const PAUSE_MS = 20;
 
-/** Sends calls to the store that is currently the scheduler, and tries the stores in turn to find it. A call may be sent more than once. That is safe: unused timestamps and ids do no harm, and the other methods are idempotent. */
+/**
+ * Sends calls to the store that is currently the scheduler, and tries the stores in turn to find it. A call may be sent
+ * more than once. That is safe: unused timestamps and ids do no harm, and the other methods are idempotent.
+ */
 export class SchedulerSearch<Store extends Candidate> {
   readonly calls: SchedulerCalls;
   /** The store that is asked first. */

@@ -4,9 +4,11 @@ import type { Peer } from '#kit/wire/meta';
 import type { Plan, StoreView } from './plan';
 
 /**
- * Chooses a leadership transfer from the store with the most leaders to a store with fewer, as the balance-leader scheduler of TiKV's Placement Driver (PD) does. No data moves.
+ * Chooses a leadership transfer from the store with the most leaders to a store with fewer, as the balance-leader
+ * scheduler of TiKV's Placement Driver (PD) does. No data moves.
  *
- * The target is the store with the fewest leaders that is up and has an up-to-date peer of the region. It must have at least two leaders fewer than the source, so that the next decision does not undo the transfer.
+ * The target is the store with the fewest leaders that is up and has an up-to-date peer of the region. It must have at
+ * least two leaders fewer than the source, so that the next decision does not undo the transfer.
  *
  * @param regions the regions that may be changed
  * @returns `undefined` if no transfer is possible

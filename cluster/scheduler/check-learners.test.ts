@@ -16,7 +16,10 @@ interface Case {
   readonly givenUp?: boolean;
 }
 
-/** The plan of `checkLearners` for a region that should have three replicas. Peer ids ascend with store ids, and store 1 is the fullest. */
+/**
+ * The plan of `checkLearners` for a region that should have three replicas. Peer ids ascend with store ids, and store 1
+ * is the fullest.
+ */
 function planOf({
   region,
   learner = 4,

@@ -5,7 +5,8 @@ import type { Plan, StoreView } from './plan';
 import { leastUseful } from './replica-checker';
 
 /**
- * Promotes or removes a learner that no operator is responsible for. Such a learner remains if the scheduler restarts, an operator is cancelled, or the region splits during a move.
+ * Promotes or removes a learner that no operator is responsible for. Such a learner remains if the scheduler restarts,
+ * an operator is cancelled, or the region splits during a move.
  *
  * The learner is promoted in these cases:
  * - The region has too few voters.

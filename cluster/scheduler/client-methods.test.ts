@@ -1,4 +1,7 @@
-/** Goal: the methods that only third-party clients use behave as in TinyKV's scheduler. Method: a scheduler that three stores have joined. */
+/**
+ * Goal: the methods that only third-party clients use behave as in TinyKV's scheduler. Method: a scheduler that three
+ * stores have joined.
+ */
 import { bytesOf } from '#kit/bytes';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { sampleInfo } from '#kit/scheduler/testing/sample-info';

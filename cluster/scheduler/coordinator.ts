@@ -1,6 +1,6 @@
 import { balanceRegion } from '#labs/lab3c/balance-region';
 import { ClusterInfo, countersOf } from '#kit/scheduler/cluster-info';
-import type { RegionInfo } from '#kit/scheduler/region-info';
+import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 import { areVoters, isJoint } from '#kit/store/roles';
 
@@ -9,14 +9,15 @@ import { checkLearners } from './check-learners';
 import type { IdAllocator } from './id-allocator';
 import { type Operator, type RegionOrder, nextOrder } from './operator';
 import { type OperatorRecord, OperatorTable } from './operator-table';
-import type { Plan, StoreView } from './plan';
-import { checkReplicas } from './replica-checker';
-import { resumeMove } from './resume-move';
-import { scatterRegion } from './scatter-region';
+import { type Plan, type StoreView, emptiestStore } from './plan';
+import { checkReplicas, leastUseful } from './replica-checker';
 import type { SchedulerConfig } from './scheduler-config';
 import type { StoreTable } from './store-table';
 
-/** Decides which replicas and leaders to move, like the coordinator of TiKV's Placement Driver (PD). It has no timer. It acts when a region sends a heartbeat, because only the response to a heartbeat can carry an order. */
+/**
+ * Decides which replicas and leaders to move, like the coordinator of TiKV's Placement Driver (PD). It has no timer. It
+ * acts when a region sends a heartbeat, because only the response to a heartbeat can carry an order.
+ */
 export class Coordinator {
   readonly cluster = new ClusterInfo();
   private readonly operators: OperatorTable;
@@ -58,7 +59,10 @@ export class Coordinator {
     return this.operators.recordOf(regionId);
   }
 
-  /** Starts to move a region at a client's request. Does nothing if the region is already moving, or if no move would improve the balance. */
+  /**
+   * Starts to move a region at a client's request. Does nothing if the region is already moving, or if no move would
+   * improve the balance.
+   */
   scatter(info: RegionInfo): void {
     if (!this.mayBalance(info) || info.region.peers.length !== this.maxReplicas) return;
     const plan = scatterRegion(info, this.storeView());
@@ -79,7 +83,11 @@ export class Coordinator {
     if (plan !== undefined) this.start(plan);
   }
 
-  /** Plans the next move of a replica or, if there is none, of a leader. It considers all regions, not only the one that sent the heartbeat. It plans nothing until the known regions cover all keys: after a restart of the scheduler, stores whose regions have not reported yet would look empty. */
+  /**
+   * Plans the next move of a replica or, if there is none, of a leader. It considers all regions, not only the one that
+   * sent the heartbeat. It plans nothing until the known regions cover all keys: after a restart of the scheduler,
+   * stores whose regions have not reported yet would look empty.
+   */
   private balance(): Plan | undefined {
     const { maxReplicas } = this;
     const { balanceIntervalMs, balanceOperatorLimit } = this.config;
@@ -127,4 +135,38 @@ export class Coordinator {
         countersOf(cluster, storeId).leaderCount + operators.influenceOn(storeId, cluster.regions).leaders,
     };
   }
+}
+
+/**
+ * Resumes a move that has lost its operator, because the scheduler restarted or the region split. Such a region has one
+ * peer too many, and its newest peer is pending. `checkReplicas` would remove that peer and waste its snapshot.
+ *
+ * @returns `undefined` if there is no such move, or if a peer is on a store that is down and must be removed first
+ */
+function resumeMove(info: RegionInfo, stores: StoreView, maxReplicas: number): Plan | undefined {
+  const { id: regionId, peers } = info.region;
+  const newest = peers.reduce((last, peer) => (peer.id > last.id ? peer : last));
+  const isMove = peers.length === maxReplicas + 1 && isPending(info, newest.id) && stores.isUp(newest.storeId);
+  if (!isMove || peers.some(({ storeId }) => stores.isDown(storeId))) return undefined;
+  const others = peers.filter(({ id }) => id !== newest.id);
+  const remove = leastUseful(info, others, stores);
+  return {
+    regionId,
+    purpose: stores.isLeaving(remove.storeId) ? 'leave store' : 'balance region',
+    added: newest,
+    remove,
+  };
+}
+
+/**
+ * Plans a move for `ScatterRegion`, which clients call to spread new regions before a bulk load. One peer moves from
+ * the region's fullest store to the emptiest other store. If no other store is emptier, at most the leadership moves.
+ */
+function scatterRegion(info: RegionInfo, stores: StoreView): Plan | undefined {
+  const { id: regionId, peers } = info.region;
+  const target = emptiestStore(info, stores);
+  const [remove] = [...peers].sort((left, right) => stores.sizeOf(right.storeId) - stores.sizeOf(left.storeId));
+  if (target === undefined || stores.sizeOf(target) >= stores.sizeOf(remove!.storeId))
+    return balanceLeader([info], stores);
+  return { regionId, purpose: 'scatter region', addOn: target, remove: remove! };
 }

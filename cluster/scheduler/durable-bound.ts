@@ -1,4 +1,7 @@
-/** A durable high-water mark for an allocator: numbers below it may be handed out without a disk write. After a restart, allocation continues at the mark, so some numbers are skipped and none is allocated twice. */
+/**
+ * A durable high-water mark for an allocator: numbers below it may be handed out without a disk write. After a restart,
+ * allocation continues at the mark, so some numbers are skipped and none is allocated twice.
+ */
 export class DurableBound<Value extends number | bigint = number> {
   private writing: Promise<void> | undefined;
 

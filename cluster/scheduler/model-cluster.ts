@@ -32,10 +32,16 @@ export class ModelCluster {
   readonly table: StoreTable;
   /** The orders that regions have executed. */
   orders: RegionOrder[] = [];
-  /** The heartbeats that the solution rejected as stale. The model sends no stale heartbeats, so this list should stay empty. */
+  /**
+   * The heartbeats that the solution rejected as stale. The model sends no stale heartbeats, so this list should stay
+   * empty.
+   */
   readonly refused: RegionInfo[] = [];
   now = 0;
-  /** How long a new peer needs to receive its snapshot, in milliseconds. With 0, it has caught up at the region's next heartbeat. */
+  /**
+   * How long a new peer needs to receive its snapshot, in milliseconds. With 0, it has caught up at the region's next
+   * heartbeat.
+   */
   snapshotMs = 0;
   /** The snapshot progress that every heartbeat reports. Tests change it to simulate a transfer that advances. */
   snapshotKilobytes: number | undefined;
@@ -87,7 +93,9 @@ export class ModelCluster {
     this.table.put(this.recordOf(storeId, StoreState.Offline));
   }
 
-  /** Splits the region at this index. Both halves have peers on the same stores, and a pending peer is pending in both. */
+  /**
+   * Splits the region at this index. Both halves have peers on the same stores, and a pending peer is pending in both.
+   */
   split(position: number): void {
     const info = this.infos[position]!;
     const { region } = info;
@@ -126,7 +134,10 @@ export class ModelCluster {
     this.silent.delete(storeId);
   }
 
-  /** Advances the time by one step. If the region at this index has a quorum, it sends a heartbeat and executes the order in the response. */
+  /**
+   * Advances the time by one step. If the region at this index has a quorum, it sends a heartbeat and executes the
+   * order in the response.
+   */
   step(position: number): void {
     this.now += STEP_MS;
     for (const storeId of this.storeIds) if (this.works({ storeId })) this.table.hear(storeId);
@@ -164,7 +175,10 @@ export class ModelCluster {
     return !this.silent.has(storeId);
   }
 
-  /** Elects a new leader if the region's leader has crashed. Returns `undefined` if the region has no quorum or no up-to-date candidate. */
+  /**
+   * Elects a new leader if the region's leader has crashed. Returns `undefined` if the region has no quorum or no
+   * up-to-date candidate.
+   */
   private withLeader(info: RegionInfo): RegionInfo | undefined {
     const { peers } = info.region;
     const working = peers.filter((peer) => this.works(peer) && !isLearner(peer));

@@ -2,7 +2,11 @@ import type { RegionInfo } from '#kit/scheduler/region-info';
 
 import { type Operator, Step, nextStep } from './operator';
 
-/** Tracks the progress of an operator from the heartbeats of its region. The timeout restarts whenever the operator makes progress. With a limit on the total time, the move of a large region would be cancelled again and again before its snapshot is complete. */
+/**
+ * Tracks the progress of an operator from the heartbeats of its region. The timeout restarts whenever the operator
+ * makes progress. With a limit on the total time, the move of a large region would be cancelled again and again before
+ * its snapshot is complete.
+ */
 export class OperatorProgress {
   private step = -1;
   private snapshotKilobytes = 0;
@@ -30,7 +34,10 @@ export class OperatorProgress {
     this.step = Math.max(step, this.step);
   }
 
-  /** Whether the snapshot transfer has come further than ever before in this term. A transfer that keeps failing at the same point does not count as progress. A new leader starts a new transfer, so the count restarts with each term. */
+  /**
+   * Whether the snapshot transfer has come further than ever before in this term. A transfer that keeps failing at the
+   * same point does not count as progress. A new leader starts a new transfer, so the count restarts with each term.
+   */
   private receivesMore({ snapshotKilobytes, term }: RegionInfo): boolean {
     if (snapshotKilobytes === undefined) return true;
     const isMore = snapshotKilobytes > (term === this.term ? this.snapshotKilobytes : 0);

@@ -107,7 +107,8 @@ export class OperatorTable {
       if (add?.storeId === storeId && !hasPeer(info.region, add.id)) size += info.approximateSize;
       if (remove?.storeId === storeId && hasPeer(info.region, remove.id)) size -= info.approximateSize;
       const removesLeader = remove?.id === info.leader.id;
-      // If the leader is removed, the new peer takes over, unless it is a learner. Then an existing voter takes over, and we do not know which.
+      // If the leader is removed, the new peer takes over, unless it is a learner. Then an existing voter takes over,
+      // and we do not know which.
       const newLeader = transferTo ?? (removesLeader && usesLearners !== true ? add : undefined);
       if (newLeader?.storeId === storeId) leaders++;
       if ((newLeader !== undefined || (removesLeader && add !== undefined)) && info.leader.storeId === storeId)

@@ -15,7 +15,11 @@ export type OperatorPurpose =
   | 'balance leader'
   | 'scatter region';
 
-/** A change that the scheduler wants to make to one region. An operator describes the goal, not the steps. The next order is computed from the goal and the last heartbeat, so lost orders, repeated orders and leader changes need no special handling. */
+/**
+ * A change that the scheduler wants to make to one region. An operator describes the goal, not the steps. The next
+ * order is computed from the goal and the last heartbeat, so lost orders, repeated orders and leader changes need no
+ * special handling.
+ */
 export interface Operator {
   readonly regionId: number;
   readonly purpose: OperatorPurpose;
@@ -27,7 +31,10 @@ export interface Operator {
   readonly remove?: Peer;
   /** The peer to transfer the leadership to. */
   readonly transferTo?: Peer;
-  /** Whether the new peer joins as a learner. One joint-consensus change then promotes it and demotes the old peer, so the region never tolerates fewer failures during the move. All stores of the region must support joint consensus. */
+  /**
+   * Whether the new peer joins as a learner. One joint-consensus change then promotes it and demotes the old peer, so
+   * the region never tolerates fewer failures during the move. All stores of the region must support joint consensus.
+   */
   readonly usesLearners?: boolean;
 }
 
@@ -89,7 +96,10 @@ export function nextOrder(operator: Operator, info: RegionInfo, mayLead: (peer: 
   }
 }
 
-/** The role changes that promote the new peer and demote the old one. If the old peer is the only voter, it is the leader, so it is not demoted. */
+/**
+ * The role changes that promote the new peer and demote the old one. If the old peer is the only voter, it is the
+ * leader, so it is not demoted.
+ */
 function promotion({ add, remove }: Operator, { region: { peers } }: RegionInfo): ChangePeer[] {
   const promoted = { peer: add, changeType: ConfChangeType.AddNode };
   const old = peers.find(({ id }) => id === remove?.id);
@@ -97,7 +107,10 @@ function promotion({ add, remove }: Operator, { region: { peers } }: RegionInfo)
   return staysVoter ? [promoted] : [promoted, { peer: old, changeType: ConfChangeType.AddLearnerNode }];
 }
 
-/** The candidates to take over the leadership from the peer that will be removed. The new peer comes first, because `influenceOn` assumes that it becomes the leader. */
+/**
+ * The candidates to take over the leadership from the peer that will be removed. The new peer comes first, because
+ * `influenceOn` assumes that it becomes the leader.
+ */
 function successors({ add, remove }: Operator, info: RegionInfo): Peer[] {
   const voters = info.region.peers.filter(
     (peer) => peer.id !== remove?.id && !isPending(info, peer.id) && !isLearner(peer),
@@ -113,14 +126,20 @@ export function isDone({ add, remove, transferTo }: Operator, info: RegionInfo):
   return info.leader.id === transferTo?.id;
 }
 
-/** Whether the operator is obsolete: the region's epoch shows a split or a membership change that the operator did not make. */
+/**
+ * Whether the operator is obsolete: the region's epoch shows a split or a membership change that the operator did not
+ * make.
+ */
 export function isOvertaken(operator: Operator, info: RegionInfo): boolean {
   const { epoch } = operator;
   const { version, confVer } = info.region.regionEpoch!;
   return version !== epoch.version || !ownChanges(operator, info).includes(confVer - epoch.confVer);
 }
 
-/** The possible numbers of membership changes that the operator itself has made, judging by the region's current peers. Each change increments `confVer`. */
+/**
+ * The possible numbers of membership changes that the operator itself has made, judging by the region's current peers.
+ * Each change increments `confVer`.
+ */
 function ownChanges({ add, remove }: Operator, { region }: RegionInfo): number[] {
   const [added, old] = [add, remove].map((peer) => region.peers.find(({ id }) => id === peer?.id));
   const isRemoved = remove !== undefined && old === undefined;

@@ -4,7 +4,10 @@ import type { Peer } from '#kit/wire/meta';
 
 import type { OperatorPurpose } from './operator';
 
-/** A scheduling decision for one region. The coordinator allocates the id of the new peer, and turns the plan into an `Operator`. */
+/**
+ * A scheduling decision for one region. The coordinator allocates the id of the new peer, and turns the plan into an
+ * `Operator`.
+ */
 export interface Plan {
   readonly regionId: number;
   readonly purpose: OperatorPurpose;

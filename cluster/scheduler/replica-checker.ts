@@ -4,11 +4,13 @@ import type { Peer } from '#kit/wire/meta';
 import { type Plan, type StoreView, emptiestStore } from './plan';
 
 /**
- * Repairs the set of replicas of one region, like the replica checker of TiKV's Placement Driver (PD). The first rule that applies is used:
+ * Repairs the set of replicas of one region, like the replica checker of TiKV's Placement Driver (PD). The first rule
+ * that applies is used:
  *
  * 1. Too few peers: add one on the emptiest store.
  * 2. Too many peers: remove the least useful one.
- * 3. A peer is on a store that is down: remove it, and let rule 1 replace it. Adding first would enlarge the quorum, so that commits would depend on the new peer, which has no data yet.
+ * 3. A peer is on a store that is down: remove it, and let rule 1 replace it. Adding first would enlarge the quorum, so
+ *    that commits would depend on the new peer, which has no data yet.
  * 4. A peer is on a store that is leaving: add a peer on the emptiest store, then remove the old one.
  *
  * @returns `undefined` if nothing needs repair, or if no store can take another peer

@@ -1,6 +1,8 @@
 import { TypeKVError } from '#kit/errors';
 
-/** The configuration of the scheduler. Only `clusterId` is required. PD is the Placement Driver, the scheduler of TiKV. */
+/**
+ * The configuration of the scheduler. Only `clusterId` is required. PD is the Placement Driver, the scheduler of TiKV.
+ */
 export interface SchedulerConfig {
   readonly clusterId: number;
   /** The number of peers that a region should have. At least 1. Default 3. */
@@ -23,7 +25,9 @@ export interface SchedulerConfig {
   readonly minRegionSize?: number;
   /** The number of ids that one write to the disk reserves. Default 1,000, as in PD. */
   readonly idBatch?: number;
-  /** How far one disk write advances the durable upper bound of timestamps, in milliseconds. Default 3,000, as in PD. */
+  /**
+   * How far one disk write advances the durable upper bound of timestamps, in milliseconds. Default 3,000, as in PD.
+   */
   readonly timestampBatchMs?: number;
   /**
    * The first id that is allocated. The smaller ones belong to the regions and peers with which a cluster starts.

@@ -59,7 +59,8 @@ export class SchedulerDisk {
 
   /**
    * Checks or creates the cluster record.
-   * @returns the number of replicas per region. A number that a client has set overrides the configured one, until the configuration changes
+   * @returns the number of replicas per region. A number that a client has set overrides the configured one, until the
+   *   configuration changes
    */
   private async loadCluster(snapshot: EngineSnapshot, cluster: Cluster): Promise<number> {
     const found = await snapshot.get(DEFAULT_COLUMN_FAMILY, CLUSTER_KEY);
@@ -74,7 +75,8 @@ export class SchedulerDisk {
 
   /**
    * Stores a cluster record that a client has set.
-   * @param configured the number of replicas in the configuration. It is stored too, so that `load` can detect a changed configuration
+   * @param configured the number of replicas in the configuration. It is stored too, so that `load` can detect a
+   *   changed configuration
    */
   putCluster(cluster: Cluster, configured: number): Promise<void> {
     const cf = DEFAULT_COLUMN_FAMILY;

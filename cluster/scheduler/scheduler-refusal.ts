@@ -17,7 +17,10 @@ export function invalidRequest(message: string): SchedulerRefusal {
   return new SchedulerRefusal(SchedulerErrorType.UNKNOWN, message);
 }
 
-/** Checks the cluster id of a request, runs `handle`, and adds the response header to its result. A `SchedulerRefusal` becomes the error in that header. Other errors are rethrown. */
+/**
+ * Checks the cluster id of a request, runs `handle`, and adds the response header to its result. A `SchedulerRefusal`
+ * becomes the error in that header. Other errors are rethrown.
+ */
 export async function answerOf<Fields extends object>(
   clusterId: number,
   header: RequestHeader | undefined,

@@ -241,7 +241,8 @@ test.each(CRASHES)(
     };
     void clientOn(engine).then(work);
     await settle();
-    // The first store is durable after four writes: the cluster record, the id bound, the timestamp bound and the store record.
+    // The first store is durable after four writes: the cluster record, the id bound, the timestamp bound and the store
+    // record.
     expect(stores.length > 0).toBe(crash.atWrite > 4);
     const client = await clientOn(engine.restarted());
     const known = (await client.allStores()).map(({ id }) => id);

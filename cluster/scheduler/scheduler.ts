@@ -20,9 +20,11 @@ import { StoreTable } from './store-table';
 import { TimestampOracle } from './timestamp-oracle';
 
 /**
- * The scheduler of a cluster (in TiKV: the Placement Driver, PD). It allocates ids and timestamps, tracks the stores and regions, and decides which regions to move.
+ * The scheduler of a cluster (in TiKV: the Placement Driver, PD). It allocates ids and timestamps, tracks the stores
+ * and regions, and decides which regions to move.
  *
- * Stores, ids, timestamps and the safe point are durable. Regions are known only from heartbeats: after a restart, the scheduler knows none until their leaders report. It has no timer, and acts only when it is called.
+ * Stores, ids, timestamps and the safe point are durable. Regions are known only from heartbeats: after a restart, the
+ * scheduler knows none until their leaders report. It has no timer, and acts only when it is called.
  */
 export class Scheduler implements SchedulerCalls {
   private readonly ids: IdAllocator;
@@ -30,7 +32,9 @@ export class Scheduler implements SchedulerCalls {
   private readonly gcSafePoint: GcSafePoint;
   readonly stores: StoreTable;
   private readonly coordinator: Coordinator;
-  /** The tail of the queue that serializes writes of store records, so that memory and disk see them in the same order. */
+  /**
+   * The tail of the queue that serializes writes of store records, so that memory and disk see them in the same order.
+   */
   private storeWrites: Promise<unknown> = Promise.resolve();
 
   private constructor(
@@ -97,7 +101,7 @@ export class Scheduler implements SchedulerCalls {
       this.writeStore(requestedStore(store), (changed) => {
         this.checkBootstrapped();
         this.checkNoTombstone(changed.id);
-        return this.withoutReturn(changed);
+        return this.keepOffline(changed);
       }),
     );
   }
@@ -244,7 +248,10 @@ export class Scheduler implements SchedulerCalls {
     return answerOf(this.config.clusterId, header, handle);
   }
 
-  /** The minimum size to assume for the region of a heartbeat. A new leader reports the size 0 until it has measured its region. In that case the last known size is kept. */
+  /**
+   * The minimum size to assume for the region of a heartbeat. A new leader reports the size 0 until it has measured its
+   * region. In that case the last known size is kept.
+   */
   private minSizeOf({ region, approximateSize }: wire.RegionHeartbeatRequest): number {
     const known = approximateSize === 0 ? this.coordinator.cluster.regions.get(region?.id ?? 0) : undefined;
     return known?.approximateSize ?? this.config.minRegionSize;
@@ -259,8 +266,11 @@ export class Scheduler implements SchedulerCalls {
     return { ...order, regionId: region.id, regionEpoch: region.regionEpoch, targetPeer: leader };
   }
 
-  /** Keeps an `Offline` store offline. A store registers as `Up` whenever it starts, because it does not know that it is being decommissioned. */
-  private withoutReturn(store: Store): Store {
+  /**
+   * Keeps an `Offline` store offline. A store registers as `Up` whenever it starts, because it does not know that it is
+   * being decommissioned.
+   */
+  private keepOffline(store: Store): Store {
     const isLeaving = this.stores.get(store.id)?.store.state === StoreState.Offline;
     return isLeaving && store.state === StoreState.Up ? { ...store, state: StoreState.Offline } : store;
   }

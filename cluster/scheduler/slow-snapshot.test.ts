@@ -1,4 +1,7 @@
-/** Goal: a move completes as long as it makes progress, however long its snapshot takes. Method: a model of the cluster in which a snapshot takes longer than the operator timeout. */
+/**
+ * Goal: a move completes as long as it makes progress, however long its snapshot takes. Method: a model of the cluster
+ * in which a snapshot takes longer than the operator timeout.
+ */
 import { ConfChangeType } from '#kit/wire/raft';
 
 import type { RegionOrder } from './operator';

@@ -16,7 +16,8 @@ export class StoreTable {
   private heardAtMs: number;
 
   /**
-   * Every store starts as if it had just sent a heartbeat, because a restarted scheduler does not know how long it has been silent.
+   * Every store starts as if it had just sent a heartbeat, because a restarted scheduler does not know how long it has
+   * been silent.
    * @param downAfterMs a store is down if it is silent for longer than this
    */
   constructor(
@@ -36,7 +37,10 @@ export class StoreTable {
     return this.stores.get(storeId);
   }
 
-  /** The id of a store that has a peer of the region and has not registered, if there is one. Such a store may run an earlier release that cannot split or move regions, so the region must not be changed. */
+  /**
+   * The id of a store that has a peer of the region and has not registered, if there is one. Such a store may run an
+   * earlier release that cannot split or move regions, so the region must not be changed.
+   */
   unregistered({ peers }: Region): number | undefined {
     return peers.find(({ storeId }) => !this.stores.has(storeId))?.storeId;
   }
@@ -85,7 +89,11 @@ export class StoreTable {
     return this.stores.get(storeId)?.store.state === StoreState.Offline && !this.isDown(storeId);
   }
 
-  /** If no store at all was heard for a long time, we assume that the scheduler itself was paused or partitioned, and restart the timeouts of all stores. Otherwise the first heartbeat after the pause would make all other stores look down. */
+  /**
+   * If no store at all was heard for a long time, we assume that the scheduler itself was paused or partitioned, and
+   * restart the timeouts of all stores. Otherwise the first heartbeat after the pause would make all other stores look
+   * down.
+   */
   private forgiveSilence(): void {
     const now = this.now();
     if (now - this.heardAtMs > this.downAfterMs / 2)

@@ -4,9 +4,12 @@ import { LOGICAL_LIMIT, type TimestampParts } from '#kit/timestamp';
 import type { DurableBound } from './durable-bound';
 
 /**
- * Allocates unique, ascending timestamps, also across restarts (the timestamp oracle of Percolator, section 2.3; TSO in TiKV).
+ * Allocates unique, ascending timestamps, also across restarts (the timestamp oracle of Percolator, section 2.3; TSO in
+ * TiKV).
  *
- * The physical part of a timestamp follows the clock. It runs ahead of the clock if the clock was set back, or if the logical counter of a millisecond is exhausted. Even then it advances at the speed of the clock, because lock TTLs are measured with it.
+ * The physical part of a timestamp follows the clock. It runs ahead of the clock if the clock was set back, or if the
+ * logical counter of a millisecond is exhausted. Even then it advances at the speed of the clock, because lock TTLs are
+ * measured with it.
  */
 export class TimestampOracle {
   /** The last allocated timestamp. */

@@ -5,7 +5,10 @@ interface Waiting {
   readonly reject: (reason: unknown) => void;
 }
 
-/** Batches requests for timestamps: calls in the same microtask share one request to the scheduler. A call never waits for an earlier request, and never gets a timestamp that was requested before the call. */
+/**
+ * Batches requests for timestamps: calls in the same microtask share one request to the scheduler. A call never waits
+ * for an earlier request, and never gets a timestamp that was requested before the call.
+ */
 export class TimestampRequests {
   private waiting: Waiting[] = [];
 

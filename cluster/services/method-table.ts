@@ -1,4 +1,7 @@
-/** A service is described by one table that maps each method to its request and response messages. The TypeScript types of client and server, the list of method names and the gRPC service are derived from that table. */
+/**
+ * A service is described by one table that maps each method to its request and response messages. The TypeScript types
+ * of client and server, the list of method names and the gRPC service are derived from that table.
+ */
 
 /** Encodes and decodes one kind of message. The generated code has one per message, with the name of its type. */
 export interface MessageCodec<Message> {

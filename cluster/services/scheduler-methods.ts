@@ -12,7 +12,9 @@ export const SCHEDULER_METHODS = {
   getStore: { request: wire.GetStoreRequest, response: wire.GetStoreResponse },
   getAllStores: { request: wire.GetAllStoresRequest, response: wire.GetAllStoresResponse },
   storeHeartbeat: { request: wire.StoreHeartbeatRequest, response: wire.StoreHeartbeatResponse },
-  /** The response carries the scheduler's order for the region: a membership change, a leadership transfer, or nothing. */
+  /**
+   * The response carries the scheduler's order for the region: a membership change, a leadership transfer, or nothing.
+   */
   regionHeartbeat: { request: wire.RegionHeartbeatRequest, response: wire.RegionHeartbeatResponse },
   getRegion: { request: wire.GetRegionRequest, response: wire.GetRegionResponse },
   /** The region before the one that contains the key. */
@@ -32,9 +34,11 @@ export const SCHEDULER_METHODS = {
 } as const satisfies Record<string, MethodMessages>;
 
 /**
- * The scheduler's methods as plain functions, independent of the transport. `Scheduler` implements them, and `SchedulerCallClient` calls them.
+ * The scheduler's methods as plain functions, independent of the transport. `Scheduler` implements them, and
+ * `SchedulerCallClient` calls them.
  *
- * If a request is refused, `header.error` of the response says why, and the request had no effect. A rejected promise means that the outcome is unknown: the disk or the network failed.
+ * If a request is refused, `header.error` of the response says why, and the request had no effect. A rejected promise
+ * means that the outcome is unknown: the disk or the network failed.
  */
 export interface SchedulerCalls extends CallsOf<MessagesOf<typeof SCHEDULER_METHODS>> {}
 

@@ -7,7 +7,10 @@ import type { CallsOf, MessagesOf, MethodMessages } from './method-table';
 interface StoreMethod extends MethodMessages {
   /** The part of the course that adds the method. */
   readonly part: string;
-  /** Whether the method is idempotent, so that a client may retry a request that got no answer. True for reads. Also true for all requests of transactions, because a store recognizes a duplicate by its start timestamp. */
+  /**
+   * Whether the method is idempotent, so that a client may retry a request that got no answer. True for reads. Also
+   * true for all requests of transactions, because a store recognizes a duplicate by its start timestamp.
+   */
   readonly isRepeatable: boolean;
 }
 
@@ -63,7 +66,9 @@ export interface StoreMethods extends MessagesOf<typeof STORE_METHODS> {}
 /** The methods that read and write keys outside of transactions. */
 export type RawMethods = Pick<StoreMethods, Extract<keyof StoreMethods, `raw${string}`>>;
 
-/** The store's methods as plain functions. The store implements them, and the gRPC server or the simulation calls them. */
+/**
+ * The store's methods as plain functions. The store implements them, and the gRPC server or the simulation calls them.
+ */
 export interface StoreCalls extends CallsOf<StoreMethods> {}
 
 export interface RawCalls extends CallsOf<RawMethods> {}

@@ -10,7 +10,8 @@ import { type CheckSecondaryLocksRequest, CheckSecondaryLocksResponse, type Lock
  *
  * - All keys are locked: the response has the locks.
  * - A key is committed: the response has the commit timestamp.
- * - A key has neither a lock nor a commit: the response is empty. The key is rolled back, so that a late prewrite fails and the transaction can never commit.
+ * - A key has neither a lock nor a commit: the response is empty. The key is rolled back, so that a late prewrite fails
+ *   and the transaction can never commit.
  */
 export function kvCheckSecondaryLocks(
   store: MvccStore,

@@ -8,7 +8,8 @@ import { printTimestamp } from '#kit/timestamp';
 import type { CommitRequest, CommitResponse, KeyError, ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 /**
- * Rejects the start timestamp `MAX_TIMESTAMP`, after which no commit timestamp exists. The rollback record of such a transaction would stay the newest record of its key forever, and every later write of the key would conflict with it.
+ * Rejects the start timestamp `MAX_TIMESTAMP`, after which no commit timestamp exists. The rollback record of such a
+ * transaction would stay the newest record of its key forever, and every later write of the key would conflict with it.
  *
  * @throws TypeKVError `InvalidArgument`
  */
@@ -20,19 +21,29 @@ export function checkStart(startVersion: bigint): void {
   );
 }
 
-/** Calls `kvCommit` after checking that the commit timestamp is after the start timestamp. If it is not, the response has an `abort` error. */
-export function commitLater(store: MvccStore, request: CommitRequest): Promise<CommitResponse> {
+/**
+ * Calls `kvCommit` after checking that the commit timestamp is after the start timestamp. If it is not, the response
+ * has an `abort` error.
+ */
+export function checkedCommit(store: MvccStore, request: CommitRequest): Promise<CommitResponse> {
   const error = orderError(request);
   return error === undefined ? kvCommit(store, request) : Promise.resolve({ error });
 }
 
-/** Calls `kvResolveLock` after checking that the commit timestamp is after the start timestamp. The commit timestamp 0 requests a rollback, and is not checked. */
-export function resolveLater(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse> {
+/**
+ * Calls `kvResolveLock` after checking that the commit timestamp is after the start timestamp. The commit timestamp 0
+ * requests a rollback, and is not checked.
+ */
+export function checkedResolveLock(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse> {
   const error = request.commitVersion === 0n ? undefined : orderError(request);
   return error === undefined ? kvResolveLock(store, request) : Promise.resolve({ error });
 }
 
-/** Returns an error unless the commit timestamp is between the start timestamp and `MAX_TIMESTAMP`. An earlier commit would change snapshots that other transactions have already read, and a retry of the commit would not find its record. */
+/**
+ * Returns an error unless the commit timestamp is between the start timestamp and `MAX_TIMESTAMP`. An earlier commit
+ * would change snapshots that other transactions have already read, and a retry of the commit would not find its
+ * record.
+ */
 function orderError({
   startVersion,
   commitVersion,

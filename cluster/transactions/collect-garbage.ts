@@ -4,14 +4,20 @@ import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type CommittedWrite, WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { type GCRequest, GCResponse } from '#kit/wire/kvrpc';
 
-/** Limits on the records that one request reads and deletes. They keep the request short, and its batch small enough for one Raft message. */
+/**
+ * Limits on the records that one request reads and deletes. They keep the request short, and its batch small enough for
+ * one Raft message.
+ */
 const READS_MAX = 10_000;
 const DELETES_MAX = 1_000;
 
 /**
- * Deletes the region's versions that no transaction at `request.safePoint` or later can read, starting at `request.startKey`. For each key, the newest version up to the safe point is kept, unless it is a delete. The response says where the next request continues.
+ * Deletes the region's versions that no transaction at `request.safePoint` or later can read, starting at
+ * `request.startKey`. For each key, the newest version up to the safe point is kept, unless it is a delete. The
+ * response says where the next request continues.
  *
- * The caller must ensure that all transactions that started before the safe point have ended, and that their locks are resolved. Such a transaction would miss deleted versions in its reads and its conflict checks.
+ * The caller must ensure that all transactions that started before the safe point have ended, and that their locks are
+ * resolved. Such a transaction would miss deleted versions in its reads and its conflict checks.
  */
 export async function kvGC(store: MvccStore, { safePoint, startKey }: GCRequest): Promise<GCResponse> {
   const { keys, nextKey } = await store.read(safePoint, (transaction) => findGarbage(transaction, startKey));
@@ -23,7 +29,10 @@ export async function kvGC(store: MvccStore, { safePoint, startKey }: GCRequest)
   });
 }
 
-/** Returns a stateful predicate that tells whether a write record is garbage. Call it with the records of one key, from the newest to the oldest. */
+/**
+ * Returns a stateful predicate that tells whether a write record is garbage. Call it with the records of one key, from
+ * the newest to the oldest.
+ */
 function garbageFilter(safePoint: bigint): (record: CommittedWrite) => boolean {
   let isHidden = false;
   return ({ commitTimestamp, kind }) => {
@@ -71,7 +80,8 @@ async function deleteGarbage(transaction: MvccTransaction, key: Uint8Array): Pro
   const { batch } = transaction;
   const garbage = await garbageOf(transaction, key);
   const room = Math.max(0, DELETES_MAX - batch.length);
-  // Delete the oldest records first. If a tombstone were deleted before the versions that it hides, they would become visible again.
+  // Delete the oldest records first. If a tombstone were deleted before the versions that it hides, they would become
+  // visible again.
   for (const { kind, startTimestamp, commitTimestamp } of garbage.reverse().slice(0, room)) {
     batch.push({ type: 'delete', cf: 'write', key: versionKey(key, commitTimestamp) });
     if (kind === WriteKind.Put) batch.push({ type: 'delete', cf: 'default', key: versionKey(key, startTimestamp) });

@@ -1,4 +1,7 @@
-/** Goal: a coprocessor sees the same entries as a scan, and only those with its key prefix. Method: a coprocessor that lists its input, on regions in memory. */
+/**
+ * Goal: a coprocessor sees the same entries as a scan, and only those with its key prefix. Method: a coprocessor that
+ * lists its input, on regions in memory.
+ */
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { BoundedRange } from '#cluster/client/transactions/snapshot-reads';

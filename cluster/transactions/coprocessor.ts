@@ -23,9 +23,15 @@ export interface Computed {
   readonly last?: Uint8Array;
 }
 
-/** Runs a computation, such as a part of an SQL query, on the store that has the data. The store treats requests and results as opaque bytes. The program that starts the store supplies the implementation. */
+/**
+ * Runs a computation, such as a part of an SQL query, on the store that has the data. The store treats requests and
+ * results as opaque bytes. The program that starts the store supplies the implementation.
+ */
 export interface Coprocessor {
-  /** The prefix of the keys that this coprocessor may read. It is removed from the keys that `compute` receives. See `TransactionOptions.keyPrefix`. */
+  /**
+   * The prefix of the keys that this coprocessor may read. It is removed from the keys that `compute` receives. See
+   * `TransactionOptions.keyPrefix`.
+   */
   readonly keyPrefix: Uint8Array;
   /**
    * Runs one computation.
@@ -41,10 +47,16 @@ class LockMet extends Error {
   }
 }
 
-/** The approximate maximum number of keys that one request reads, which bounds its duration. Deleted keys count too, because there can be long runs of them. */
+/**
+ * The approximate maximum number of keys that one request reads, which bounds its duration. Deleted keys count too,
+ * because there can be long runs of them.
+ */
 const KEYS_MAX = 16_384;
 
-/** Passes the entries of the requested ranges, from one snapshot, to the coprocessor. If the scan meets a lock, the response contains only that lock. */
+/**
+ * Passes the entries of the requested ranges, from one snapshot, to the coprocessor. If the scan meets a lock, the
+ * response contains only that lock.
+ */
 export function compute(store: MvccStore, request: ComputeRequest, coprocessor: Coprocessor): Promise<ComputeResponse> {
   const { data, startTs, pagingSize, isDescending } = request;
   const keys = new KeySpace(coprocessor.keyPrefix);
@@ -89,7 +101,10 @@ function usedUntil(key: Uint8Array, ranges: readonly Required<KeyRange>[], isDes
 const LISTED_MAX = 256;
 const LISTED_BYTES_MAX = 1024 * 1024;
 
-/** The built-in computation for a request with empty `data`: it returns the entries unchanged. Clients use it to scan backwards. */
+/**
+ * The built-in computation for a request with empty `data`: it returns the entries unchanged. Clients use it to scan
+ * backwards.
+ */
 async function listEntries({ entries, maxRows }: Computation): Promise<Computed> {
   const limit = Math.min(maxRows, LISTED_MAX);
   const pairs: KeyValue[] = [];

@@ -6,7 +6,10 @@ import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { KvPair } from '#kit/wire/kvrpc';
 
-/** The number of keys in the first batch of a scan, and in the largest. Batches start small and grow, because many requests need only a few keys. */
+/**
+ * The number of keys in the first batch of a scan, and in the largest. Batches start small and grow, because many
+ * requests need only a few keys.
+ */
 const FIRST_BATCH = 16;
 const BATCH_MAX = 256;
 
@@ -22,7 +25,8 @@ export interface ReadPart {
 }
 
 /**
- * Scans a range of one region at the transaction's timestamp, in batches. A batch can be empty. As in `kvScan`, a locked key has an error instead of a value.
+ * Scans a range of one region at the transaction's timestamp, in batches. A batch can be empty. As in `kvScan`, a
+ * locked key has an error instead of a value.
  * @param isDescending whether the last key comes first
  */
 export async function* entriesOfRegion(
@@ -54,7 +58,8 @@ function divide(
 }
 
 /**
- * Finds the boundary of the next batch: the point after `keys` keys, counting deleted keys too. A limit on live keys alone would not bound the work, because any number of deleted keys can lie between two live ones.
+ * Finds the boundary of the next batch: the point after `keys` keys, counting deleted keys too. A limit on live keys
+ * alone would not bound the work, because any number of deleted keys can lie between two live ones.
  * @returns `undefined` if the range has fewer keys
  */
 async function boundaryAfter(
@@ -83,7 +88,10 @@ async function entriesIn(transaction: MvccTransaction, { start, end }: Required<
   return (await kvScan(region, { startKey: start, limit: NO_LIMIT, version: transaction.startTimestamp })).pairs;
 }
 
-/** A read-only `MvccStore` on the snapshot of `transaction`. It lets one request call a lab4 handler several times with the same snapshot. */
+/**
+ * A read-only `MvccStore` on the snapshot of `transaction`. It lets one request call a lab4 handler several times with
+ * the same snapshot.
+ */
 function onlyReading(transaction: MvccTransaction): MvccStore {
   const refuse = (): never => {
     throw new AssertionError('a read writes');

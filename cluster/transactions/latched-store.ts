@@ -16,14 +16,23 @@ export interface OpenRegion {
    * snapshot by a request that does not use the same latches.
    */
   write(batch: WriteBatch): Promise<void>;
-  /** Confirms with a quorum that the snapshot was current, and rejects otherwise. It is set only for a snapshot that was taken locally. A request that writes nothing must call it before it answers. */
+  /**
+   * Confirms with a quorum that the snapshot was current, and rejects otherwise. It is set only for a snapshot that was
+   * taken locally. A request that writes nothing must call it before it answers.
+   */
   readonly confirm?: (() => Promise<void>) | undefined;
 }
 
-/** Opens a region for one request. The snapshot may be unconfirmed, because the later call of `write` or `confirm` fails if it was stale. */
+/**
+ * Opens a region for one request. The snapshot may be unconfirmed, because the later call of `write` or `confirm` fails
+ * if it was stale.
+ */
 export type OpenFor = (purpose: 'read' | 'update') => Promise<OpenRegion>;
 
-/** Runs transactional requests on one region. An update holds the latches of its keys from its snapshot until its batch is written, which makes it atomic. */
+/**
+ * Runs transactional requests on one region. An update holds the latches of its keys from its snapshot until its batch
+ * is written, which makes it atomic.
+ */
 export class LatchedStore implements MvccStore {
   readonly #latches: Latches;
   readonly #open: OpenFor;
@@ -38,7 +47,8 @@ export class LatchedStore implements MvccStore {
     request: (transaction: MvccTransaction) => Promise<Response>,
   ): Promise<Response> {
     const region = await this.#open('read');
-    // The leadership is confirmed after the snapshot was taken, so success proves that the snapshot was current. The read can run in parallel with the confirmation.
+    // The leadership is confirmed after the snapshot was taken, so success proves that the snapshot was current. The
+    // read can run in parallel with the confirmation.
     const [{ response }] = await Promise.all([this.#run(region, startTimestamp, [], request), region.confirm?.()]);
     return response;
   }
@@ -78,7 +88,8 @@ export class LatchedStore implements MvccStore {
 }
 
 /**
- * Checks that the request holds the latch of every key in its batch. Without the latch, it could race with another request.
+ * Checks that the request holds the latch of every key in its batch. Without the latch, it could race with another
+ * request.
  * @throws TypeKVError `InvalidArgument`
  */
 function checkLatched(batch: WriteBatch, keys: readonly Uint8Array[]): void {

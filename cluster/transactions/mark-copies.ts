@@ -8,7 +8,10 @@ import type { StorageReader } from '#kit/storage';
 
 import type { OpenRegion } from './latched-store';
 
-/** Wraps a store so that the locks and commit records of a prewrite get an `origin`, which marks them as copied from another cluster. */
+/**
+ * Wraps a store so that the locks and commit records of a prewrite get an `origin`, which marks them as copied from
+ * another cluster.
+ */
 export function markCopies(store: MvccStore, origin: number): MvccStore {
   return {
     read: (startTimestamp, run) => store.read(startTimestamp, run),
@@ -33,7 +36,11 @@ function markedWrite<Put extends { readonly value: Uint8Array }>(put: Put, origi
   return write.kind === WriteKind.Rollback ? put : { ...put, value: encodeWrite({ ...write, origin }) };
 }
 
-/** Wraps a region so that the `origin` of a lock is carried over to the commit record that replaces it. The handlers of lab4 do not know this field. They read each lock before they commit it, so the wrapper observes these reads and needs none of its own. */
+/**
+ * Wraps a region so that the `origin` of a lock is carried over to the commit record that replaces it. The handlers of
+ * lab4 do not know this field. They read each lock before they commit it, so the wrapper observes these reads and needs
+ * none of its own.
+ */
 export function keepMarks(region: OpenRegion): OpenRegion {
   const marks = new Map<string, Lock>();
   const see = (key: Uint8Array, value: Uint8Array | undefined): void => {
@@ -55,7 +62,10 @@ function withMarks(batch: WriteBatch, marks: ReadonlyMap<string, Lock>): WriteBa
   });
 }
 
-/** Wraps a reader so that `see` is called with every lock that is read. It returns the reader's own promises, so it adds no delay. */
+/**
+ * Wraps a reader so that `see` is called with every lock that is read. It returns the reader's own promises, so it adds
+ * no delay.
+ */
 function observedLocks(
   reader: StorageReader,
   see: (key: Uint8Array, value: Uint8Array | undefined) => void,

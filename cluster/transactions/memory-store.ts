@@ -13,7 +13,10 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
-/** An unreplicated store in memory, on which a command takes effect at once. For tests, simulations and SQL without a cluster. */
+/**
+ * An unreplicated store in memory, on which a command takes effect at once. For tests, simulations and SQL without a
+ * cluster.
+ */
 export class MemoryStore {
   readonly engine = new MemEngine();
   /** In ascending order of keys. */

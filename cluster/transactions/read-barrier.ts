@@ -1,7 +1,10 @@
 import { toHex } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 
-/** Blocks reads of keys for which a prewrite is choosing a commit timestamp (one-phase commit and async commit). Such a read can have a later timestamp than the commit, so it must wait until it can see the lock or the write. */
+/**
+ * Blocks reads of keys for which a prewrite is choosing a commit timestamp (one-phase commit and async commit). Such a
+ * read can have a later timestamp than the commit, so it must wait until it can see the lock or the write.
+ */
 export class ReadBarrier {
   private readonly closed = new Set<{ readonly keys: ReadonlySet<string>; readonly opened: Promise<void> }>();
 

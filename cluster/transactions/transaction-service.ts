@@ -30,17 +30,16 @@ import type {
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 import { kvCheckSecondaryLocks } from './check-secondary-locks';
-import { checkStart, commitLater, resolveLater } from './check-timestamps';
+import { checkStart, checkedCommit, checkedResolveLock } from './check-timestamps';
 import { kvGC } from './collect-garbage';
 import { type Coprocessor, compute } from './coprocessor';
-import { kvPrewriteEarly } from './early-commit';
+import { kvPrewriteWithTimestamp } from './prewrite-with-timestamp';
 import { LatchedStore, type OpenFor, type OpenRegion } from './latched-store';
 import { Latches } from './latches';
 import { keepMarks, markCopies } from './mark-copies';
 import { ReadAhead } from '#cluster/production/read-ahead';
 import { ReadBarrier } from './read-barrier';
-import { kvScanLock } from './scan-lock';
-import { kvTxnHeartBeat } from './txn-heart-beat';
+import { kvScanLock, kvTxnHeartBeat } from './lock-requests';
 import { WithoutRawLocks } from './without-raw-locks';
 
 /** The dependencies that all requests on one store share. */
@@ -60,7 +59,10 @@ export interface TransactionServiceOptions {
    * that this one still leads. Default `course`.
    */
   readonly profile?: Profile;
-  /** Whether an update reads a local snapshot of the leader, without a round of Raft. Default: true only in the production profile. */
+  /**
+   * Whether an update reads a local snapshot of the leader, without a round of Raft. Default: true only in the
+   * production profile.
+   */
   readonly readsLocally?: boolean;
   /** Handles the method `coprocessor`. Default: the store does not offer that method. */
   readonly coprocessor?: Coprocessor;
@@ -77,7 +79,10 @@ interface Handler<Method extends keyof StoreMethods> {
   ) => Promise<StoreMethods[Method]['response']>;
   /** The user keys that the request names. Their lengths are checked, and the first one selects the region. */
   readonly keysOf?: (request: StoreMethods[Method]['request']) => readonly Uint8Array[];
-  /** The start of the range that the request scans. Its length is not checked: it can be one byte longer than the longest key. */
+  /**
+   * The start of the range that the request scans. Its length is not checked: it can be one byte longer than the
+   * longest key.
+   */
   readonly startOf?: (request: StoreMethods[Method]['request']) => Uint8Array;
   /** The end of the range that the request scans; `undefined` if it has none. */
   readonly endOf?: (request: StoreMethods[Method]['request']) => Uint8Array | undefined;
@@ -93,7 +98,7 @@ const HANDLERS = {
       ...secondaries,
     ],
   } satisfies Handler<'kvPrewrite'>,
-  kvCommit: { handle: commitLater, keysOf: ({ keys }) => keys } satisfies Handler<'kvCommit'>,
+  kvCommit: { handle: checkedCommit, keysOf: ({ keys }) => keys } satisfies Handler<'kvCommit'>,
   kvScan: {
     handle: scan,
     startOf: ({ startKey }) => startKey,
@@ -104,7 +109,7 @@ const HANDLERS = {
     keysOf: ({ primaryKey }) => [primaryKey],
   } satisfies Handler<'kvCheckTxnStatus'>,
   kvBatchRollback: { handle: kvBatchRollback, keysOf: ({ keys }) => keys } satisfies Handler<'kvBatchRollback'>,
-  kvResolveLock: { handle: resolveLater } satisfies Handler<'kvResolveLock'>,
+  kvResolveLock: { handle: checkedResolveLock } satisfies Handler<'kvResolveLock'>,
   kvTxnHeartBeat: {
     handle: kvTxnHeartBeat,
     keysOf: ({ primaryLock }) => [primaryLock],
@@ -220,7 +225,10 @@ async function scan(store: MvccStore, request: ScanRequest, { barrier }: Request
   return kvScan(request.endKey === undefined ? store : endingBefore(request.endKey, store), request);
 }
 
-/** Wraps a store so that its reads stop at `end`. Otherwise a scan could step over many deleted keys after `end` while it looks for one more live key. */
+/**
+ * Wraps a store so that its reads stop at `end`. Otherwise a scan could step over many deleted keys after `end` while
+ * it looks for one more live key.
+ */
 function endingBefore(end: Uint8Array, store: MvccStore): MvccStore {
   return {
     read: (version, run) =>
@@ -247,8 +255,10 @@ function prewrite(
   const store = sent.origin === undefined ? plain : markCopies(plain, sent.origin);
   // Use a TTL of at least 1, because `kvCheckTxnStatus` reports a rolled-back transaction with the TTL 0.
   const request = { ...sent, lockTtl: Math.max(1, sent.lockTtl) };
-  const isEarly = (request.useAsyncCommit || request.tryOnePc) && timestamp !== undefined;
-  return isEarly ? kvPrewriteEarly(store, request, { barrier, timestamp }) : kvPrewrite(store, request);
+  const choosesTimestamp = (request.useAsyncCommit || request.tryOnePc) && timestamp !== undefined;
+  return choosesTimestamp
+    ? kvPrewriteWithTimestamp(store, request, { barrier, timestamp })
+    : kvPrewrite(store, request);
 }
 
 /**
@@ -271,9 +281,11 @@ interface ReadPlan {
 }
 
 /**
- * Opens the region for one request. Latches exclude only requests on this store. So the batch is written with the term of the snapshot, and is refused if another store has led the region in between.
+ * Opens the region for one request. Latches exclude only requests on this store. So the batch is written with the term
+ * of the snapshot, and is refused if another store has led the region in between.
  *
- * The same check makes a local snapshot safe for an update: if the write succeeds in that term, the snapshot was current. An update that writes nothing confirms the leadership at its end, and a read confirms it in parallel.
+ * The same check makes a local snapshot safe for an update: if the write succeeds in that term, the snapshot was
+ * current. An update that writes nothing confirms the leadership at its end, and a read confirms it in parallel.
  */
 async function open(
   regions: RegionAccess,
@@ -301,7 +313,10 @@ async function open(
   return isUpdate ? keepMarks(region) : region;
 }
 
-/** Prefetches the newest version of each key in parallel, to warm the `VersionCache`. The handler would otherwise load them one by one. */
+/**
+ * Prefetches the newest version of each key in parallel, to warm the `VersionCache`. The handler would otherwise load
+ * them one by one.
+ */
 function fetchVersions(reader: StorageReader, keys: readonly Uint8Array[]): void {
   for (const key of keys) {
     const versions = reader.iterator('write', versionRange(key, {}));

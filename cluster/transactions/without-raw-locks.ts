@@ -2,7 +2,11 @@ import { compareBytes } from '#kit/bytes';
 import type { EngineIterator, EngineSnapshot, IteratorRange } from '#kit/engine';
 import { describeMvccRecord } from '#kit/mvcc/describe-mvcc';
 
-/** A snapshot that hides raw data in the column family `lock`. `kvResolveLock` reads all locks of a region, and would fail on data that the raw API has written there. A client without a key prefix has its locks among the raw keys, so an entry in that range is hidden only if it does not decode as a lock. */
+/**
+ * A snapshot that hides raw data in the column family `lock`. `kvResolveLock` reads all locks of a region, and would
+ * fail on data that the raw API has written there. A client without a key prefix has its locks among the raw keys, so
+ * an entry in that range is hidden only if it does not decode as a lock.
+ */
 export class WithoutRawLocks implements EngineSnapshot {
   /** @param rawEnd the end of the raw keys */
   constructor(

@@ -23,7 +23,7 @@ export type TransactionTimes = CallTimes &
     | 'lockTtlMs'
     | 'usesOnePhaseCommit'
     | 'usesAsyncCommit'
-    | 'usesEarlyTimestamps'
+    | 'prefetchesTimestamps'
     | 'keyPrefix'
     | 'origin'
   >;

@@ -57,12 +57,13 @@ export class SchemaNode {
   }
 
   /**
-   * Begins a transaction without waiting for a timestamp, for a statement that can be retried: see `EarlyTransaction`.
-   * Its result equals that of a transaction that begins later, so it may use the current schema.
+   * Begins a transaction without waiting for a timestamp, for a statement that can be retried: see
+   * `PrefetchedTransaction`. Its result equals that of a transaction that begins later, so it may use the current
+   * schema.
    * @returns `undefined` if the lease has expired, or if the client cannot begin such a transaction now
    */
-  beginEarly(): TransactionUse | undefined {
-    const transaction = this.hasExpired() ? undefined : this.client.beginEarly();
+  beginPrefetched(): TransactionUse | undefined {
+    const transaction = this.hasExpired() ? undefined : this.client.beginPrefetched();
     if (transaction === undefined) return undefined;
     const use = new TransactionUse(transaction, this.schema);
     this.uses.add(use);

@@ -18,11 +18,11 @@ beforeAll(async () => {
   jest
     .spyOn(options.requests, 'send')
     .mockImplementation((method, ...others) => (sent.push(method), send(method, ...others)));
-  const session = (usesEarlyTimestamps: boolean): TestSession =>
+  const session = (prefetchesTimestamps: boolean): TestSession =>
     new TestSession(
       new SqlNode({
         ...parts,
-        client: new TransactionClient({ ...options, usesEarlyTimestamps, usesOnePhaseCommit: true }),
+        client: new TransactionClient({ ...options, prefetchesTimestamps, usesOnePhaseCommit: true }),
       }),
     );
   [own, other] = [session(true), session(false)];

@@ -1,4 +1,4 @@
-import { TimestampTooEarly } from '#cluster/client/transactions/early-transaction';
+import { FreshTimestampNeeded } from '#cluster/client/transactions/prefetched-transaction';
 import { Unavailable } from '#kit/unavailable';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TransactionUse } from '#sql/catalogue/transaction-use';
@@ -8,14 +8,14 @@ import type { WriteResult } from '#sql/statements/statement-context';
 import { outcomeUnknown } from './error-for-client';
 
 /**
- * Statements that failed with `TimestampTooEarly`, because they read keys that they do not write. They always take the
- * normal path from then on.
+ * Statements that failed with `FreshTimestampNeeded`, because they read keys that they do not write. They always take
+ * the normal path from then on.
  */
 const tooEarly = new WeakSet<WriteNode>();
 
 /**
- * Runs an autocommit statement with a prefetched timestamp (see `EarlyTransaction`), which saves a round trip to the
- * scheduler.
+ * Runs an autocommit statement with a prefetched timestamp (see `PrefetchedTransaction`), which saves a round trip to
+ * the scheduler.
  * @returns `undefined` if the statement had no effect, and must be retried in a normal transaction
  * @throws SqlError 1105 if the outcome of the commit is unknown
  */
@@ -24,7 +24,7 @@ export async function writeEarly(
   statement: WriteNode,
   work: (use: TransactionUse) => Promise<WriteResult>,
 ): Promise<WriteResult | undefined> {
-  const use = tooEarly.has(statement) ? undefined : node.beginEarly();
+  const use = tooEarly.has(statement) ? undefined : node.beginPrefetched();
   if (use === undefined) return undefined;
   try {
     const result = await work(use);
@@ -32,7 +32,7 @@ export async function writeEarly(
     if (kind !== 'unknown') return kind === 'committed' ? result : undefined;
   } catch (error) {
     if (error instanceof Unavailable) throw error;
-    if (error instanceof TimestampTooEarly) tooEarly.add(statement);
+    if (error instanceof FreshTimestampNeeded) tooEarly.add(statement);
     // The error may be caused by a stale snapshot, so retry in a normal transaction. A real error will occur there
     // again.
     return undefined;

@@ -6,16 +6,24 @@ import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 import { inBackground } from './in-background';
 
-/** The maximum number of keys for async commit. The limit exists because the primary lock lists all other keys. TiDB has the same limit. */
+/**
+ * The maximum number of keys for async commit. The limit exists because the primary lock lists all other keys. TiDB has
+ * the same limit.
+ */
 export const ASYNC_COMMIT_KEYS_MAX = 256;
 
-/** Async commit: the transaction is committed as soon as all of its keys are locked, so the client waits only for the prewrites. The stores choose the commit timestamp (see `kvPrewriteEarly`). The primary lock lists all keys. If the client crashes, a `LockResolver` checks their locks to determine the outcome. */
+/**
+ * Async commit: the transaction is committed as soon as all of its keys are locked, so the client waits only for the
+ * prewrites. The stores choose the commit timestamp (see `kvPrewriteWithTimestamp`). The primary lock lists all keys.
+ * If the client crashes, a `LockResolver` checks their locks to determine the outcome.
+ */
 export class AsyncCommit {
   constructor(private readonly requests: CommitRequests) {}
 
   /**
    * Runs the protocol.
-   * @returns `undefined` if a store could not choose a commit timestamp. The caller must then fall back to two-phase commit
+   * @returns `undefined` if a store could not choose a commit timestamp. The caller must then fall back to two-phase
+   *   commit
    */
   async run(): Promise<CommitOutcome | undefined> {
     const { all, secondaries } = this.requests;
@@ -34,7 +42,8 @@ export class AsyncCommit {
 
   /**
    * Reports the transaction as committed, and turns its locks into commit records in the background.
-   * @param commitTimestamp 0 if a store could not choose one. Then the result is `undefined`: fall back to two-phase commit
+   * @param commitTimestamp 0 if a store could not choose one. Then the result is `undefined`: fall back to two-phase
+   *   commit
    */
   private commitAt(commitTimestamp: bigint): CommitOutcome | undefined {
     if (commitTimestamp === 0n) return undefined;
@@ -42,16 +51,22 @@ export class AsyncCommit {
     return { kind: 'committed', commitTimestamp };
   }
 
-  /** Determines the outcome after a prewrite has failed or timed out. An unanswered prewrite may have locked the last key, and another client may already treat the transaction as committed. So this client must not simply roll back. It checks the locks, as a `LockResolver` would. */
+  /**
+   * Determines the outcome after a prewrite has failed or timed out. An unanswered prewrite may have locked the last
+   * key, and another client may already treat the transaction as committed. So this client must not simply roll back.
+   * It checks the locks, as a `LockResolver` would.
+   */
   private async settle(error: Error): Promise<CommitOutcome | undefined> {
     const checked = await this.requests.checkLocks(this.requests.all);
     if (checked === undefined) return { kind: 'unknown' };
     const { commitTs, locks } = checked;
     if (commitTs > 0n) return this.commitAt(commitTs);
     if (locks !== undefined) return this.commitAt(commitTimestampOf(locks.map(({ minCommitTs }) => minCommitTs)));
-    // After the transaction's lifetime, garbage collection may have deleted its commit records. Missing records then prove nothing.
+    // After the transaction's lifetime, garbage collection may have deleted its commit records. Missing records then
+    // prove nothing.
     if (this.requests.isTooOld()) return { kind: 'unknown' };
-    // `checkLocks` has rolled back a key that had no lock. The transaction can never commit now, so it is safe to roll back the other keys.
+    // `checkLocks` has rolled back a key that had no lock. The transaction can never commit now, so it is safe to roll
+    // back the other keys.
     inBackground(this.requests.rollback());
     if (error instanceof RequestRefused) throw error;
     return { kind: 'aborted', reason: error.message };

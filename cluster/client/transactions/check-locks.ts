@@ -11,7 +11,8 @@ export interface CheckedLocks {
 }
 
 /**
- * Checks whether a transaction has locked or committed the keys. A key that is neither locked nor committed is rolled back: see `kvCheckSecondaryLocks`.
+ * Checks whether a transaction has locked or committed the keys. A key that is neither locked nor committed is rolled
+ * back: see `kvCheckSecondaryLocks`.
  *
  * @returns `undefined` if a region does not answer and the answers of the other regions do not determine the outcome
  */
@@ -32,7 +33,8 @@ export async function checkLocks(
 }
 
 /**
- * The commit timestamp of an async-commit transaction whose keys are all locked: the greatest `minCommitTs` of its locks.
+ * The commit timestamp of an async-commit transaction whose keys are all locked: the greatest `minCommitTs` of its
+ * locks.
  *
  * @param minima the `minCommitTs` of each lock. It is 0 if the store could not choose one
  * @returns 0 if any lock has no `minCommitTs`. Such a transaction falls back to two-phase commit

@@ -2,14 +2,17 @@ import { NotOffered } from '#cluster/client/request-refused';
 import { EMPTY_BYTES, compareBytes, copyBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
+import { MAX_BATCH_BYTES } from '#kit/limits';
+import { lockKey } from '#kit/mvcc/keys';
 import { contains, intersection } from '#kit/store/key-range';
 import { type Mutation, Op, ScanResponse } from '#kit/wire/kvrpc';
 
+import { ASYNC_COMMIT_KEYS_MAX, AsyncCommit } from './async-commit';
 import type { CommitOutcome } from './commit-outcome';
 import { CommitRequests } from './commit-requests';
-import { commitTransaction } from './commit-transaction';
 import { KeySpace } from '#cluster/keys/key-space';
 import type { LockResolver } from './lock-resolver';
+import { OnePhaseCommit } from './one-phase-commit';
 import {
   type BoundedRange,
   type ComputedPart,
@@ -18,7 +21,7 @@ import {
   type StoredEntries,
 } from './snapshot-reads';
 import { TOO_OLD, type TransactionOptions, isTooOld } from './transaction-options';
-import { checkSize } from './transaction-size';
+import { TwoPhaseCommit } from './two-phase-commit';
 import { WriteBuffer } from './write-buffer';
 
 export interface TransactionScan {
@@ -86,7 +89,10 @@ export class ClientTransaction {
     return found.slice(0, range.limit);
   }
 
-  /** Reads the first page of the range, with one request to a store. The page may be empty although more pages follow. It may exceed `limit`, because the transaction's own writes are merged in. */
+  /**
+   * Reads the first page of the range, with one request to a store. The page may be empty although more pages follow.
+   * It may exceed `limit`, because the transaction's own writes are merged in.
+   */
   async scanPage({ start, end: userEnd, limit }: TransactionScan): Promise<TransactionPage> {
     this.checkOpen();
     const next = this.keys.position(start);
@@ -103,7 +109,8 @@ export class ClientTransaction {
   }
 
   /**
-   * Runs a coprocessor request on the store that has the first key of the ranges. The store does not see the buffered writes of this transaction, so check `hasWritten` first.
+   * Runs a coprocessor request on the store that has the first key of the ranges. The store does not see the buffered
+   * writes of this transaction, so check `hasWritten` first.
    * @throws NotOffered if the store does not support the computation
    */
   async compute({ ranges, ...computation }: StoreComputation): Promise<ComputedPart> {
@@ -120,7 +127,10 @@ export class ClientTransaction {
     return ranges.some((range) => this.writes.hasIn(this.stored(range)));
   }
 
-  /** Groups the ranges by region, according to the region cache, so that the caller can run one `compute` per region in parallel. */
+  /**
+   * Groups the ranges by region, according to the region cache, so that the caller can run one `compute` per region in
+   * parallel.
+   */
   async byRegion(ranges: readonly BoundedRange[]): Promise<readonly (readonly BoundedRange[])[]> {
     const parts = await this.reads.byRegion(ranges.map((range) => this.stored(range)));
     return parts.map((part) => part.map((range) => this.own(range)));
@@ -227,4 +237,41 @@ export class ClientTransaction {
   private checkOpen(): void {
     if (this.isOver) throw new TypeKVError('Stopped', 'the transaction is over: begin another one');
   }
+}
+
+/**
+ * Commits a transaction with the fastest protocol that the options allow: one-phase commit, then async commit, then
+ * two-phase commit. A fallback repeats the prewrites, which is safe because they are idempotent.
+ */
+async function commitTransaction(
+  options: Required<TransactionOptions>,
+  requests: CommitRequests,
+): Promise<CommitOutcome> {
+  const isSmall = requests.secondaries.length < ASYNC_COMMIT_KEYS_MAX;
+  const inOnePhase = options.usesOnePhaseCommit
+    ? await new OnePhaseCommit(options.requests, requests).run()
+    : undefined;
+  if (inOnePhase !== undefined) return inOnePhase;
+  const asynchronous = options.usesAsyncCommit && isSmall ? await new AsyncCommit(requests).run() : undefined;
+  return asynchronous ?? new TwoPhaseCommit(options, requests).run();
+}
+
+/** The fixed overhead of rolling back one key, in bytes. The rollback also writes the encoded key three times. */
+const ROLLBACK_BYTES = 128;
+
+/**
+ * Limits the size of a transaction. If its client crashes, a single request resolves all its locks in a region, and the
+ * writes of that request must fit into one Raft message. Values do not count, because the prewrites have already stored
+ * them.
+ *
+ * @throws TypeKVError `InvalidArgument` if the transaction has too many keys: about 80,000 with 20 bytes each
+ */
+function checkSize(mutations: readonly Mutation[]): void {
+  let bytes = 0;
+  for (const { key } of mutations) bytes += 3 * lockKey(key).length + ROLLBACK_BYTES;
+  if (bytes <= MAX_BATCH_BYTES) return;
+  throw new TypeKVError(
+    'InvalidArgument',
+    `the transaction writes ${mutations.length} keys, which are too many: use several transactions`,
+  );
 }

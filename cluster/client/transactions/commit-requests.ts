@@ -62,7 +62,8 @@ export class CommitRequests {
    */
   untilUnlocked(attempt: () => Promise<readonly KeyError[]>): Promise<void> {
     const locksMet = async (): Promise<LockInfo[]> => {
-      // After the transaction's lifetime, garbage collection may have deleted the records that would reveal a write conflict.
+      // After the transaction's lifetime, garbage collection may have deleted the records that would reveal a write
+      // conflict.
       this.checkAge();
       const errors = await attempt();
       const refused = errors.find(({ locked }) => locked === undefined);
@@ -72,7 +73,10 @@ export class CommitRequests {
     return this.resolver.untilUnlocked(locksMet, (locks) => this.checkOlder(locks));
   }
 
-  /** Aborts the transaction if a younger transaction holds one of the locks. Waiting would rarely help: if the younger one commits, that is a write conflict. And because transactions wait only for older ones, there are no deadlocks. */
+  /**
+   * Aborts the transaction if a younger transaction holds one of the locks. Waiting would rarely help: if the younger
+   * one commits, that is a write conflict. And because transactions wait only for older ones, there are no deadlocks.
+   */
   private checkOlder(locks: readonly LockInfo[]): void {
     const { startVersion } = this.writes;
     const later = locks.find(({ lockVersion }) => lockVersion > startVersion);
@@ -114,7 +118,10 @@ export class CommitRequests {
     return Math.ceil(this.options.runtime.now() - this.writes.beganAt) + this.options.lockTtlMs;
   }
 
-  /** Creates the heartbeat that keeps the primary lock alive between the first prewrite and the commit. The caller starts and stops it. */
+  /**
+   * Creates the heartbeat that keeps the primary lock alive between the first prewrite and the commit. The caller
+   * starts and stops it.
+   */
   heartbeat(): TtlHeartbeat {
     const { startVersion } = this.writes;
     return new TtlHeartbeat(this.options, { startVersion, primaryLock: this.primary.key, ttlMs: () => this.ttlMs() });
@@ -125,7 +132,10 @@ export class CommitRequests {
     if (this.isTooOld()) throw new Aborted(TOO_OLD);
   }
 
-  /** Whether the transaction has exceeded its lifetime, so that garbage collection may have deleted versions that it depends on. */
+  /**
+   * Whether the transaction has exceeded its lifetime, so that garbage collection may have deleted versions that it
+   * depends on.
+   */
   isTooOld(): boolean {
     return isTooOld(this.options, this.writes.beganAt);
   }
@@ -152,7 +162,10 @@ export class CommitRequests {
     }
   }
 
-  /** Rolls back all keys. Call it only if the transaction cannot have committed. Otherwise some keys would be rolled back and others committed. */
+  /**
+   * Rolls back all keys. Call it only if the transaction cannot have committed. Otherwise some keys would be rolled
+   * back and others committed.
+   */
   rollback() {
     const { startVersion, mutations } = this.writes;
     return sendByRegion(this.options.requests, mutations, {

@@ -1,4 +1,7 @@
-/** Goal: a commit is atomic, and its client reports the true outcome. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
+/**
+ * Goal: a commit is atomic, and its client reports the true outcome. Method: clients, the store's service and the
+ * reference of lab4 in memory, in virtual time.
+ */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { bytesOf } from '#kit/bytes';
 import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';

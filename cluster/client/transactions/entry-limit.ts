@@ -1,6 +1,9 @@
 import { ResponseTooLarge } from '#cluster/client/request-refused';
 
-/** An adaptive limit for the number of entries per request. It is halved whenever a response is too large for one message. */
+/**
+ * An adaptive limit for the number of entries per request. It is halved whenever a response is too large for one
+ * message.
+ */
 export class EntryLimit {
   constructor(private limit: number) {}
 

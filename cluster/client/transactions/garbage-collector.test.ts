@@ -1,4 +1,6 @@
-/** Goal: garbage collection loses no committed write, even if crashed clients have left locks, or if it is interrupted. */
+/**
+ * Goal: garbage collection loses no committed write, even if crashed clients have left locks, or if it is interrupted.
+ */
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 import type { CommitRequest } from '#kit/wire/kvrpc';
@@ -30,7 +32,10 @@ async function read({ client }: Started): Promise<string> {
   return found.map(({ key, value }) => `${new TextDecoder().decode(key)}=${new TextDecoder().decode(value)}`).join(' ');
 }
 
-/** Writes three versions of each key. Then a client crashes after it has committed its primary key a, and leaves its other keys locked. */
+/**
+ * Writes three versions of each key. Then a client crashes after it has committed its primary key a, and leaves its
+ * other keys locked.
+ */
 async function leaveGarbage(all: Started): Promise<void> {
   const { cluster } = all;
   for (const value of ['1', '2']) await put(all, 'abfnz', value);

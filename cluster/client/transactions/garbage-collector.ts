@@ -20,7 +20,9 @@ const LOCKS_PER_REQUEST_MAX = 256;
 /**
  * Deletes old MVCC versions in the whole cluster. One collector is enough, but several can run safely.
  *
- * The **safe point** is a timestamp so old that all transactions that started before it have ended: clients abort a transaction after `lifetimeMs`. The collector first resolves the remaining locks up to the safe point. Then it deletes the versions that no later transaction can read.
+ * The **safe point** is a timestamp so old that all transactions that started before it have ended: clients abort a
+ * transaction after `lifetimeMs`. The collector first resolves the remaining locks up to the safe point. Then it
+ * deletes the versions that no later transaction can read.
  */
 export class GarbageCollector {
   private readonly options: Required<TransactionOptions>;
@@ -36,14 +38,17 @@ export class GarbageCollector {
   }
 
   /**
-   * Runs one collection. It takes a timestamp, waits for twice the lifetime of transactions, and then uses that timestamp as the safe point.
+   * Runs one collection. It takes a timestamp, waits for twice the lifetime of transactions, and then uses that
+   * timestamp as the safe point.
    *
    * @returns the safe point
-   * @throws Unavailable if a store or the scheduler does not answer. Some versions may be deleted by then; the next collection deletes the rest
+   * @throws Unavailable if a store or the scheduler does not answer. Some versions may be deleted by then; the next
+   *   collection deletes the rest
    */
   async collect(): Promise<bigint> {
     const present = await this.options.timestamp();
-    // We wait instead of subtracting the lifetime from the timestamp, because the scheduler's clock can jump. The factor 2 allows for clock drift, and for requests of a just aborted transaction that are still in flight.
+    // We wait instead of subtracting the lifetime from the timestamp, because the scheduler's clock can jump. The
+    // factor 2 allows for clock drift, and for requests of a just aborted transaction that are still in flight.
     await this.options.runtime.sleep(2 * this.options.lifetimeMs);
     const safePoint = await this.scheduler.updateGcSafePoint(present);
     await this.inEachRegion((startKey) => this.endTransactions(startKey, safePoint));
@@ -72,7 +77,8 @@ export class GarbageCollector {
 
   /**
    * Calls `work` repeatedly until it has covered all keys of transactions.
-   * @param work processes keys from `startKey` on, within one region. It returns the key at which to continue, or an empty key at the end
+   * @param work processes keys from `startKey` on, within one region. It returns the key at which to continue, or an
+   *   empty key at the end
    */
   private async inEachRegion(work: (startKey: Uint8Array) => Promise<Uint8Array>): Promise<void> {
     const { keyPrefix } = this.options;

@@ -1,4 +1,7 @@
-/** Goal: a transaction that has exceeded its lifetime neither reads nor commits, because garbage collection may have deleted its versions. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
+/**
+ * Goal: a transaction that has exceeded its lifetime neither reads nor commits, because garbage collection may have
+ * deleted its versions. Method: clients, the store's service and the reference of lab4 in memory, in virtual time.
+ */
 import { bytesOf } from '#kit/bytes';
 
 import { put, started } from './testing/sample-transactions';

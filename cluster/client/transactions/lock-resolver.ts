@@ -9,7 +9,10 @@ import { type CheckedLocks, checkLocks, commitTimestampOf } from './check-locks'
 import { sendByRegion } from './requests-by-region';
 import type { TransactionOptions } from './transaction-options';
 
-/** The status of a transaction: in progress if `lockTtl` is positive, committed if `commitVersion` is positive, and rolled back if both are 0. */
+/**
+ * The status of a transaction: in progress if `lockTtl` is positive, committed if `commitVersion` is positive, and
+ * rolled back if both are 0.
+ */
 type Status = Pick<CheckTxnStatusResponse, 'lockTtl' | 'commitVersion'>;
 
 /**
@@ -38,7 +41,8 @@ export class LockResolver {
     const met = new Set<bigint>();
     let deadline = 0;
     for (let locks = await attempt(); locks.length > 0; locks = await attempt()) {
-      // A scan can meet the locks of many crashed clients, one after the other. Meeting only new transactions counts as progress, and restarts the deadline.
+      // A scan can meet the locks of many crashed clients, one after the other. Meeting only new transactions counts as
+      // progress, and restarts the deadline.
       if (!locks.some(({ lockVersion }) => met.has(lockVersion))) deadline = runtime.now() + lockWaitMs;
       for (const { lockVersion } of locks) met.add(lockVersion);
       if (runtime.now() >= deadline)
@@ -100,7 +104,10 @@ export class LockResolver {
     return replies.every((reply) => reply.kind === 'answered' && reply.response.error === undefined);
   }
 
-  /** The status of an async-commit transaction. It is committed if all keys that its primary lock lists are locked. A key without a lock is rolled back, so that a late prewrite cannot change the outcome. */
+  /**
+   * The status of an async-commit transaction. It is committed if all keys that its primary lock lists are locked. A
+   * key without a lock is rolled back, so that a late prewrite cannot change the outcome.
+   */
   private async statusOfAsyncCommit(lock: LockInfo, now: bigint): Promise<Status> {
     const { primaryLock: primaryKey, lockVersion: startVersion, lockTtl } = lock;
     if (!isExpired(lock, now)) return { lockTtl, commitVersion: 0n };
@@ -111,7 +118,8 @@ export class LockResolver {
     const { commitTs, locks } = await this.locksOf(startVersion, primary.secondaries);
     if (locks === undefined) return { lockTtl: 0, commitVersion: commitTs };
     const commitVersion = commitTimestampOf([primary, ...locks].map(({ minCommitTs }) => minCommitTs));
-    // If a lock has no `minCommitTs`, the client has fallen back to two-phase commit. Then the primary key determines the status.
+    // If a lock has no `minCommitTs`, the client has fallen back to two-phase commit. Then the primary key determines
+    // the status.
     return commitVersion === 0n ? this.statusOf(primaryKey, startVersion, now) : { lockTtl: 0, commitVersion };
   }
 

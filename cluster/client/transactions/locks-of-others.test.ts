@@ -1,4 +1,7 @@
-/** Goal: a transaction that meets a lock waits for it or resolves it correctly. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
+/**
+ * Goal: a transaction that meets a lock waits for it or resolves it correctly. Method: clients, the store's service and
+ * the reference of lab4 in memory, in virtual time.
+ */
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { composeTimestamp } from '#kit/timestamp';

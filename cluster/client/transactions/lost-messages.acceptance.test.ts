@@ -1,4 +1,8 @@
-/** Goal: whichever messages are lost, a transaction is atomic, and the outcome that its client reports is true. Method: for each commit protocol, the client's messages are dropped for a while, starting at a random request, and stores sometimes get no timestamp. Other clients read during and after the loss. */
+/**
+ * Goal: whichever messages are lost, a transaction is atomic, and the outcome that its client reports is true. Method:
+ * for each commit protocol, the client's messages are dropped for a while, starting at a random request, and stores
+ * sometimes get no timestamp. Other clients read during and after the loss.
+ */
 import fc from 'fast-check';
 import { RegionRequests } from '#cluster/client/region-requests';
 import type { StoreConnection } from '#cluster/client/store-connection';
@@ -61,7 +65,10 @@ function lossyClient(
   return new TransactionClient({ ...cluster.options(options), requests });
 }
 
-/** Commits a transaction during a loss of messages. Returns its outcome, and how many of its writes readers see during the loss (first key only), after the commit call, and much later. */
+/**
+ * Commits a transaction during a loss of messages. Returns its outcome, and how many of its writes readers see during
+ * the loss (first key only), after the commit call, and much later.
+ */
 async function run(
   cluster: MemoryCluster,
   client: TransactionClient,

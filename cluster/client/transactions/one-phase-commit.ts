@@ -8,7 +8,10 @@ import type { PrewriteResponse } from '#kit/wire/kvrpc';
 import { Aborted, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 
-/** One-phase commit, for a transaction whose keys are all in one region. A single prewrite writes the commit records directly, without locks. See `kvPrewriteEarly`. */
+/**
+ * One-phase commit, for a transaction whose keys are all in one region. A single prewrite writes the commit records
+ * directly, without locks. See `kvPrewriteWithTimestamp`.
+ */
 export class OnePhaseCommit {
   /** Whether the keys are in one region, as far as the client knows. */
   private isOneRegion = true;
@@ -22,7 +25,8 @@ export class OnePhaseCommit {
 
   /**
    * Runs the protocol.
-   * @returns `undefined` if the caller must fall back to another protocol: the keys are in several regions, or the store could not choose a commit timestamp
+   * @returns `undefined` if the caller must fall back to another protocol: the keys are in several regions, or the
+   *   store could not choose a commit timestamp
    */
   async run(): Promise<CommitOutcome | undefined> {
     let last: RegionReply<PrewriteResponse> | undefined;
@@ -53,18 +57,26 @@ export class OnePhaseCommit {
     return reply;
   }
 
-  /** Determines the outcome after an unanswered request. If that request has not taken effect yet, the check rolls back the primary key, so that it never will. */
+  /**
+   * Determines the outcome after an unanswered request. If that request has not taken effect yet, the check rolls back
+   * the primary key, so that it never will.
+   */
   private async settle(): Promise<CommitOutcome | undefined> {
     const checked = await this.requests.checkLocks([this.requests.primary]);
     if (checked === undefined) return { kind: 'unknown' };
-    // If the key is locked, the store could not choose a commit timestamp. `commitTs` is 0 then, and this client falls back to another protocol.
+    // If the key is locked, the store could not choose a commit timestamp. `commitTs` is 0 then, and this client falls
+    // back to another protocol.
     if (checked.commitTs > 0n || checked.locks !== undefined) return committedAt(checked.commitTs);
-    // After the transaction's lifetime, garbage collection may have deleted its commit record. A missing record then proves nothing.
+    // After the transaction's lifetime, garbage collection may have deleted its commit record. A missing record then
+    // proves nothing.
     return this.requests.isTooOld() ? { kind: 'unknown' } : { kind: 'aborted', reason: 'a request was lost' };
   }
 }
 
-/** The outcome for the timestamp in a response. 0 means that the store has only locked the keys, so the caller must fall back to another protocol. */
+/**
+ * The outcome for the timestamp in a response. 0 means that the store has only locked the keys, so the caller must fall
+ * back to another protocol.
+ */
 function committedAt(commitTimestamp: bigint): CommitOutcome | undefined {
   return commitTimestamp === 0n ? undefined : { kind: 'committed', commitTimestamp };
 }

@@ -1,4 +1,7 @@
-/** Goal: a transaction reads its snapshot and its own writes. Method: clients, the store's service and the reference of lab4 in memory, in virtual time. */
+/**
+ * Goal: a transaction reads its snapshot and its own writes. Method: clients, the store's service and the reference of
+ * lab4 in memory, in virtual time.
+ */
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';

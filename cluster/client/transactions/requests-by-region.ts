@@ -43,7 +43,10 @@ export async function sendByRegion<Method extends keyof StoreMethods, Item exten
   return replies.flat();
 }
 
-/** Groups the items by region, according to the region cache, which may be outdated. If a look-up fails, all remaining items form one group. */
+/**
+ * Groups the items by region, according to the region cache, which may be outdated. If a look-up fails, all remaining
+ * items form one group.
+ */
 async function groupByRegion<Item extends WithKey>(
   requests: RegionRequests,
   items: readonly Item[],

@@ -1,4 +1,7 @@
-/** Goal: a read returns the stored data or fails; it never mistakes an error for a value. Method: a cluster in memory, some of whose answers are replaced. */
+/**
+ * Goal: a read returns the stored data or fails; it never mistakes an error for a value. Method: a cluster in memory,
+ * some of whose answers are replaced.
+ */
 import * as fc from 'fast-check';
 
 import { RegionRequests } from '#cluster/client/region-requests';

@@ -60,7 +60,10 @@ export class SnapshotReads {
     return response!;
   }
 
-  /** Reads at most `maxEntries` entries from the first region of the range. If the range has no end, the result can include keys with another key prefix. */
+  /**
+   * Reads at most `maxEntries` entries from the first region of the range. If the range has no end, the result can
+   * include keys with another key prefix.
+   */
   scan(range: KeyRange & { readonly start: Uint8Array }, maxEntries: number): Promise<StoredEntries> {
     return this.entryLimit.fit(maxEntries, (limit) => this.scanOnce(range, limit));
   }
@@ -91,7 +94,8 @@ export class SnapshotReads {
   }
 
   /**
-   * Sends one coprocessor request to the region with the first key of the ranges, or with the last key if `isDescending`. The store may process only some of the keys: see `ComputedPart.rest`.
+   * Sends one coprocessor request to the region with the first key of the ranges, or with the last key if
+   * `isDescending`. The store may process only some of the keys: see `ComputedPart.rest`.
    * @throws NotOffered if the store does not support the computation
    */
   async compute({ data, ranges, maxRows = 0, isDescending = false }: StoreComputation): Promise<ComputedPart> {

@@ -5,8 +5,8 @@ import { Unavailable } from '#kit/unavailable';
 
 import { ClientTransaction } from './client-transaction';
 import type { CommitOutcome } from './commit-outcome';
-import { EarlyTimestamps } from './early-timestamps';
-import { EarlyTransaction } from './early-transaction';
+import { PrefetchedTimestamps } from './prefetched-timestamps';
+import { PrefetchedTransaction } from './prefetched-transaction';
 import { KeySpace } from '#cluster/keys/key-space';
 import { LockResolver } from './lock-resolver';
 import { readKey } from './snapshot-reads';
@@ -20,12 +20,12 @@ const RUN_MS = 30_000;
 export class TransactionClient {
   private readonly options: Required<TransactionOptions>;
   private readonly resolver: LockResolver;
-  private readonly early: EarlyTimestamps | undefined;
+  private readonly prefetched: PrefetchedTimestamps | undefined;
 
   constructor(options: TransactionOptions) {
     this.options = transactionOptions(options);
     this.resolver = new LockResolver(this.options);
-    this.early = this.options.usesEarlyTimestamps ? new EarlyTimestamps(this.options) : undefined;
+    this.prefetched = this.options.prefetchesTimestamps ? new PrefetchedTimestamps(this.options) : undefined;
   }
 
   /** @throws Unavailable if the scheduler does not answer */
@@ -35,16 +35,18 @@ export class TransactionClient {
   }
 
   /**
-   * Begins a transaction with a prefetched timestamp, which saves a round trip to the scheduler. The caller must be able to retry its work: see `EarlyTransaction`.
+   * Begins a transaction with a prefetched timestamp, which saves a round trip to the scheduler. The caller must be
+   * able to retry its work: see `PrefetchedTransaction`.
    * @returns `undefined` if prefetching is off, or if no recent timestamp is available
    */
-  beginEarly(): EarlyTransaction | undefined {
-    const taken = this.early?.take();
-    return taken && new EarlyTransaction(this.options, this.resolver, taken.timestamp, taken.requestedAt);
+  beginPrefetched(): PrefetchedTransaction | undefined {
+    const taken = this.prefetched?.take();
+    return taken && new PrefetchedTransaction(this.options, this.resolver, taken.timestamp, taken.requestedAt);
   }
 
   /**
-   * Begins a transaction that reads the snapshot at an earlier timestamp of this cluster. Its lifetime counts from that timestamp.
+   * Begins a transaction that reads the snapshot at an earlier timestamp of this cluster. Its lifetime counts from that
+   * timestamp.
    * @throws Unavailable if the scheduler does not answer
    */
   async beginAt(startTimestamp: bigint): Promise<ClientTransaction> {
@@ -54,11 +56,16 @@ export class TransactionClient {
     return new ClientTransaction(this.options, this.resolver, startTimestamp, now - ageMs);
   }
 
-  /** Reads the newest committed value of one key; `undefined` if the key does not exist. It needs no timestamp, which saves one round trip. Several such reads do not form a consistent snapshot. For the errors, see `ClientTransaction`. */
+  /**
+   * Reads the newest committed value of one key; `undefined` if the key does not exist. It needs no timestamp, which
+   * saves one round trip. Several such reads do not form a consistent snapshot. For the errors, see
+   * `ClientTransaction`.
+   */
   async getNewest(key: Uint8Array): Promise<Uint8Array | undefined> {
     const stored = new KeySpace(this.options.keyPrefix).stored(key);
     const { response, locks } = await readKey(this.options, stored, MAX_TIMESTAMP);
-    // A read at `MAX_TIMESTAMP` is blocked by every lock, so it could starve on a busy key. Fall back to a transaction, which waits only for older transactions.
+    // A read at `MAX_TIMESTAMP` is blocked by every lock, so it could starve on a busy key. Fall back to a transaction,
+    // which waits only for older transactions.
     if (locks.length > 0) return (await this.begin()).get(key);
     return response.notFound ? undefined : response.value;
   }

@@ -10,23 +10,36 @@ export interface TransactionOptions {
   /** Allocates a timestamp (`SchedulerClient.timestamp`). Rejects with `Unavailable` if no answer comes. */
   readonly timestamp: () => Promise<bigint>;
   readonly runtime: Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
-  /** The time to live (TTL) of a transaction's locks, in milliseconds. Heartbeats extend it. If the client crashes, other transactions wait this long. Default 3,000, as in TiKV. */
+  /**
+   * The time to live (TTL) of a transaction's locks, in milliseconds. Heartbeats extend it. If the client crashes,
+   * other transactions wait this long. Default 3,000, as in TiKV.
+   */
   readonly lockTtlMs?: number;
   /**
    * How long a request waits for the lock of another transaction, with all retries, in milliseconds. Default 10,000.
    */
   readonly lockWaitMs?: number;
-  /** The maximum duration of a transaction, in milliseconds. `GarbageCollector` deletes versions that only older transactions could read. So all clients of a cluster must use the same value, and no message may be in flight for longer. Default 10 minutes, as in TiDB. */
+  /**
+   * The maximum duration of a transaction, in milliseconds. `GarbageCollector` deletes versions that only older
+   * transactions could read. So all clients of a cluster must use the same value, and no message may be in flight for
+   * longer. Default 10 minutes, as in TiDB.
+   */
   readonly lifetimeMs?: number;
-  /** A prefix that the client adds to every key that it sends, and removes from every key that it returns. All clients of a cluster must use the same one. Default: empty. */
+  /**
+   * A prefix that the client adds to every key that it sends, and removes from every key that it returns. All clients
+   * of a cluster must use the same one. Default: empty.
+   */
   readonly keyPrefix?: Uint8Array;
   /** Whether transactions use async commit (`AsyncCommit`). Default: false. */
   readonly usesAsyncCommit?: boolean;
   /** Whether transactions with all keys in one region commit in one phase (`OnePhaseCommit`). Default: false. */
   readonly usesOnePhaseCommit?: boolean;
-  /** Whether the client prefetches timestamps for `beginEarly`. Default: false. */
-  readonly usesEarlyTimestamps?: boolean;
-  /** For a client that copies a change feed into this cluster: a number from 1 to 255 that marks its writes as copies. Default 0: writes are not marked. */
+  /** Whether the client prefetches timestamps for `beginPrefetched`. Default: false. */
+  readonly prefetchesTimestamps?: boolean;
+  /**
+   * For a client that copies a change feed into this cluster: a number from 1 to 255 that marks its writes as copies.
+   * Default 0: writes are not marked.
+   */
   readonly origin?: number;
 }
 
@@ -37,12 +50,13 @@ const DEFAULTS = {
   keyPrefix: EMPTY_BYTES,
   usesAsyncCommit: false,
   usesOnePhaseCommit: false,
-  usesEarlyTimestamps: false,
+  prefetchesTimestamps: false,
   origin: 0,
 };
 
 /**
- * Fills in the defaults, and wraps `timestamp` so that it retries. Retrying is safe, because an unused timestamp does no harm.
+ * Fills in the defaults, and wraps `timestamp` so that it retries. Retrying is safe, because an unused timestamp does
+ * no harm.
  * @throws TypeKVError `InvalidArgument` if a duration is invalid
  */
 export function transactionOptions(options: TransactionOptions): Required<TransactionOptions> {
@@ -63,7 +77,8 @@ function checkMilliseconds(name: string, value: number, min: number): void {
 export const TOO_OLD = 'the transaction has taken longer than its lifetime';
 
 /**
- * Whether a transaction has exceeded its lifetime. Garbage collection may then have deleted versions that it reads, or records that would reveal a conflict.
+ * Whether a transaction has exceeded its lifetime. Garbage collection may then have deleted versions that it reads, or
+ * records that would reveal a conflict.
  * @param beganAt when the transaction began, in milliseconds of the runtime's clock
  */
 export function isTooOld({ runtime, lifetimeMs }: Required<TransactionOptions>, beganAt: number): boolean {

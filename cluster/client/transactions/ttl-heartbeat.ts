@@ -13,9 +13,11 @@ export interface HeartbeatSubject {
 }
 
 /**
- * Extends the TTL of a transaction's primary lock during the commit, because a large transaction can take longer than one TTL.
+ * Extends the TTL of a transaction's primary lock during the commit, because a large transaction can take longer than
+ * one TTL.
  *
- * At most one heartbeat is in flight. Heartbeats need the latch of the primary key, as the commit does, so on a slow store a queue of them would delay the commit.
+ * At most one heartbeat is in flight. Heartbeats need the latch of the primary key, as the commit does, so on a slow
+ * store a queue of them would delay the commit.
  */
 export class TtlHeartbeat {
   private timer: Timer | undefined;
@@ -35,7 +37,10 @@ export class TtlHeartbeat {
     return Math.ceil(this.options.lockTtlMs / 3);
   }
 
-  /** Sends one heartbeat and schedules the next. A heartbeat that gets no answer within one interval is replaced by a new one with a longer TTL. */
+  /**
+   * Sends one heartbeat and schedules the next. A heartbeat that gets no answer within one interval is replaced by a
+   * new one with a longer TTL.
+   */
   private async beat(): Promise<void> {
     const { startVersion, primaryLock, ttlMs } = this.subject;
     while (!this.isStopped) {

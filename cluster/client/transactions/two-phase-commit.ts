@@ -9,8 +9,10 @@ import type { TtlHeartbeat } from './ttl-heartbeat';
 /**
  * Two-phase commit (Percolator, figure 6). The transaction is committed as soon as its primary key is.
  *
- * 1. Prewrite the primary key, then all other keys in parallel. A reader that meets a secondary lock checks the primary lock, so the primary lock must exist first.
- * 2. Get the commit timestamp, after the last prewrite. A reader with a later timestamp then meets a lock or the commit.
+ * 1. Prewrite the primary key, then all other keys in parallel. A reader that meets a secondary lock checks the primary
+ *    lock, so the primary lock must exist first.
+ * 2. Get the commit timestamp, after the last prewrite. A reader with a later timestamp then meets a lock or the
+ *    commit.
  * 3. Commit the primary key. This is the commit point.
  * 4. Commit the other keys in the background. If the client crashes, readers commit them.
  */
@@ -37,7 +39,10 @@ export class TwoPhaseCommit {
     }
   }
 
-  /** Locks all keys, and then gets the commit timestamp. After a failure it rolls back, which is safe because no commit request was sent yet. */
+  /**
+   * Locks all keys, and then gets the commit timestamp. After a failure it rolls back, which is safe because no commit
+   * request was sent yet.
+   */
   private async prewriteAll(heartbeat: TtlHeartbeat): Promise<bigint> {
     const { primary, secondaries } = this.requests;
     try {
@@ -61,7 +66,8 @@ export class TwoPhaseCommit {
       return { kind: 'committed', commitTimestamp: commitVersion };
     }
     if (reply?.kind === 'unknown') return { kind: 'unknown' };
-    // The store reports an error, but an earlier, unanswered attempt may have committed the key. After the transaction's lifetime, garbage collection may have deleted that commit record.
+    // The store reports an error, but an earlier, unanswered attempt may have committed the key. After the
+    // transaction's lifetime, garbage collection may have deleted that commit record.
     if (reply?.kind === 'answered' && this.requests.isTooOld()) return { kind: 'unknown' };
     inBackground(this.requests.rollback());
     const error = reply?.kind === 'answered' ? reply.response.error : undefined;

@@ -7,7 +7,10 @@ import { type Mutation, Op } from '#kit/wire/kvrpc';
 export class WriteBuffer {
   /** Keyed by the key in hexadecimal digits. */
   private readonly mutations = new Map<string, Mutation>();
-  /** The undo log: for each write since the first savepoint, the mutation that it replaced. `undefined` if there is no savepoint. */
+  /**
+   * The undo log: for each write since the first savepoint, the mutation that it replaced. `undefined` if there is no
+   * savepoint.
+   */
   private replaced: { readonly id: string; readonly mutation: Mutation | undefined }[] | undefined;
 
   /** Copies the bytes: the caller may use its arrays again before the commit. */
@@ -35,7 +38,10 @@ export class WriteBuffer {
     this.replaced = undefined;
   }
 
-  /** The buffered put or delete of `key`; `undefined` if the key was not written, or only locked. The caller must not modify the bytes. */
+  /**
+   * The buffered put or delete of `key`; `undefined` if the key was not written, or only locked. The caller must not
+   * modify the bytes.
+   */
   get(key: Uint8Array): Mutation | undefined {
     const mutation = this.mutations.get(toHex(key));
     return mutation?.op === Op.Lock ? undefined : mutation;

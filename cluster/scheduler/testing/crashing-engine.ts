@@ -18,7 +18,8 @@ export class CrashingEngine implements Engine {
 
   /**
    * Returns an engine with the same data, as after a restart.
-   * @param crash `atWrite` is the number of the write (from 1) during which the new engine crashes. `isWritten` says whether that write reaches the disk
+   * @param crash `atWrite` is the number of the write (from 1) during which the new engine crashes. `isWritten` says
+   *   whether that write reaches the disk
    */
   restarted(crash = { atWrite: Infinity, isWritten: false }): CrashingEngine {
     return new CrashingEngine(this.disk, crash);

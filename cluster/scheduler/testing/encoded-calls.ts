@@ -1,7 +1,10 @@
 import { type MessageCodec, methodNames } from '#cluster/services/method-table';
 import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 
-/** Wraps the calls so that each message is encoded and decoded, as on a network. The two sides then share no object. For tests. */
+/**
+ * Wraps the calls so that each message is encoded and decoded, as on a network. The two sides then share no object. For
+ * tests.
+ */
 export function encodedCalls(calls: SchedulerCalls): SchedulerCalls {
   const encoded = methodNames(SCHEDULER_METHODS).map((method) => {
     const { request, response } = SCHEDULER_METHODS[method];

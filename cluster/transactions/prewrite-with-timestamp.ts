@@ -12,29 +12,38 @@ import { type PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
 
 import type { ReadBarrier } from './read-barrier';
 
-export interface EarlyCommitEnvironment {
+export interface PrewriteEnvironment {
   /** Allocates a timestamp. */
   readonly timestamp: () => Promise<bigint>;
   readonly barrier: ReadBarrier;
 }
 
 /**
- * A prewrite in which the store also chooses the commit timestamp, so that the client need not wait for a second phase. It runs the prewrite of lab4b, and changes the locks in its batch before they are written:
+ * A prewrite in which the store also chooses the commit timestamp, so that the client need not wait for a second phase.
+ * It runs the prewrite of lab4b, and changes the locks in its batch before they are written:
  *
- * - **One-phase commit** (`tryOnePc`), if all keys of the transaction are in the request: the locks are replaced by commit records.
+ * - **One-phase commit** (`tryOnePc`), if all keys of the transaction are in the request: the locks are replaced by
+ *   commit records.
  * - **Async commit** (`useAsyncCommit`): each lock gets a minimum commit timestamp.
  *
- * If the store cannot choose a timestamp, it writes ordinary locks and returns the timestamp 0, and the client falls back to two-phase commit. This happens if the scheduler gives no timestamp after the start of the transaction, or if an earlier attempt has left an ordinary lock.
+ * If the store cannot choose a timestamp, it writes ordinary locks and returns the timestamp 0, and the client falls
+ * back to two-phase commit. This happens if the scheduler gives no timestamp after the start of the transaction, or if
+ * an earlier attempt has left an ordinary lock.
  *
- * Why this is safe: the commit timestamp must be greater than the timestamp of every read that missed the write. It is allocated after the read barrier was closed. So a read with a greater timestamp starts later, waits at the barrier, and then sees the lock or the write. Another store could serve such a read only as the leader of a later term. But the batch is written in the term of its snapshot, so it either precedes that leader's reads in the log, or has no effect.
+ * Why this is safe: the commit timestamp must be greater than the timestamp of every read that missed the write. It is
+ * allocated after the read barrier was closed. So a read with a greater timestamp starts later, waits at the barrier,
+ * and then sees the lock or the write. Another store could serve such a read only as the leader of a later term. But
+ * the batch is written in the term of its snapshot, so it either precedes that leader's reads in the log, or has no
+ * effect.
  */
-export async function kvPrewriteEarly(
+export async function kvPrewriteWithTimestamp(
   store: MvccStore,
   request: PrewriteRequest,
-  { timestamp, barrier }: EarlyCommitEnvironment,
+  { timestamp, barrier }: PrewriteEnvironment,
 ): Promise<PrewriteResponse> {
   const open = barrier.close(request.mutations.map(({ key }) => key));
-  // Request the timestamp now, in parallel with the conflict check. It cannot end up below a concurrent commit of the same key, because such a commit is a write conflict and aborts this transaction.
+  // Request the timestamp now, in parallel with the conflict check. It cannot end up below a concurrent commit of the
+  // same key, because such a commit is a write conflict and aborts this transaction.
   const allocated = timestampAfter(request.startVersion, timestamp);
   allocated.catch(() => undefined);
   const allocate = (): Promise<bigint> => allocated;
@@ -57,7 +66,10 @@ export async function kvPrewriteEarly(
   }
 }
 
-/** Allocates a timestamp after `startVersion`. Returns 0 if the scheduler does not answer, or if `startVersion` is ahead of the scheduler's clock. */
+/**
+ * Allocates a timestamp after `startVersion`. Returns 0 if the scheduler does not answer, or if `startVersion` is ahead
+ * of the scheduler's clock.
+ */
 async function timestampAfter(startVersion: bigint, timestamp: () => Promise<bigint>): Promise<bigint> {
   try {
     const allocated = await timestamp();
@@ -68,7 +80,10 @@ async function timestampAfter(startVersion: bigint, timestamp: () => Promise<big
   }
 }
 
-/** The commit timestamp of the transaction if it has already committed one of the keys. In that case the prewrite is a retry. */
+/**
+ * The commit timestamp of the transaction if it has already committed one of the keys. In that case the prewrite is a
+ * retry.
+ */
 async function commitOf(transaction: MvccTransaction, keys: readonly Uint8Array[]): Promise<bigint | undefined> {
   for (const key of keys) {
     const write = await currentWrite(transaction, key);
@@ -108,7 +123,8 @@ const commitNow: Decide = async (transaction, request, allocate) => {
 };
 
 /**
- * Async commit: adds the minimum commit timestamp to the locks in the batch, and the list of secondary keys to the primary lock. Locks from an earlier attempt keep their timestamp.
+ * Async commit: adds the minimum commit timestamp to the locks in the batch, and the list of secondary keys to the
+ * primary lock. Locks from an earlier attempt keep their timestamp.
  * @returns the greatest minimum commit timestamp of the request's keys
  */
 const setMinimum: Decide = async (transaction, request, allocate) => {

@@ -1,4 +1,7 @@
-/** Goal: if one-phase commit or async commit is not possible, the transaction falls back to two-phase commit, or its client correctly reports that it failed. */
+/**
+ * Goal: if one-phase commit or async commit is not possible, the transaction falls back to two-phase commit, or its
+ * client correctly reports that it failed.
+ */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
 

@@ -1,4 +1,7 @@
-/** Goal: a prewrite returns a commit timestamp only if the store has recorded it. Method: prewrites on one store in memory, with a scripted scheduler. */
+/**
+ * Goal: a prewrite returns a commit timestamp only if the store has recorded it. Method: prewrites on one store in
+ * memory, with a scripted scheduler.
+ */
 import { TypeKVError } from '#kit/errors';
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';

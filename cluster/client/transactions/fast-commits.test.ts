@@ -56,7 +56,8 @@ test.each(Object.entries(PROTOCOLS))(
     writer.put(bytesOf('a'), bytesOf('1'));
     const allocate = cluster.timestamp.bind(cluster);
     let reader: Promise<Uint8Array | undefined> | undefined;
-    // Provoke a race: the store's commit timestamp is allocated, but before the store receives it, a reader gets a later timestamp and reads.
+    // Provoke a race: the store's commit timestamp is allocated, but before the store receives it, a reader gets a
+    // later timestamp and reads.
     cluster.timestamp = async () => {
       const timestamp = await allocate();
       cluster.timestamp = allocate;
