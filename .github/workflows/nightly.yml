@@ -42,7 +42,7 @@ jobs:
       # One day has a million seeds of its own, so no two nights run the same one.
       - id: plan
         run: |
-          parts="$(npx typekv parts --json)"
+          parts="$(npx typekv parts --json | jq -c '. + ["production"]')"
           days="$(( $(date -u +%s) / 86400 ))"
           echo "parts=$parts" >> "$GITHUB_OUTPUT"
           echo "seed-base=$(( days * 1000000 ))" >> "$GITHUB_OUTPUT"

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -22,7 +23,10 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
     seed: firstSeed,
     variation,
     folders: Object.fromEntries(Object.keys(folders).map((part) => [part, `${HOME}/labs/${part}`])),
-    files: Object.assign(below(HOME, givenSources(PROJECT_ROOT)), ...files) as DebuggedRun['files'],
+    files: Object.assign(
+      below(HOME, givenSources(PROJECT_ROOT, isWithoutPoints(test.part))),
+      ...files,
+    ) as DebuggedRun['files'],
   };
 }
 

@@ -6,6 +6,9 @@ import { decodeText } from '#kit/decode-text';
 /** What a SQL node in a simulation has of `sql/`. */
 const OF_SQL_NODES = ['catalogue', 'coprocessor', 'rows', 'values', 'errors.ts'];
 
+/** The entries of `sql/` that need Node. */
+const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
+
 const TEST = /\.(?:test|bench)\.ts$/;
 
 /** The TypeScript files of a folder, without tests: path below `folder` with `/` → text. */
@@ -17,13 +20,19 @@ export function sourcesIn(folder: string): Readonly<Record<string, string>> {
   return Object.fromEntries(sources.map((path) => [path, decodeText(readFileSync(join(folder, path)))]));
 }
 
-/** The given code that stores and SQL nodes load in a simulation: path in the repository → text. */
-export function givenSources(root: string): Readonly<Record<string, string>> {
+/**
+ * The given code that stores and SQL nodes load in a simulation: path in the repository → text.
+ *
+ * @param runsStatements whether SQL nodes parse and execute statements, as in the production suite
+ */
+export function givenSources(root: string, runsStatements = false): Readonly<Record<string, string>> {
   const chosen = (folder: string, isChosen: (top: string) => boolean): Readonly<Record<string, string>> => {
     const all = Object.entries(sourcesIn(join(root, folder)));
     return below(folder, Object.fromEntries(all.filter(([path]) => isChosen(path.split('/', 1)[0]!))));
   };
-  return { ...chosen('cluster', () => true), ...chosen('sql', (top) => OF_SQL_NODES.includes(top)) };
+  const isLoaded = (top: string): boolean =>
+    runsStatements ? !NEVER_SIMULATED.includes(top) : OF_SQL_NODES.includes(top);
+  return { ...chosen('cluster', () => true), ...chosen('sql', isLoaded) };
 }
 
 /** Puts a folder's name before each path. */

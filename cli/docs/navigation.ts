@@ -30,6 +30,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/debugging.md',
       'docs/cluster.md',
       'docs/sql.md',
+      'docs/production-suite.md',
     ],
   },
   { title: 'Optional labs', files: OPTIONAL_PAGES },

@@ -1,4 +1,4 @@
-import { compareBytes } from '#kit/bytes';
+import { compareBytes, toHex } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
 import { parseTime } from '#kit/sql/times';
 import type { Row, Value } from '#kit/sql/value';
@@ -94,7 +94,7 @@ export function comparison(left: SqlType, right: SqlType): (left: Value, right: 
 export function hashKey(value: Value): string {
   if (value === null) return 'n';
   if (typeof value === 'string') return `${value.length}:${value}`;
-  if (value instanceof Uint8Array) return `${value.length}:${Buffer.from(value).toString('latin1')}`;
+  if (value instanceof Uint8Array) return `${value.length}:${toHex(value)}`;
   if (value instanceof Decimal)
     return `${value
       .toString()

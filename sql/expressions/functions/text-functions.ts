@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto';
-import { bytesOf, toHex } from '#kit/bytes';
+import { bytesOf, concatBytes, toHex } from '#kit/bytes';
 import { compareText } from '#sql/values/compare-text';
 import { toBinary, toInteger, toText } from '#sql/values/convert';
 import { BINARY, INTEGER, TEXT } from '#sql/values/sql-type';
@@ -7,6 +6,7 @@ import type { Value } from '#kit/sql/value';
 
 import { derived } from '../expression';
 import { type SqlFunction, strict } from './define-function';
+import { md5, sha1 } from './digests';
 
 /**
  * The maximum length of a text that a function returns. A longer result becomes NULL, as with MySQL's
@@ -56,8 +56,8 @@ function substringIndex(text: string, delimiter: string, count: number): string 
   return (count > 0 ? parts.slice(0, count) : parts.slice(count)).join(delimiter);
 }
 
-function hash(algorithm: string): SqlFunction {
-  return strict(['value'], TEXT, (value) => createHash(algorithm).update(toBinary(value)).digest('hex'));
+function hash(digest: (message: Uint8Array) => string): SqlFunction {
+  return strict(['value'], TEXT, (value) => digest(toBinary(value)));
 }
 
 const length = strict(['value'], INTEGER, (value) => BigInt(toBinary(value).length));
@@ -84,7 +84,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
         const texts = values.map((value, i) =>
           isBinary ? toBinary(value!, operands[i]!.type) : toText(value!, operands[i]!.type),
         );
-        return isBinary ? new Uint8Array(Buffer.concat(texts as Uint8Array[])) : texts.join('');
+        return isBinary ? concatBytes(...(texts as Uint8Array[])) : texts.join('');
       }),
   },
   CONCAT_WS: {
@@ -140,11 +140,12 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   ),
   UNHEX: strict(['text'], BINARY, (text) => {
     const digits = text.length % 2 === 0 ? text : `0${text}`;
-    return /^[\da-f]*$/i.test(digits) ? new Uint8Array(Buffer.from(digits, 'hex')) : null;
+    if (!/^[\da-f]*$/i.test(digits)) return null;
+    return Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
   }),
-  MD5: hash('md5'),
-  SHA: hash('sha1'),
-  SHA1: hash('sha1'),
+  MD5: hash(md5),
+  SHA: hash(sha1),
+  SHA1: hash(sha1),
   QUOTE: strict(
     ['text'],
     TEXT,
