@@ -29,21 +29,20 @@ export type TransactionTimes = CallTimes &
   >;
 
 /**
- * After an election, a client notices the new leader within this time. The stores are few and near, so frequent
- * attempts are cheap.
+ * The maximum backoff between retries, so a client finds a new leader within this time. Frequent retries are cheap,
+ * because there are few stores and they are close.
  */
 const RETRY_DELAY_MAX_MS = 80;
 
 /**
- * On a busy machine, an answer can take longer than the usual timeout of an attempt. Then clients wait for up to this
- * time.
+ * The upper limit for the timeout of one attempt. On a busy machine, a response can take longer than the usual timeout.
  */
 const TRY_TIMEOUT_MAX_MS = 5_000;
 
-/** The locks of crashed clients last this long. See `TransactionOptions`. */
+/** The time to live of a lock: how long the locks of a crashed client block others. See `TransactionOptions`. */
 const LOCK_TTL_MS = 3_000;
 
-/** What a client must know of a cluster. */
+/** The information that a client needs to connect to a cluster. */
 export interface ReachableCluster extends Pick<ClusterFile, 'addresses' | 'network'> {
   /** Missing if the cluster has no scheduler. */
   readonly scheduler?: object;
@@ -58,7 +57,7 @@ export class ClusterClient {
   private readonly runtime = new ProcessRuntime(() => undefined);
   private readonly regions: RegionSource;
 
-  /** @param failed called for each call to a store without an answer */
+  /** @param failed called for each call to a store that gets no response */
   constructor(cluster: ReachableCluster, failed?: (failure: CallFailure) => void) {
     const addresses = allAddresses(cluster);
     const security = securityOf(cluster);
@@ -68,7 +67,7 @@ export class ClusterClient {
     this.regions = this.scheduler?.regions ?? (() => Promise.resolve(region));
   }
 
-  /** The options of everything that sends requests to regions. */
+  /** The options shared by all clients that send requests to regions. */
   requests(times: CallTimes = {}): RegionRequestsOptions {
     const { connection, regions, runtime } = this;
     return {
@@ -81,7 +80,7 @@ export class ClusterClient {
     };
   }
 
-  /** A client for keys outside of transactions. */
+  /** A client for raw, non-transactional requests. */
   keys(times?: CallTimes): KvClient {
     return new KvClient(this.requests(times), RAW_KEYS_END);
   }

@@ -30,10 +30,7 @@ export interface ConnectOptions {
    * `TYPEKV_ADDRESS` of the environment.
    */
   readonly address?: string;
-  /**
-   * The file with the certificate of the authority, if connections are encrypted. Default: `TYPEKV_CA` of the
-   * environment.
-   */
+  /** The file with the CA certificate, if connections use TLS. Default: the environment variable `TYPEKV_CA`. */
   readonly ca?: string;
   /** The file with the token of the cluster. Default: `TYPEKV_TOKEN_FILE` of the environment. */
   readonly tokenFile?: string;
@@ -41,7 +38,7 @@ export interface ConnectOptions {
   readonly timeoutMs?: number;
 }
 
-/** The maximum time to find out that no store can be reached, in milliseconds. */
+/** How long `connect` tries to reach a store before it fails, in milliseconds. */
 const CONNECT_MS = 2_000;
 
 /**
@@ -56,7 +53,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Database> {
     ca = environment.ca,
     tokenFile = environment.tokenFile,
   } = options;
-  // A directory that the program names is meant, whatever the environment says.
+  // An explicit directory takes precedence over an address in the environment.
   const { address = options.directory === undefined ? environment.address : undefined } = options;
   const cluster = await reachCluster({ directory, address, ca, tokenFile });
   if (cluster === undefined)

@@ -17,7 +17,7 @@ export interface ScanOptions {
   readonly limit?: number;
 }
 
-/** What can be done with data, in a transaction or outside of one. */
+/** The key-value operations, which are the same inside and outside of a transaction. */
 export interface Data {
   /** The value of the key; `undefined` if the key does not exist. */
   get(key: Bytes): Promise<Uint8Array | undefined>;

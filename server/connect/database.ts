@@ -14,7 +14,7 @@ import { RawData } from './raw-data';
  * `TypeKVError` if a request is invalid.
  */
 export class Database implements Data {
-  /** The data outside of transactions. A cluster without a scheduler has only these. */
+  /** The raw key space, which transactions do not see. A cluster without a scheduler has only raw data. */
   readonly raw: Data;
   readonly #cluster: ClusterClient;
   readonly #timeoutMs: number;
@@ -50,12 +50,12 @@ export class Database implements Data {
     return this.transaction((transaction) => transaction.delete(key));
   }
 
-  /** All entries are from one moment: the begin of the iteration. It must end within 10 minutes. */
+  /** Scans one snapshot, taken when the iteration begins. The iteration must end within 10 minutes. */
   async *scan(options?: ScanOptions): AsyncGenerator<KeyValue> {
     yield* new Transaction(await this.#client.begin()).scan(options);
   }
 
-  /** Closes the connections. Otherwise, the process does not end. */
+  /** Closes the connections. Open connections keep the process alive. */
   async close(): Promise<void> {
     this.#cluster.close();
   }

@@ -10,9 +10,9 @@ import type { StoreAddresses } from '#server/directory/cluster-record';
 import { readSecurity } from '#server/directory/security-files';
 
 /**
- * Asks stores of a cluster for the addresses of those that may be its scheduler. One of the stores has to answer.
- * @param places `host:port`, or several of them with commas
- * @throws Unavailable if none does; the message names each store and the cause
+ * Asks the given stores, one after the other, for the addresses of the scheduler's members.
+ * @param places `host:port`, or several of them separated by commas
+ * @throws Unavailable if no store answers; the message names each store and the cause
  */
 export async function findCluster(places: string, security: Security | undefined): Promise<StoreAddresses> {
   const problems: string[] = [];
@@ -48,8 +48,9 @@ export interface ClusterPlace {
 }
 
 /**
+ * Finds a cluster by its address or its directory.
  * @returns `undefined` if there is no cluster in the directory
- * @throws ClusterError if a file is missing or wrong
+ * @throws ClusterError if a file is missing or invalid
  * @throws Unavailable if no store answers at the address
  */
 export async function reachCluster({
@@ -75,7 +76,7 @@ export async function reachCluster({
     : found;
 }
 
-/** What the user has set for all programs of a terminal. */
+/** Reads the cluster's address and credentials from the environment variables. */
 export function placeInEnvironment(): Omit<ClusterPlace, 'directory'> {
   const { TYPEKV_ADDRESS: address, TYPEKV_CA: ca, TYPEKV_TOKEN_FILE: tokenFile } = process.env;
   return { address, ca, tokenFile };

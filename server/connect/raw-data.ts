@@ -10,8 +10,8 @@ import { Unavailable } from '#kit/unavailable';
 import { type Bytes, type Data, PAGE_ENTRIES, type ScanOptions, pages, toBytes } from './data';
 
 /**
- * Data outside of transactions: those of `npx typekv kv get`. Each write is atomic, and nothing more. A scan sees
- * writes that happen meanwhile. Transactions do not see these data.
+ * The raw key space, which `npx typekv kv get` reads. Each write is atomic, but there is no isolation: a scan can see
+ * concurrent writes. Transactions do not see raw data.
  */
 export class RawData implements Data {
   readonly #client: KvClient;

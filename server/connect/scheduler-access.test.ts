@@ -5,7 +5,7 @@ import { Store } from '#kit/wire/meta';
 import { AllocIDResponse, GetAllStoresResponse, GetStoreResponse } from '#kit/wire/scheduler';
 import { SchedulerAccess } from './scheduler-access';
 
-/** A scheduler that knows one other store, and does not list it. */
+/** Starts a fake scheduler. `getStore` returns the address `other`, but `getAllStores` lists no store. */
 function serve(id: number, other = ''): Promise<RunningServer> {
   const scheduler = {
     getStore: () => Promise.resolve(GetStoreResponse.create({ store: Store.create({ id: 4, address: other }) })),

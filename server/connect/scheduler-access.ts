@@ -6,18 +6,18 @@ import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import { Unavailable } from '#kit/unavailable';
 
-/** All clusters of processes have this id. */
+/** The id of every cluster that runs as real processes. */
 export const CLUSTER_ID = 1;
 
-/** A client of a cluster's scheduler, and what clients and stores look up with it. */
+/** A client of the cluster's scheduler, with lookups of regions and store addresses. */
 export class SchedulerAccess {
   readonly client: SchedulerClient;
   readonly regions: RegionSource;
   private readonly connection: SchedulerConnection;
 
   /**
-   * @param addresses of the stores, by their ids: one of them is the scheduler. If it is a list, no other store is ever
-   *   asked
+   * @param addresses the stores that may be the scheduler. With a map by store id, stores that join later are
+   *   discovered. With a list, only these stores are ever asked
    */
   constructor(addresses: ReadonlyMap<number, string> | readonly string[], options: SchedulerConnectionOptions = {}) {
     const request = { header: { clusterId: CLUSTER_ID }, excludeTombstoneStores: false };
@@ -41,12 +41,13 @@ export class SchedulerAccess {
 
   readonly addressOf: AddressSource = async (storeId) => {
     const address = (await this.client.getStore(storeId))?.address;
-    // A client that works needs the scheduler seldom. By then, all stores that it knew at first may be gone.
+    // Remember the store as a candidate for the scheduler. A client rarely calls the scheduler, and by its next call
+    // all stores that it knew at first may be gone.
     if (address !== undefined) this.hear({ storeId, address });
     return address;
   };
 
-  /** See `SchedulerConnection`. */
+  /** Adds a store to the candidates for the scheduler. */
   hear(sender: StoreAddress): void {
     this.connection.hear(sender);
   }

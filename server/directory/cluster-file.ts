@@ -34,7 +34,7 @@ function clusterIn(text: string): ClusterFile {
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
   const found = network === undefined ? storesIn(stores) : networkIn(network);
-  // The first release recorded no list. Its stores exist since the cluster was started, so none of them may start on an
+  // The first release did not record this list. Treat all of its stores as initialized, so that none can start on an
   // empty disk.
   const ids = initialized ?? [...found.addresses.keys()];
   if (!isIds(ids)) throw new Error('its list of initialized stores is not a list of ids');
@@ -91,7 +91,10 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
   }
 }
 
-/** A removed store is `null`, so that the others keep their ids. */
+/**
+ * The addresses as a list in which the position gives the store's id. A removed store is `null`, so that the others
+ * keep their ids.
+ */
 function storeList({ addresses, removed = new Set() }: ClusterFile): (string | null)[] {
   return Array.from({ length: Math.max(...addresses.keys(), ...removed) }, (_, i) => addresses.get(i + 1) ?? null);
 }

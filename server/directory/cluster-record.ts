@@ -5,7 +5,7 @@ import type { SecurityFiles } from './security-files';
  */
 export type StoreAddresses = ReadonlyMap<number, string>;
 
-/** The record of the stores in a cluster's directory. */
+/** The content of `cluster.json`, which records the stores of a cluster's directory. */
 export interface ClusterFile {
   readonly addresses: StoreAddresses;
   /** The ids of the stores whose disks were initialized. None of them may start on an empty disk again. */
@@ -18,23 +18,29 @@ export interface ClusterFile {
   readonly network?: NetworkRecord;
 }
 
-/** The record of a cluster's scheduler. */
+/** The configuration of a cluster's scheduler, as recorded in `cluster.json`. */
 export interface SchedulerRecord {
-  /** The ids of the stores with which it started. Those that were added later begin without regions. */
+  /**
+   * The ids of the stores with which the scheduler was bootstrapped. Stores that were added later begin without
+   * regions.
+   */
   readonly founders: readonly number[];
-  /** The ids of the stores whose disks for it were initialized. None of them may start on an empty disk again. */
+  /** The ids of the stores whose scheduler disks were initialized. None of them may start on an empty disk again. */
   readonly initialized: ReadonlySet<number>;
   /** The number of peers that each region should have. */
   readonly replicas: number;
-  /** A region with more bytes is split. Default: see `StoreConfig`. */
+  /** The size above which a region is split, in bytes. Default: see `StoreConfig`. */
   readonly regionMaxBytes?: number;
 }
 
-/** How the stores of a directory work together with those of other machines. */
+/** The network configuration of a cluster that uses TLS or spans several machines. */
 export interface NetworkRecord {
-  /** Where the stores of this directory listen. Their addresses are those at which others reach them. */
+  /**
+   * The addresses on which the stores of this directory listen. They can differ from the advertised
+   * `ClusterFile.addresses`.
+   */
   readonly listen: StoreAddresses;
-  /** The stores of other machines, as they were known last. */
+  /** The last known addresses of the stores on other machines. */
   readonly others: StoreAddresses;
   /** Missing if connections are not encrypted. The paths are absolute. */
   readonly security?: SecurityFiles;

@@ -2,11 +2,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 
-/** How other processes of this user reach the process that runs a cluster. */
+/** The content of `control.json`: how other processes of this user reach the control API of a running cluster. */
 export interface ControlFile {
-  /** The port of its API on 127.0.0.1. */
+  /** The port of the control API on 127.0.0.1. */
   readonly port: number;
-  /** Every request must have it: `Authorization: Bearer TOKEN`. */
+  /** The token that every request must send as `Authorization: Bearer TOKEN`. */
   readonly token: string;
 }
 
@@ -15,7 +15,7 @@ const fileIn = (directory: string): string => join(directory, 'control.json');
 /** Replaces the file. Only this user can read it. */
 export function writeControlFile(directory: string, content: ControlFile): void {
   const file = fileIn(directory);
-  // The mode has no effect on a file that exists.
+  // Remove the file first, because `mode` applies only when a file is created.
   rmSync(file, { force: true });
   writeFileSync(file, `${JSON.stringify(content)}\n`, { mode: 0o600, flag: 'wx' });
 }

@@ -10,14 +10,17 @@ export function allAddresses({ addresses, network }: Reachable): StoreAddresses 
   return new Map([...addresses, ...(network?.others ?? [])]);
 }
 
-/** With what a program of this machine calls the stores. @throws ClusterError if a file is missing or wrong */
+/**
+ * The credentials with which programs on this machine call the stores.
+ * @throws ClusterError if a file is missing or invalid
+ */
 export function securityOf({ network }: Reachable): Security | undefined {
   return network?.security && readSecurity(network.security);
 }
 
 /**
- * The record as JSON, with the addresses of the directory's stores. An earlier release must not find them: it would
- * serve them to everybody.
+ * The network record as JSON, including the addresses of the directory's stores. They are stored here and not under
+ * `stores`, because an earlier release would start those stores without TLS.
  */
 export function networkJson({ addresses, removed = new Set(), network }: ClusterFile): object {
   const { listen, others, security } = network!;

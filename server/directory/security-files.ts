@@ -8,11 +8,11 @@ import { decodeText } from '#kit/decode-text';
 import { ClusterError } from './cluster-error';
 
 /**
- * The files with which a process proves that it belongs to a cluster. The paths are no secrets, so command lines and
- * records may have them.
+ * The paths of the files with a process's credentials. The paths are not secret, so they may appear in command lines
+ * and in `cluster.json`.
  */
 export interface SecurityFiles {
-  /** The certificate of the authority. */
+  /** The certificate of the certificate authority (CA). */
   readonly ca: string;
   readonly tokenFile: string;
   /** The certificate of the stores of this machine, and its key. Clients have none. */
@@ -20,10 +20,13 @@ export interface SecurityFiles {
   readonly key?: string;
 }
 
-/** A shorter token could be guessed. */
+/** The minimum length of a token. A shorter one could be guessed. */
 const TOKEN_CHARACTERS_MIN = 16;
 
-/** @throws ClusterError if a file cannot be read or is wrong. No message has the token or the key */
+/**
+ * Reads and validates the credentials.
+ * @throws ClusterError if a file is unreadable or invalid. The message never contains the token or the key
+ */
 export function readSecurity({ ca, cert, key, tokenFile }: SecurityFiles): Security {
   const authority = readPem('--ca', ca);
   certificateIn('--ca', ca, authority);
@@ -54,7 +57,7 @@ function checkIdentity(
   const isOld = Date.parse(own.validTo) < Date.now();
   if (isOld || Date.parse(own.validFrom) > Date.now())
     throw new ClusterError(`--cert ${files.cert}: the certificate ${periodProblem(isOld, own.validFrom, own.validTo)}`);
-  // With several certificates in a file, there can be others between the two.
+  // Check the signature only for single certificates. A file with several may contain intermediate certificates.
   if (countOf(certificate) === 1 && countOf(authority) === 1 && !own.verify(new X509Certificate(authority).publicKey))
     throw new ClusterError(`--cert ${files.cert} is not signed by the authority in ${files.ca}`);
 }
@@ -74,7 +77,7 @@ const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet('127.0.0.0', 8);
 LOOPBACK.addAddress('::1', 'ipv6');
 
-/** Whether only programs of this machine reach the address. */
+/** Whether the host is a loopback address, which only this machine can reach. */
 export function isLoopback(host: string): boolean {
   return host === 'localhost' || (isIP(host) !== 0 && LOOPBACK.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4'));
 }

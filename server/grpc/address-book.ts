@@ -16,19 +16,19 @@ export class AddressBook {
     this.known = new Map(known);
   }
 
-  /** The address, if it is known already. Otherwise it is being looked up after this call. */
+  /** Returns the address if it is already known. Otherwise starts a lookup in the background. */
   get(storeId: number): string | undefined {
     const address = this.known.get(storeId);
     if (address === undefined) void this.find(storeId);
     return address;
   }
 
-  /** The store itself has said it. Another address that is known stays. */
+  /** Records an address that a store has announced itself. It does not replace a known address. */
   hear(storeId: number, address: string): void {
     if (!this.known.has(storeId)) this.known.set(storeId, address);
   }
 
-  /** Never rejects. Calls at the same time share one look-up. */
+  /** Returns the address, and looks it up if necessary. Never rejects. Concurrent calls share one lookup. */
   find(storeId: number): Promise<string | undefined> {
     const known = this.known.get(storeId);
     if (known !== undefined) return Promise.resolve(known);

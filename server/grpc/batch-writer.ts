@@ -1,15 +1,15 @@
-import { takeBatch } from './take-batch';
+import { concatBytes } from '#kit/bytes';
 
 /** The writing side of a stream of gRPC. */
 interface MessageStream {
-  /** @returns false if the stream is full, until it emits `drain` */
+  /** @returns false if the stream's buffer is full. The stream emits `drain` when it has room again */
   write(message: Uint8Array): boolean;
   on(event: 'drain', listener: () => void): unknown;
 }
 
 /**
- * Writes messages to a stream. Those of one turn of the event loop leave as one message, because gRPC takes about as
- * long for a large message as for a small one.
+ * Batches writes to a stream. All messages from one turn of the event loop are sent as one, because gRPC's cost per
+ * message hardly depends on its size.
  */
 export class BatchWriter {
   private readonly queue: Uint8Array[] = [];
@@ -23,7 +23,7 @@ export class BatchWriter {
     });
   }
 
-  /** @param batch see `takeBatch` */
+  /** @param batch one message, encoded as a batch: see `takeBatch` */
   add(batch: Uint8Array): void {
     this.queue.push(batch);
     if (this.isScheduled || this.isBlocked) return;
@@ -37,4 +37,21 @@ export class BatchWriter {
   private flush(): void {
     while (this.queue.length > 0 && !this.isBlocked) this.isBlocked = !this.stream.write(takeBatch(this.queue));
   }
+}
+
+/**
+ * The maximum size of a batch, in bytes: far below the limit of a gRPC message. A larger message is a batch of its own.
+ */
+export const MAX_BATCH_BYTES = 1024 * 1024;
+
+/**
+ * Removes as many messages from the front of `queue` as fit into one batch, and returns that batch.
+ * @param queue must not be empty. Each message is encoded as a batch of one, so concatenating them gives a valid
+ *   protobuf batch
+ */
+export function takeBatch(queue: Uint8Array[]): Uint8Array {
+  let [count, bytes] = [1, queue[0]!.length];
+  while (count < queue.length && bytes + queue[count]!.length <= MAX_BATCH_BYTES) bytes += queue[count++]!.length;
+  const batch = queue.splice(0, count);
+  return batch.length === 1 ? batch[0]! : concatBytes(...batch);
 }

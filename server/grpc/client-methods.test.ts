@@ -143,7 +143,8 @@ describe('a client that knows nothing of ours', () => {
   test('speaks the protocol byte for byte', async () => {
     await serve();
     const plain = opened(new PlainClient(server.address, credentials.createInsecure()));
-    // key = 2: "a", value = 3: "v", cf = 4: "lock"; then key = 2, cf = 3.
+    // Protobuf fields of the put: 2 (key) is "a", 3 (value) is "v", 4 (cf) is "lock". Of the gets: 2 is the key, 3 the
+    // cf.
     expect(await call(plain, 'RawPut', '120161' + '1a0176' + '22046c6f636b')).toBe('');
     expect(await call(plain, 'RawGet', '120161' + '1a046c6f636b')).toBe('1a0176');
     expect(await call(plain, 'RawGet', '120162' + '1a046c6f636b')).toBe('2001');
@@ -210,7 +211,7 @@ describe('a failing handler', () => {
 });
 
 describe('a method of a later lab', () => {
-  // Has the fields of every request.
+  // Together, these objects have the fields of every request type, so one request can be sent to every method.
   const timestamps = {
     version: 0n,
     startVersion: 0n,

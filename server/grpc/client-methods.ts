@@ -2,7 +2,7 @@ import { type sendUnaryData, type Server, status } from '@grpc/grpc-js';
 import { TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { methodNames } from '#cluster/services/method-table';
 import { type RawCalls, STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods';
-import { serviceDefinition } from './service-definition';
+import { serviceDefinition } from './grpc-adapters';
 import { unaryHandlers } from './unary-handler';
 
 /** The service `tinykvpb.TinyKv` of a store. */

@@ -4,8 +4,8 @@ import { parseListenAddress } from './listen-address';
 import { identityCheck, secureContextOf, type Security } from './security';
 
 /**
- * Finds out why a store cannot be reached, because grpc-js does not say it. Sends nothing.
- * @returns a reason for people; `undefined` if a connection can be made
+ * Diagnoses why a store cannot be reached, because grpc-js does not report the cause. Sends no request.
+ * @returns a human-readable reason; `undefined` if a connection can be made
  */
 export async function connectionProblem(
   address: string,
@@ -52,7 +52,7 @@ const REASONS: Readonly<Record<string, string>> = {
 function certificateProblem(socket: TLSSocket): string | undefined {
   if (socket.authorized) return undefined;
   const { valid_from: from, valid_to: to, subjectaltname: names } = socket.getPeerCertificate();
-  // Node declares an Error, and sets its code.
+  // Node's types declare `authorizationError` as an Error, but its value is the error code.
   const code = String(socket.authorizationError);
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return (
@@ -64,7 +64,10 @@ function certificateProblem(socket: TLSSocket): string | undefined {
   return `its certificate is not signed by the authority in the CA file (${code})`;
 }
 
-/** A wrong clock looks like a wrong certificate. */
+/**
+ * Describes a certificate that is outside of its validity period. Includes the local time, because a wrong clock causes
+ * the same error.
+ */
 export function periodProblem(isOld: boolean, from: string, to: string): string {
   const now = new Date(Date.now()).toISOString();
   return (

@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 
-/** Compares secrets. The time that it takes says nothing about them, not even their length. */
+/** Compares two secrets in constant time. Comparing their hashes hides their lengths too. */
 export function isSameSecret(found: string, expected: string): boolean {
   return timingSafeEqual(digest(found), digest(expected));
 }

@@ -4,8 +4,8 @@ import { STORE_MESSAGE_LIMITS } from './limits';
 import { channelSecurity, type Security } from './security';
 
 /**
- * The reconnect and keepalive times of a connection to a store. Change them here. A store that restarts is usually back
- * within an election timeout, and there are few stores, so frequent attempts are cheap. Pings detect a machine that
+ * The reconnect backoff and keepalive times of a connection to a store. The backoff is short: a store that restarts is
+ * usually back within an election timeout, and there are few stores. Keepalive pings detect a machine that has
  * disappeared.
  */
 const CHANNEL_OPTIONS = {
@@ -22,7 +22,7 @@ const CHANNEL_OPTIONS = {
  */
 export function openChannel(address: string, security?: Security): TinyKvClient {
   const [credentials, options] = channelSecurity(address, security);
-  // Not the process's shared pool: closing this client closes its connection.
+  // Do not use the process's shared subchannel pool, so that closing this client closes its connection.
   return new TinyKvClient(address, credentials, {
     ...CHANNEL_OPTIONS,
     ...options,

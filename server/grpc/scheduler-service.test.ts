@@ -1,4 +1,7 @@
-/** Goal: the table of methods serves the protocol of the scheduler. Method: the generated client, on a real socket. */
+/**
+ * Goal: the handlers that are built from our method table implement the scheduler's protocol. Method: the generated
+ * client, on a real socket.
+ */
 import { once } from 'node:events';
 
 import { credentials, Server, status, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';

@@ -7,13 +7,13 @@ import {
   SCHEDULER_METHODS,
   type SchedulerCalls,
 } from '#cluster/services/scheduler-methods';
-import { serviceDefinition } from './service-definition';
+import { serviceDefinition } from './grpc-adapters';
 import { outcomeOf, statusOfError, unaryHandlers } from './unary-handler';
 
-/** The service `schedulerpb.Scheduler`. */
+/** The definition of the gRPC service `schedulerpb.Scheduler`. */
 export const SCHEDULER_SERVICE = serviceDefinition(SchedulerService);
 
-/** Registers the service. */
+/** Registers the scheduler's service on a gRPC server. */
 export function addSchedulerService(server: Server, calls: SchedulerCalls & Partial<MemberCalls>): void {
   const names = methodNames(SCHEDULER_METHODS);
   const streams = names.filter((name) => SCHEDULER_SERVICE[name]!.requestStream);

@@ -1,5 +1,6 @@
 /**
- * Goal: only those who have the token reach a store, only stores send Raft messages, and each refusal names its cause.
+ * Goal: only callers with the token reach a store, only stores can send Raft messages, and each refusal names its
+ * cause.
  */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { bytesOf } from '#kit/bytes';
@@ -44,7 +45,7 @@ afterEach(() => server.stop());
 async function put(security: Security | undefined): Promise<unknown> {
   const connection = new GrpcConnection(new Map([[1, server.address]]), undefined, undefined, security);
   const request = RawPutRequest.create({ key: bytesOf('key'), value: bytesOf('value') });
-  // On a busy machine, the handshake can take longer than a call allows for it.
+  // Connect in advance, because on a busy machine the TLS handshake can exceed a call's connect timeout.
   await connection.reachesAny(60_000);
   return connection.call(1, 'rawPut', request, 60_000).finally(() => connection.close());
 }

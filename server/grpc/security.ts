@@ -16,13 +16,16 @@ import { checkServerIdentity, createSecureContext, type PeerCertificate, type Se
 import { isSameSecret } from './is-same-secret';
 import { parseListenAddress } from './listen-address';
 
-/** With what a process proves that it belongs to a cluster, and how it knows that the others do. Never print it. */
+/**
+ * The credentials with which the processes of a cluster authenticate each other. They contain secrets: never print
+ * them.
+ */
 export interface Security {
-  /** The certificates of the authorities that sign the certificates of the stores. PEM, as the other ones. */
+  /** The CA certificates that sign the certificates of the stores. All certificates and keys are in PEM format. */
   readonly ca: Buffer;
-  /** Only stores have a certificate. With it, they may send Raft messages. */
+  /** The store's certificate and private key, which allow it to send Raft messages. Clients have none. */
   readonly identity?: { readonly certificate: Buffer; readonly key: Buffer };
-  /** Every call has it: stores and clients share it. */
+  /** The token that stores and clients share. Every call must carry it. */
   readonly token: string;
 }
 
@@ -31,7 +34,7 @@ const METHODS_OF_STORES = ['Raft', 'BatchRaft', 'Snapshot'].map((name) => `/tiny
 
 const contexts = new WeakMap<Security, SecureContext>();
 
-/** The context of all connections that this process opens. */
+/** The TLS context for outgoing connections. It is cached per `Security`. */
 export function secureContextOf(security: Security): SecureContext {
   const { ca, identity } = security;
   const context =
@@ -41,13 +44,14 @@ export function secureContextOf(security: Security): SecureContext {
   return context;
 }
 
-/** How a connection to `address` names the store, and checks its certificate. */
+/** The TLS server name and the certificate check for a connection to `address`. */
 export function identityCheck(address: string): {
   readonly servername: string;
   readonly checkServerIdentity: (name: string, certificate: PeerCertificate) => Error | undefined;
 } {
   const { host } = parseListenAddress(address);
-  // TLS does not send the names of IP addresses. The certificate must have the address nevertheless.
+  // SNI does not allow IP addresses, so send a placeholder name. The certificate is still checked against the real
+  // host.
   return {
     servername: isIP(host) === 0 ? host : 'localhost',
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
@@ -73,13 +77,13 @@ function tokenMetadata({ token }: Security): Metadata {
 }
 
 /**
- * The credentials of a server. It asks for a certificate, and accepts connections without one: clients have only the
- * token. `createSsl` of grpc-js cannot do this: it asks for no certificate, or requires one.
+ * The TLS credentials of a server. A client certificate is requested but optional, because clients have only the token.
+ * `createSsl` of grpc-js cannot do this: it either requires a certificate or does not request one.
  */
 export function serverCredentials({ ca, identity }: Security): ServerCredentials {
   if (identity === undefined) throw new Error('a store needs a certificate');
   const provider: experimental.CertificateProvider = {
-    // Not immediately: grpc-js would miss it.
+    // Call the listeners asynchronously, because grpc-js would miss a synchronous call.
     addCaCertificateListener: (listener) => queueMicrotask(() => listener({ caCertificate: ca })),
     addIdentityCertificateListener: (listener) =>
       queueMicrotask(() => listener({ certificate: identity.certificate, privateKey: identity.key })),
@@ -89,7 +93,10 @@ export function serverCredentials({ ca, identity }: Security): ServerCredentials
   return experimental.createCertificateProviderServerCredentials(provider, provider, false);
 }
 
-/** @param refused called for each call that is refused, with the reason and the address of the caller */
+/**
+ * An interceptor that rejects calls without the token, and Raft messages from callers without a store's certificate.
+ * @param refused called for each rejected call, with the reason and the caller's address
+ */
 export function requireToken(
   { token }: Security,
   refused: (reason: string, caller: string) => void,
@@ -104,7 +111,7 @@ export function requireToken(
     const problemOf = (authorization: string): string | undefined => {
       if (authorization === '') return 'the call has no token';
       if (!isSameSecret(authorization, `Bearer ${token}`)) return 'the token is wrong';
-      // Only if the authority of this cluster has signed the certificate.
+      // grpc-js sets the peer certificate only if the cluster's CA has signed it.
       const isStore = call.getAuthContext().sslPeerCertificate !== undefined;
       return isStore || !METHODS_OF_STORES.includes(path)
         ? undefined

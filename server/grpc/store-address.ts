@@ -1,7 +1,7 @@
 import { Metadata } from '@grpc/grpc-js';
 import { parseListenAddress } from './listen-address';
 
-/** A store, and where the others reach it. */
+/** A store's id and its advertised address. */
 export interface StoreAddress {
   readonly storeId: number;
   /** `host:port` */
@@ -10,14 +10,20 @@ export interface StoreAddress {
 
 const HEADER = 'typekv-sender';
 
-/** The headers of a stream of Raft messages. A store of an earlier release ignores them. */
+/**
+ * The headers with which a store announces its address on a stream of Raft messages. A store of an earlier release
+ * ignores them.
+ */
 export function metadataOf(sender: StoreAddress | undefined): Metadata {
   const metadata = new Metadata();
   if (sender !== undefined) metadata.set(HEADER, `${sender.storeId} ${sender.address}`);
   return metadata;
 }
 
-/** `undefined` if a store of an earlier release has sent the headers. */
+/**
+ * Reads the sender from the headers of a stream. `undefined` if the header is invalid or missing, as from a store of an
+ * earlier release.
+ */
 export function senderIn(metadata: Metadata): StoreAddress | undefined {
   const [, storeId, address] = /^([1-9]\d{0,15}) (\S+)$/.exec(String(metadata.get(HEADER)[0] ?? '')) ?? [];
   if (address === undefined) return undefined;

@@ -2,7 +2,7 @@ import { type handleUnaryCall, type sendUnaryData, status, type UntypedServiceIm
 import { type ErrorCode, NotImplemented, TypeKVError, errorText } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 
-import type { Outcome } from './outcome';
+import type { Outcome } from './grpc-adapters';
 
 /**
  * Makes a grpc-js handler from an async function. If the function throws, rejects, or completes without a response, the
@@ -15,7 +15,7 @@ export function unaryHandler<Request, Response>(
   return (call, callback) => void answer(method, () => handle(call.request), callback);
 }
 
-/** Handlers for those of the methods `names` that `calls` has. */
+/** Creates unary handlers for the methods in `names` that `calls` implements. */
 export function unaryHandlers<Name extends string>(
   names: readonly Name[],
   calls: { readonly [Method in Name]?: (request: never) => Promise<unknown> },
@@ -80,7 +80,7 @@ function isInvalidRequest(error: unknown): error is TypeKVError {
   );
 }
 
-/** Never throws: nobody would catch the exception, and the process would end. */
+/** The text of a thrown value. Never throws, because an exception here would be unhandled and end the process. */
 function textOf(error: unknown): string {
   try {
     return error instanceof Error ? String(error.message || error.name) : String(error);
@@ -89,7 +89,10 @@ function textOf(error: unknown): string {
   }
 }
 
-/** grpc-js throws, outside of any handler, for text without a UTF-8 form: a lone surrogate. */
+/**
+ * Makes a text safe for a header: truncates it, and replaces lone surrogates. They have no UTF-8 form, and would make
+ * grpc-js throw outside of any handler.
+ */
 function headerText(text: string): string {
   return text.slice(0, MAX_DETAILS_CHARACTERS).replace(/\p{Surrogate}/gu, '\ufffd');
 }

@@ -4,8 +4,8 @@ import type { Region } from '#kit/wire/meta';
 import { inspectPeer, type PeerInspection } from './store-inspection';
 
 /**
- * Reports when a peer becomes the leader of its region, and when that region changes. Counts the changes of terms. It
- * is called for every message, so it must be cheap.
+ * Reports when a peer becomes the leader of its region, and when a region that it leads changes. Also counts term
+ * changes. It is called for every message, so it must be cheap.
  */
 export class LeaderWatch implements StoreObserver {
   /** The last report of each peer that leads, by region. */
@@ -31,6 +31,6 @@ export class LeaderWatch implements StoreObserver {
   }
 
   acknowledged(): void {
-    // Not needed here.
+    // This observer ignores acknowledgements.
   }
 }

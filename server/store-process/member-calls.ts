@@ -6,9 +6,8 @@ import { GetMembersResponse, type Member } from '#kit/wire/scheduler';
 import { CLUSTER_ID } from '#server/connect/scheduler-access';
 
 /**
- * Tells clients where the scheduler is, and the id of the cluster: a client may know neither. A store that does not
- * replicate the scheduler names the `others`, without a leader. Then the client asks one of them.
- *
+ * Implements `GetMembers`, which tells a client the cluster's id and where the scheduler is. A store that does not
+ * replicate the scheduler returns `others` without a leader, and the client asks one of them.
  * @param others the stores that may replicate the scheduler
  * @param scheme `https` if connections are encrypted
  */
@@ -35,7 +34,7 @@ export function memberCalls(
 
 async function memberOf({ id, storeId }: Peer, addressOf: AddressSource, scheme: string): Promise<Member> {
   const address = await addressOf(storeId);
-  // One port is for clients and for the other members.
+  // Clients and other members use the same port.
   const urls = address === undefined ? [] : [`${scheme}://${address}`];
   return { name: `store-${storeId}`, memberId: id, peerUrls: urls, clientUrls: urls, leaderPriority: 0 };
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: no output is lost without a message when a process ends. Method: a program that writes more than a pipe takes
- * at once, with readers and files that do not take everything.
+ * Goal: a process that exits never loses output silently. Method: a program writes more than a pipe can buffer, to slow
+ * or closed readers and to full disks.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -27,8 +27,8 @@ const PROGRAM = `
 `;
 
 /**
- * Runs a command of the shell in which `$program` is the program, and `$file` a file. A pipe ends with the exit code of
- * the program.
+ * Runs a shell command in which `program` runs `PROGRAM`, and `$file` is a temporary file. With `pipefail`, a pipeline
+ * reports the program's exit code.
  */
 function run(command: string): readonly unknown[] {
   const env = { ...process.env, node: process.execPath, code: PROGRAM, file: join(folder, 'file') };

@@ -2,8 +2,8 @@ import { fstatSync, writeSync } from 'node:fs';
 import { Writable } from 'node:stream';
 
 /**
- * The reader has closed its end. Windows says `EOF`; the socket between two processes of Node says `ECONNRESET` if data
- * are unread.
+ * The error codes which mean that the reader has closed the pipe. Windows reports `EOF`. A socket between two Node
+ * processes reports `ECONNRESET` if data was unread.
  */
 const READER_IS_GONE: readonly (string | undefined)[] = ['EPIPE', 'EOF', 'ECONNRESET'];
 
@@ -11,9 +11,8 @@ let problem: NodeJS.ErrnoException | undefined;
 let isUseful = true;
 
 /**
- * Makes the standard output and the standard error of this process complete, or says why they are not. Call it before
- * the first output. If a reader closes its end, as `head` does, the rest of the output is dropped, and the process
- * continues.
+ * Tracks write errors on stdout and stderr, so that `outputWritten` can report lost output. Call it before the first
+ * output. If a reader closes the pipe, as `head` does, the rest of the output is dropped, and the process continues.
  */
 export function guardOutput(): void {
   for (const [name, descriptor] of [['stdout', 1] as const, ['stderr', 2] as const]) {
@@ -39,7 +38,7 @@ export async function outputWritten(): Promise<NodeJS.ErrnoException | undefined
   return problem;
 }
 
-/** Whether more of the standard output can arrive. If not, a command that does nothing but print can end. */
+/** Whether stdout can still be written. If not, a command that only prints can exit. */
 export function isOutputUseful(): boolean {
   return isUseful;
 }
@@ -52,7 +51,10 @@ function isFile(descriptor: number): boolean {
   }
 }
 
-/** Node's own stream for a file takes a write for complete even if the disk had room for only a part of it. */
+/**
+ * A stream to a file that retries partial writes. Node's own stream treats a partial write as complete, and so loses
+ * output silently on a full disk.
+ */
 class FileOutput extends Writable {
   constructor(readonly fd: number) {
     super({ decodeStrings: true });

@@ -1,6 +1,6 @@
 import { requestCount, DURATION_LIMITS_SECONDS, type StoreMetrics } from './store-metrics';
 
-/** The type of the text (Prometheus, text-based exposition format, version 0.0.4). */
+/** The content type of Prometheus's text exposition format, version 0.0.4. */
 export const PROMETHEUS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** A store of a cluster, as its metrics describe it. */
@@ -78,7 +78,8 @@ const FAMILIES: readonly Family[] = [
 ];
 
 /**
- * The metrics of a cluster in the format that Prometheus reads. A store that does not answer has only the first three.
+ * The metrics of a cluster in Prometheus's text format. A store that does not answer has only the gauges for being up,
+ * regions and leaders.
  */
 export function prometheusText(stores: readonly MeasuredStore[]): string {
   const ofAll = (name: string, help: string, valueOf: (store: MeasuredStore) => number): string =>
@@ -116,7 +117,7 @@ function durations({ requests }: StoreMetrics, store: number): Sample[] {
   });
 }
 
-/** No label has a character that must be escaped: they are numbers and names of methods. */
+/** Formats one metric family. Labels need no escaping, because they are only numbers and method names. */
 function family({ name, type, help }: Omit<Family, 'of'>, samples: readonly Sample[]): string {
   const lines = samples.map(({ suffix = '', labels, value }) => {
     const named = Object.entries(labels).map(([label, text]) => `${label}="${text}"`);

@@ -19,7 +19,7 @@ import { type RunningStore, runStore } from './running-store';
 
 const [KEY, VALUE] = [bytesOf('key'), bytesOf('value')];
 
-/** Not exact as a number. */
+/** A timestamp too large for a JavaScript number, so that a loss of precision would show. */
 const START = 2n ** 60n + 1n;
 
 let directory: string;
@@ -43,7 +43,7 @@ beforeAll(async () => {
   );
   connection = new GrpcConnection(new Map([[1, address]]));
   await elected;
-  // On a busy machine, connecting can take longer than a call allows for it.
+  // Connect in advance, because on a busy machine connecting can exceed a call's connect timeout.
   await connection.reachesAny(20_000);
 });
 

@@ -31,11 +31,17 @@ export interface ProcessCode extends StoreCode {
 const NO_LOG: Log = { write: () => undefined };
 
 export interface StoreEvents {
-  /** The disk is initialized. Completes when the cluster has recorded it; before, the store must not communicate. */
+  /**
+   * Called when the disk is initialized. The promise resolves when the supervisor has recorded that. Until then, the
+   * store must not communicate.
+   */
   readonly initialized: () => Promise<void>;
   /** The store has become the leader of a region, or the region that it leads has changed. */
   readonly leads: (region: PeerInspection) => void;
-  /** The store cannot continue: the disk failed, or a part threw. It answers nothing more; the process should end. */
+  /**
+   * Called when the store cannot continue, because the disk failed or the solution's code threw. The store answers no
+   * more requests, and the process should exit.
+   */
   readonly failed: (error: unknown) => void;
 }
 
@@ -102,10 +108,10 @@ export async function runStore(
     {
       engine: new LevelEngine({ directory, syncs, synced, writesBehind: true }),
       runtime: new ProcessRuntime(failed),
-      transport: eventLog.noted(transport),
+      transport: eventLog.withLogging(transport),
       failed,
       observer: observers(watch, eventLog.regions),
-      // After the events of this turn of the event loop.
+      // Collect a batch until the I/O events of this turn of the event loop have been handled.
       gather: () => new Promise<void>((resolve) => setImmediate(resolve)),
       scheduler: scheduler?.client,
       member: member && {
@@ -129,7 +135,8 @@ export async function runStore(
     }
   };
   const calls = await assembled.start();
-  // Without a server it hears nothing: it cannot vote, accept an entry, or win an election.
+  // Start the server only after the initialization is recorded. Until then the store receives nothing, so it cannot
+  // vote, accept an entry, or win an election.
   await events.initialized();
   const inspect = async (): Promise<StoreInspection> => {
     const inspected = await group?.inspect();

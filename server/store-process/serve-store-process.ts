@@ -13,7 +13,7 @@ export async function serveStoreProcess(options: StoreProcessOptions, load: () =
   guardOutput();
   if (options.log !== undefined) log = new StoreLog(options.log, { store: options.storeId });
   process.title = `typekv store ${options.storeId}`;
-  // The terminal sends an interrupt to all processes. The process that started this store handles it.
+  // Ignore Ctrl-C, which the terminal sends to all processes. The supervisor handles it and stops this store.
   process.on('SIGINT', () => undefined);
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
@@ -31,7 +31,10 @@ export async function serveStoreProcess(options: StoreProcessOptions, load: () =
   }
 }
 
-/** Completes when the process that started this one has recorded it. If that process is gone, this one ends. */
+/**
+ * Tells the supervisor that the disk is initialized, and waits until it has recorded that. Exits if the supervisor is
+ * gone.
+ */
 function initialized(): Promise<void> {
   const end = (): void => exit(0);
   process.once('disconnect', end);
@@ -79,6 +82,6 @@ function exit(code: number): void {
 }
 
 function tell(message: FromStore): void {
-  // The process that started this one may be gone; `disconnect` handles that.
+  // Ignore send errors. If the supervisor is gone, the `disconnect` handler stops the store.
   if (process.connected) process.send!(message, () => undefined);
 }

@@ -8,7 +8,7 @@ import type { StoreMetrics } from './store-metrics';
 /** The state of a store's process. Plain data: it is sent to the process that started the store. */
 export interface StoreInspection {
   readonly peers: readonly PeerInspection[];
-  /** Only if this store is the cluster's scheduler now. */
+  /** Present only if this store is currently the cluster's scheduler. */
   readonly scheduler?: SchedulerInspection;
   readonly metrics: StoreMetrics;
 }
@@ -16,9 +16,9 @@ export interface StoreInspection {
 /** A peer of the store, with its region as the peer knows it. */
 export interface PeerInspection {
   readonly regionId: number;
-  /** In hexadecimal. Empty: from the first key. */
+  /** The region's first key, in hexadecimal. Empty means unbounded. */
   readonly startKey: string;
-  /** In hexadecimal. Empty: to the last key. */
+  /** The region's exclusive end key, in hexadecimal. Empty means unbounded. */
   readonly endKey: string;
   readonly version: number;
   readonly confVer: number;
@@ -30,11 +30,10 @@ export interface PeerInspection {
   /** Missing if the region is in no joint configuration. */
   readonly joint?: JointVoters;
   readonly leads: boolean;
-  /** The ids of the stores whose peers still receive their data. Only a leader knows them. */
+  /** The ids of the stores whose peers are still catching up. Only a leader knows them. */
   readonly pending: readonly number[];
   /**
-   * How many entries of the leader's log the peers on other stores lack. Only a leader knows it, and only of peers that
-   * have answered it.
+   * How many log entries each follower is behind. Only a leader knows this, and only for followers that have responded.
    */
   readonly lag: readonly StoreLag[];
   /** The size of the region's data. Only a leader measures it; missing until then. */
@@ -97,7 +96,7 @@ function lagOfFollowers({ region, self, raft }: Peer): StoreLag[] {
   return known.map(({ id, storeId }) => ({ storeId, entries: lastIndex - matchOf(id) }));
 }
 
-/** The answer of a store to another machine. */
+/** The state that a store reports over gRPC to a supervisor on another machine. */
 export interface RemoteInspection extends StoreInspection {
   readonly storeId: number;
   readonly process: number;

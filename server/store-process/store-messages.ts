@@ -17,22 +17,29 @@ export interface StoreProcessOptions {
   readonly log?: LogOptions;
   /** The directory of the store's data. Created if it does not exist. */
   readonly directory: string;
-  /** See `StoreConfig`. */
+  /**
+   * Whether this member's disk was initialized before. If so, it must not start on an empty disk: see `StoreConfig`.
+   */
   readonly wasInitialized: boolean;
-  /** A region with more bytes is split. Default: see `StoreConfig`. */
+  /** The size above which a region is split, in bytes. Default: see `StoreConfig`. */
   readonly regionMaxBytes?: number;
-  /** Default: see `productionConfig`. */
+  /** The optional Raft features to use. Default: see `productionConfig`. */
   readonly raft?: RaftFeatures;
-  /** The part of this store in the cluster's scheduler. Without it, the cluster has one region, which never changes. */
+  /**
+   * The options of this store's replica of the scheduler. Without them, the cluster has one region, which never
+   * changes.
+   */
   readonly scheduler?: SchedulerMemberOptions;
 }
 
 export interface SchedulerMemberOptions {
-  /** See `SchedulerRecord`. */
+  /** The ids of the stores with which the scheduler was bootstrapped. */
   readonly founders: readonly number[];
   /** The directory of this member's data. Created if it does not exist. */
   readonly directory: string;
-  /** See `StoreConfig`. */
+  /**
+   * Whether this member's disk was initialized before. If so, it must not start on an empty disk: see `StoreConfig`.
+   */
   readonly wasInitialized: boolean;
   /** The number of peers that each region should have. */
   readonly replicas: number;
@@ -53,7 +60,7 @@ export type FromStore =
   | { readonly kind: 'failed'; readonly failure: StoreFailure };
 
 export type ToStore =
-  /** The cluster remembers that the store's disk is initialized. */
+  /** The supervisor has durably recorded that the store's disk is initialized. */
   | { readonly kind: 'recorded' }
   /** Asks a store that accepts requests for its state. */
   | { readonly kind: 'inspect' }

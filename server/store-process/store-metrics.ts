@@ -3,11 +3,11 @@ import { STORE_METHODS, type StoreCalls } from '#cluster/services/store-methods'
 import type { Peer } from '#cluster/store/peer';
 
 /**
- * What a store's process has done since its start. Plain data: all are totals, so a reader gets a rate from two of
- * them.
+ * The metrics of a store's process, as plain data. Counters are totals since its start, so a rate is the difference of
+ * two readings.
  */
 export interface StoreMetrics {
-  /** Only the methods that were called. */
+  /** The metrics by method name. Methods that were never called are missing. */
   readonly requests: Readonly<Record<string, RequestMetrics>>;
   /** How often a peer has moved to a later term. */
   readonly termChanges: number;
@@ -18,18 +18,16 @@ export interface StoreMetrics {
   readonly cpuSeconds: number;
   /** The memory of the process now. */
   readonly memoryBytes: number;
-  /** In seconds since 1970. */
+  /** When the process started, in seconds since 1970. */
   readonly startTime: number;
 }
 
 /** The answered requests of one method. */
 export interface RequestMetrics {
-  /**
-   * The numbers of requests by duration: one for each of `DURATION_LIMITS_SECONDS`, and one for those that took longer.
-   */
+  /** A histogram of durations: one count for each of `DURATION_LIMITS_SECONDS`, and one for slower requests. */
   readonly byDuration: readonly number[];
   readonly seconds: number;
-  /** Those of them that a client must repeat or that failed: the store does not lead the region, for example. */
+  /** The number of requests that failed or must be retried, for example because the store does not lead the region. */
   readonly refused: number;
 }
 
@@ -42,7 +40,7 @@ export class MetricsCollector {
   syncedWrites = 0;
   private readonly methods = new Map<string, Counted>();
 
-  /** The same methods, which count their calls. */
+  /** Wraps the methods so that their calls are counted and timed. */
   counted<Calls extends Partial<StoreCalls>>(calls: Calls): Calls {
     const present = methodNames(STORE_METHODS).filter((name) => calls[name] !== undefined);
     const counting = present.map((name) => [name, (request: never) => this.measure(name, () => calls[name]!(request))]);
@@ -90,7 +88,7 @@ export class MetricsCollector {
   }
 }
 
-/** An `error` of a transaction, such as a lock, is an answer and no refusal. */
+/** Whether a response counts as refused. A transaction's key error, such as a lock, is a normal response. */
 function hasError(response: unknown): boolean {
   const { regionError, error } = (response ?? {}) as { readonly regionError?: unknown; readonly error?: unknown };
   return regionError !== undefined || (typeof error === 'string' && error !== '');

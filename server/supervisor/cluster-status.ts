@@ -33,15 +33,18 @@ export interface StoreStatus {
 
 export interface RegionStatus {
   readonly id: number;
-  /** The first key, in hexadecimal. Empty: from the first key of all. */
+  /** The region's first key, in hexadecimal. Empty means unbounded. */
   readonly startKey: string;
-  /** The key after the last one, in hexadecimal. Empty: to the last key of all. */
+  /** The region's exclusive end key, in hexadecimal. Empty means unbounded. */
   readonly endKey: string;
   /** The stores that have a replica. */
   readonly stores: readonly number[];
-  /** Those of them that still receive their data. */
+  /** The stores whose replicas are still catching up. */
   readonly pending: readonly number[];
-  /** Those of them that do not vote: they will be voters when they have the data, or will be removed. */
+  /**
+   * The stores whose replicas are learners. They do not vote, and will be promoted once they have caught up, or
+   * removed.
+   */
   readonly learners: readonly number[];
   /**
    * The voters before and after a change of several replicas, while the region is in a joint configuration; otherwise
@@ -61,20 +64,20 @@ export interface RegionStatus {
   readonly bytes: number | null;
 }
 
-/** A store as the process that started it knows it. */
+/** What the supervisor knows about a store. */
 export interface KnownStore {
   readonly id: number;
   readonly address: string | null;
-  /** `undefined` if it does not run. */
+  /** The id of the store's process; `undefined` if it does not run. */
   readonly process: number | undefined;
-  /** `undefined` if it does not run or does not answer. */
+  /** The state that the store reported; `undefined` if it does not run or does not answer. */
   readonly inspection: StoreInspection | undefined;
 }
 
-/** Puts together what the stores say. */
+/** Combines the states that the stores report into the status of the cluster. */
 export function clusterStatus(directory: string, replicas: number, known: readonly KnownStore[]): ClusterStatus {
   const regions = regionsOf(known);
-  // An old scheduler may not know yet that there is a new one. It would answer only for a moment.
+  // Take the first store that claims to be the scheduler. A deposed scheduler may still claim it, but only briefly.
   const scheduler = known.find(({ inspection }) => inspection?.scheduler !== undefined);
   const records = new Map(scheduler?.inspection!.scheduler!.stores.map((store) => [store.id, store]));
   const stores = known.map(({ id, address, process: pid }) => ({
@@ -107,7 +110,7 @@ function stateOf(
   return process === undefined ? 'down' : 'up';
 }
 
-/** Whether every key is in a region with a leader. If not, the stores do not know everything now. */
+/** Whether the regions cover all keys, and each has a leader. If not, the status may be incomplete. */
 export function isComplete(regions: readonly RegionStatus[]): boolean {
   const hasGap = regions.some(
     ({ startKey, leader }, i) => leader === null || startKey !== (regions[i - 1]?.endKey ?? ''),
@@ -115,13 +118,18 @@ export function isComplete(regions: readonly RegionStatus[]): boolean {
   return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
 }
 
-/** Whether the stores can decide for a region. */
+/**
+ * Whether the running stores form a quorum of the region's voters. A joint configuration needs a quorum of both sets.
+ */
 export function hasMajority({ stores, learners, joint }: RegionStatus, running: readonly number[]): boolean {
   const groups = joint === null ? [stores.filter((id) => !learners.includes(id))] : [joint.old, joint.new];
   return groups.every((voters) => 2 * voters.filter((id) => running.includes(id)).length > voters.length);
 }
 
-/** Each region as its newest peer knows it. A store may have old peers that were removed and do not know it. */
+/**
+ * Describes each region by its most up-to-date peer. A store may still have stale peers that do not know that they were
+ * removed.
+ */
 function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
   const newest = new Map<number, { readonly storeId: number; readonly peer: PeerInspection }>();
   for (const { id: storeId, inspection } of known)
@@ -146,7 +154,10 @@ function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
   return regions.sort((left, right) => (left.startKey < right.startKey ? -1 : 1));
 }
 
-/** A leader knows the changes of its region first. Of two, the one of the later term is the leader. */
+/**
+ * Whether `peer` has a newer view of its region than `other`. A later term wins. Within a term, the leader wins, and
+ * then the higher epoch.
+ */
 function isNewer(peer: PeerInspection, other: PeerInspection): boolean {
   if (peer.leads !== other.leads) return peer.leads ? peer.term >= other.term : peer.term > other.term;
   return (peer.term - other.term || peer.version - other.version || peer.confVer - other.confVer) > 0;

@@ -17,7 +17,7 @@ export async function callCluster<Result>(
   if (control === undefined) return undefined;
   const found = await send(control.port, control.token, method, path);
   const result = found && (jsonIn(found.body) as (Result & { readonly error?: string }) | undefined);
-  // Another program, or another cluster, has the port of a cluster that was killed.
+  // The cluster was killed and left its control file behind. Another program or cluster now uses the port.
   if (result === undefined || found!.status === 401 || found!.status === 403) return undefined;
   if (found!.status !== 200)
     throw new ClusterError(result.error ?? `the cluster answered with status ${found!.status}`);
@@ -32,7 +32,7 @@ function jsonIn(text: string): unknown {
   }
 }
 
-/** `undefined` if nothing answers. */
+/** Sends an HTTP request to 127.0.0.1. Returns `undefined` if there is no response. */
 function send(
   port: number,
   token: string,

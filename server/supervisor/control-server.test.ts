@@ -14,7 +14,7 @@ let server: ControlServer;
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'typekv-control-'));
-  // As a cluster that was killed may leave it.
+  // A stale control file, as a killed cluster leaves behind, and readable by everyone.
   writeFileSync(join(directory, 'control.json'), '{}', { mode: 0o644 });
   server = await startControlServer(directory, {
     routes: {

@@ -6,8 +6,8 @@ import { ClusterError } from '#server/directory/cluster-error';
 import { removeControlFile, writeControlFile } from '#server/directory/control-file';
 
 /**
- * The methods of the API by their request: `POST /stores/2/remove` has the key `POST /stores/:id/remove`. The result is
- * sent as JSON.
+ * The handlers of the API, by method and path: `POST /stores/2/remove` has the key `POST /stores/:id/remove`. The
+ * result is sent as JSON.
  */
 export type ControlRoutes = Readonly<Record<string, (storeId: number) => Promise<object>>>;
 
@@ -31,7 +31,7 @@ export interface ControlServer {
   /** The port on 127.0.0.1. */
   readonly port: number;
   readonly token: string;
-  /** Completes when the answers have been sent. */
+  /** Stops the server. Completes when the pending responses have been sent. */
   close(): Promise<void>;
 }
 
@@ -39,11 +39,11 @@ export interface ControlServer {
 const CLOSE_GRACE_MS = 1_000;
 
 /**
- * Serves the API of a running cluster on 127.0.0.1, and writes the file with which other programs of this user find it.
+ * Serves the control API of a running cluster on 127.0.0.1, and writes `control.json`, with which other programs of
+ * this user find it.
  *
- * A request needs the token of that file, unless it is for a public file. The `Host` header must name this machine:
- * otherwise a page in a browser could reach the API under a name of its own that leads here. The `Origin` header, which
- * browsers add, must be that of our own page.
+ * A request needs the token of that file, unless it is for a public file. The `Host` header must name this machine,
+ * which prevents DNS rebinding. An `Origin` header must be that of our own page, which prevents cross-site requests.
  */
 export async function startControlServer(
   directory: string,
@@ -112,7 +112,7 @@ function json(status: number, body: object): Answer {
   return { status, type: 'application/json', content: `${JSON.stringify(body)}\n` };
 }
 
-/** A browser runs and loads only what this server sends, and shows it in no frame of another page. */
+/** Security headers: a browser may load resources only from this server, and must not show the page in a frame. */
 const HEADERS = {
   'cache-control': 'no-store',
   connection: 'close',

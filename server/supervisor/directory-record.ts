@@ -10,7 +10,7 @@ import { OtherStores } from './other-stores';
 import { type PlaceOptions, placeStores } from './place-stores';
 
 /**
- * The stores of a cluster's directory, and what is recorded about them. After the start, each change is durable when
+ * The stores of a cluster's directory, kept in sync with `cluster.json`. After the start, each change is durable when
  * its call returns.
  */
 export class DirectoryRecord {
@@ -21,18 +21,24 @@ export class DirectoryRecord {
   /** The content that was written last. */
   file: ClusterFile = { addresses: new Map(), initialized: new Set() };
 
-  /** @throws ClusterError if the directory has another number of stores, or the stores would be open to everybody */
+  /**
+   * @throws ClusterError if the directory has another number of stores, or if other machines could reach the stores
+   *   without TLS
+   */
   constructor(private readonly options: PlaceOptions) {
     const { addresses, network } = placeStores(options, readClusterFile(options.directory));
     [this.addresses, this.network] = [addresses, network];
     this.others = new OtherStores(network?.others ?? new Map(), securityOf({ addresses, network }));
   }
 
-  /** What the last start has recorded. @throws ClusterError if there are data of stores, but no record of them */
+  /**
+   * Reads the `cluster.json` of the last start.
+   * @throws ClusterError if the directory has data of stores, but no such file
+   */
   read(): ClusterFile | undefined {
     const { directory } = this.options;
     const known = readClusterFile(directory);
-    // Without the file it is not known how many stores there are, and which of them existed.
+    // Without the file, we know neither the number of stores nor which of them were initialized.
     if (known === undefined && existsSync(directory) && readdirSync(directory).some((name) => /^store-\d+$/.test(name)))
       throw new ClusterError(
         `${directory} has the data of stores, but no cluster.json, which says how many there are. ` +
@@ -42,8 +48,8 @@ export class DirectoryRecord {
   }
 
   /**
-   * Written before the stores start, so that their number is recorded. The ports of an earlier start stay until this
-   * start succeeds (`savePlaces`).
+   * Writes the file before the stores start, so that their number is recorded. The ports of the previous start are kept
+   * until this start succeeds (`savePlaces`).
    */
   begin(known: ClusterFile | undefined, scheduler: SchedulerRecord | undefined): void {
     this.save({ ...(known ?? { ...this.places(), initialized: new Set() }), ...(scheduler && { scheduler }) });
@@ -67,7 +73,7 @@ export class DirectoryRecord {
     return new Map([...this.addresses].map(([id, address]) => [id, this.network?.listen.get(id) ?? address]));
   }
 
-  /** The disks of a store exist. */
+  /** Records that the disks of a store are initialized. */
   initialized(storeId: number): void {
     const { initialized, scheduler } = this.file;
     this.save({
@@ -77,7 +83,12 @@ export class DirectoryRecord {
     });
   }
 
-  /** Finds a place for a new store. @param id default: the next one. @returns its id. @throws ClusterError */
+  /**
+   * Chooses an address for a new store, and records it.
+   * @param id default: the next unused id
+   * @returns the store's id
+   * @throws ClusterError if no port is free
+   */
   async add(id?: number): Promise<number> {
     const { removed = new Set() } = this.file;
     const storeId = id ?? Math.max(...this.addresses.keys(), ...removed) + 1;
@@ -89,7 +100,7 @@ export class DirectoryRecord {
     return storeId;
   }
 
-  /** No store ever gets this id again. */
+  /** Records that a store was removed. Its id is never reused. */
   forget(storeId: number): void {
     const { removed = [] } = this.file;
     this.file = { ...this.file, removed: new Set([...removed, storeId]) };
@@ -98,8 +109,9 @@ export class DirectoryRecord {
   }
 
   /**
-   * @param all the stores that the scheduler knows: some may have joined from other machines.
-   * @returns whether there is a new one
+   * Records the stores that have joined from other machines.
+   * @param all the stores that the scheduler knows
+   * @returns whether any of them is new or has changed
    */
   learn(all: readonly Store[]): boolean {
     const { removed } = this.file;

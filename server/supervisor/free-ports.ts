@@ -1,6 +1,6 @@
 import { tryToListen } from '#server/grpc/listen-address';
 
-/** Below the ports that systems assign to outgoing connections, so that no outgoing connection uses one of them. */
+/** The range of ports to search. It is below the ephemeral ports, so that no outgoing connection takes one of them. */
 const FIRST = 21_000;
 const LAST = 31_000;
 

@@ -25,7 +25,8 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   const known = readClusterFile(directory);
   if (known !== undefined && known.network === undefined)
     throw new ClusterError(`${directory} has a cluster of its own. Use another directory with --directory.`);
-  // Without an address, the store has left the cluster. Another one may join from here.
+  // The store has already joined. If the directory has no address, its store has left the cluster, and a new one may
+  // join.
   if (known !== undefined && known.initialized.size > 0 && known.addresses.size > 0) return;
   const { addresses, network } = placeStores({ ...options, stores: 1 }, undefined);
   const [address] = addresses.values();
@@ -50,7 +51,7 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   });
 }
 
-/** Gets an id for the new store, and what it must know about the others. */
+/** Asks the scheduler for a new store id, the addresses of the other stores, and the number of replicas. */
 async function register(
   at: string,
   security: Security | undefined,
@@ -75,8 +76,8 @@ async function register(
 const CHECK_MS = 3_000;
 
 /**
- * Other stores would wait in vain for a store with a wrong address. So this listens for a moment, and calls itself
- * there.
+ * Checks that the advertised address leads to the listen address: listens briefly, and connects to itself. Other stores
+ * could never reach a store that advertises a wrong address.
  * @throws ClusterError
  */
 async function checkAdvertised(address: string, listen: ListenAddress): Promise<void> {

@@ -9,7 +9,11 @@ export interface Places {
   readonly listen: StoreAddresses;
 }
 
-/** @param running what else could have taken a port @throws ClusterError if a store cannot listen */
+/**
+ * Checks that every store can listen on its address.
+ * @param running a hint about what may have taken the port, appended to the error message
+ * @throws ClusterError if a store cannot listen
+ */
 export async function checkPorts(listen: StoreAddresses, running: string): Promise<void> {
   for (const [storeId, address] of listen) {
     await tryToListen(parseListenAddress(address)).catch((error: unknown) => {

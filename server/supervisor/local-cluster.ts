@@ -18,15 +18,18 @@ import { removeFolder } from '#server/system/files';
 
 /** The directory is created if it does not exist. */
 export interface LocalClusterOptions extends PlaceOptions {
-  /** The number of replicas that each region should have. Default: as before; 3 for a new cluster. */
+  /** The number of replicas that each region should have. Default: that of the last start; 3 for a new cluster. */
   readonly replicas?: number;
-  /** A region with more bytes is split. Default: as before; see `StoreConfig` for a new cluster. */
+  /**
+   * The size above which a region is split, in bytes. Default: that of the last start; see `StoreConfig` for a new
+   * cluster.
+   */
   readonly regionMaxBytes?: number;
-  /** Default: `production`, as far as the code has it. */
+  /** Which Raft features to use. Default: `production`, limited to the features that the solution implements. */
   readonly raft?: RaftKind;
   /**
-   * The addresses at which a store reaches all stores, for a test of the network between them. Default: their own
-   * addresses.
+   * Overrides the addresses at which a store reaches the others, so that a test can put a proxy between them. Default:
+   * their real addresses.
    */
   readonly addressesFrom?: (storeId: number) => StoreAddresses;
   /** The log of each store, `store-1.log` in the directory. Default: none. */
@@ -40,7 +43,7 @@ export interface ClusterEvents {
   readonly leads: (storeId: number, term: number, region: PeerInspection) => void;
   /** A line that the process of a store has printed. */
   readonly output: (storeId: number, line: string) => void;
-  /** A store does not start. The other stores are a majority and start. */
+  /** Called for a store that failed to start, if the other stores are a majority and the cluster starts anyway. */
   readonly notStarted: (error: StoreUnusable | StartFailed) => void;
   /** The process of a store has ended, without `stop` or `kill`. */
   readonly ended: (storeId: number, end: StoreEnd) => void;
@@ -59,8 +62,8 @@ export class LocalCluster {
   private readonly raft: RaftFeatures;
 
   /**
-   * @throws ClusterError if the directory has another number of stores, the stores would be open to everybody, or the
-   *   code cannot do what `raft` says
+   * @throws ClusterError if the directory has another number of stores, if other machines could reach the stores
+   *   without TLS, or if the solution lacks the features of `raft`
    */
   constructor(private readonly options: LocalClusterOptions) {
     this.raft = raftOf(options);
@@ -83,8 +86,8 @@ export class LocalCluster {
   }
 
   /**
-   * Completes when every store accepts requests, or a majority, if the others cannot start because of their own data or
-   * code. Otherwise, all are stopped.
+   * Starts all stores, and completes when they accept requests. A minority may fail because of its own data or code. On
+   * any other failure, all stores are stopped.
    * @throws ClusterError if a port is taken or the directory is in use; StartFailed for other errors
    */
   async start(): Promise<void> {
@@ -112,7 +115,7 @@ export class LocalCluster {
     this.recorded.savePlaces();
   }
 
-  /** Whether the store has a process, also one that is paused or still starts. */
+  /** Whether the store has a process, even one that is paused or still starting. */
   hasProcess(storeId: number): boolean {
     return this.processes.get(storeId)?.hasEnded === false;
   }
@@ -143,7 +146,7 @@ export class LocalCluster {
     this.processes.set(storeId, store);
     const end = await store.untilStarted();
     if (end !== undefined) throw explainStart(storeId, directory, end);
-    // It was removed while it started.
+    // The store was removed while it was starting.
     if (!this.addresses.has(storeId)) return store.stop();
     this.shouldRun.add(storeId);
     void store.ended.then((how) => this.shouldRun.delete(storeId) && events.ended?.(storeId, how));
@@ -159,8 +162,8 @@ export class LocalCluster {
 
   /**
    * Starts a new store, which joins the running cluster.
-   * @param id default: the next one.
-   * @returns its id.
+   * @param id default: the next unused id
+   * @returns the store's id
    * @throws ClusterError, StartFailed
    */
   async addStore(id?: number): Promise<number> {
@@ -185,7 +188,7 @@ export class LocalCluster {
     for (const kind of ['store', 'scheduler']) removeFolder(join(this.options.directory, `${kind}-${storeId}`));
   }
 
-  /** No store ever gets this id again. Its folder stays. */
+  /** Records that a store was removed, but keeps its folder. Its id is never reused. */
   forgetStore(storeId: number): void {
     this.recorded.forget(storeId);
   }
@@ -195,7 +198,7 @@ export class LocalCluster {
     return this.processes.get(storeId)!.pid;
   }
 
-  /** What the stores say about themselves, put together. */
+  /** Inspects all stores, and combines their states into the status of the cluster. */
   async status(): Promise<ClusterStatus> {
     for (;;) {
       const inspections = new Map(
@@ -204,7 +207,7 @@ export class LocalCluster {
       const known =
         [...inspections.values()].find((inspection) => inspection?.scheduler !== undefined)?.scheduler!.stores ?? [];
       if (this.recorded.learn(known)) continue;
-      // The process of a store of another machine is known after its answer.
+      // List the stores again, because the process id of a remote store is known only after it has answered.
       return this.statusFrom(this.stores().map((store) => ({ ...store, inspection: inspections.get(store.id) })));
     }
   }
@@ -219,7 +222,7 @@ export class LocalCluster {
     return [...own, ...this.others.all()].sort((left, right) => left.id - right.id);
   }
 
-  /** `undefined` if the store does not run, or does not answer in time. */
+  /** The state of a store; `undefined` if it does not run, or does not answer in time. */
   async inspect(storeId: number): Promise<StoreInspection | undefined> {
     if (this.others.has(storeId)) return this.others.inspect(storeId);
     return this.shouldRun.has(storeId) ? this.processes.get(storeId)?.inspect() : undefined;
@@ -236,7 +239,7 @@ export class LocalCluster {
   }
 
   /**
-   * Stops the process of a store where it is, and lets it continue later. It does not notice.
+   * Suspends the process of a store until `resume`. The store is not notified.
    * @throws ClusterError on Windows
    */
   pause(storeId: number): void {

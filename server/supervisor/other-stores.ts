@@ -8,9 +8,9 @@ import type { RemoteInspection, StoreInspection } from '#server/store-process/st
 
 /** The stores of a cluster that run on other machines. */
 export class OtherStores {
-  /** By their ids. The address of a tombstone is `null`. */
+  /** The addresses, by store id. A tombstone has `null`. */
   private readonly known: Map<number, string | null>;
-  /** The ids of the processes that answered last. */
+  /** The process id that each store reported in its last inspection, by store id. */
   private readonly processes = new Map<number, number>();
 
   constructor(
@@ -33,8 +33,9 @@ export class OtherStores {
   }
 
   /**
-   * @param stores all that the scheduler knows, without those of this machine.
-   * @returns whether one of them is new or has changed
+   * Updates the addresses from the scheduler's list.
+   * @param stores the stores that the scheduler knows, without those of this machine
+   * @returns whether any of them is new or has changed
    */
   learn(stores: readonly Store[]): boolean {
     let isNews = false;
@@ -46,7 +47,7 @@ export class OtherStores {
     return isNews;
   }
 
-  /** `undefined` if the store does not answer. */
+  /** Fetches the state of a store over gRPC; `undefined` if it does not answer. */
   async inspect(storeId: number): Promise<StoreInspection | undefined> {
     const address = this.known.get(storeId);
     if (address === undefined || address === null) return undefined;

@@ -31,8 +31,8 @@ interface Place {
 export const DEFAULTS = { stores: 3, basePort: 20160, replicas: 3 };
 
 /**
- * Where the stores of a directory listen, and where others reach them.
- * @throws ClusterError if this is impossible, or would be open to everybody
+ * Chooses the listen addresses and the advertised addresses of a directory's stores.
+ * @throws ClusterError if the options are invalid, or if other machines could reach the stores without TLS
  */
 export function placeStores(options: PlaceOptions, known: ClusterFile | undefined): Place {
   const { directory, stores } = options;
@@ -70,7 +70,8 @@ function addressesOf({ stores, basePort, listen, advertise }: PlaceOptions, know
       : [...known.addresses.keys()];
   const first = addressIn('--listen', listen ?? '127.0.0.1', basePort ?? DEFAULTS.basePort);
   const firstAdvertised = advertise === undefined ? first : addressIn('--advertise', advertise, first.port);
-  // The stores of a machine that has joined have large ids.
+  // Stores that joined from this machine have large ids from the scheduler, so their ports follow their position
+  // instead.
   const offsetOf = (id: number, i: number): number => (id < FIRST_ALLOCATED_ID ? id - 1 : i);
   const from = ({ host, port }: ListenAddress): StoreAddresses =>
     new Map(ids.map((id, i) => [id, formatListenAddress({ host, port: port + offsetOf(id, i) })]));

@@ -6,7 +6,7 @@ export interface SchedulerOptions {
   readonly directory: string;
   /** The ids of the stores of a new cluster. */
   readonly founders: readonly number[];
-  /** Whether the code of the cluster has lab3. */
+  /** Whether the solution implements lab3, and so can split and move regions. */
   readonly changesRegions: boolean;
   readonly replicas?: number | undefined;
   readonly regionMaxBytes?: number | undefined;
@@ -22,18 +22,18 @@ export function schedulerRecord(
   options: SchedulerOptions,
 ): SchedulerRecord | undefined {
   const { directory, founders, changesRegions, replicas, regionMaxBytes } = options;
-  const wishes = {
+  const overrides = {
     ...(replicas !== undefined && { replicas }),
     ...(regionMaxBytes !== undefined && { regionMaxBytes }),
   };
   if (changesRegions) {
-    // In an older cluster, each region has a replica on every store, and keeps them.
+    // An existing cluster without a scheduler has a replica on every store, so it keeps that number of replicas.
     const first = {
       founders,
       initialized: new Set<number>(),
       replicas: known === undefined ? DEFAULTS.replicas : founders.length,
     };
-    return { ...(known?.scheduler ?? first), ...wishes };
+    return { ...(known?.scheduler ?? first), ...overrides };
   }
   // The data of a cluster with a scheduler may be in many regions, and only lab3 has the code for that.
   const isMissing = 'this solution has one region: lab3 is missing or has stubs';
@@ -41,7 +41,7 @@ export function schedulerRecord(
     throw new ClusterError(
       `the data in ${directory} can be in several regions, and ${isMissing}. Use another directory with --directory.`,
     );
-  if (Object.keys(wishes).length > 0)
+  if (Object.keys(overrides).length > 0)
     throw new ClusterError(`--replicas and --region-size have no effect: ${isMissing}.`);
   return undefined;
 }

@@ -63,8 +63,8 @@ export function explainStart(
 }
 
 /**
- * Whether this is a problem of one store, so that the others can start without it. A missing function of a solution is
- * missing in all.
+ * Whether the error affects only one store, so that the others can start without it. An unimplemented function affects
+ * all stores.
  */
 export function concernsOneStore(error: unknown): error is StoreUnusable | StartFailed {
   return error instanceof StoreUnusable || (error instanceof StartFailed && error.failure?.name !== 'NotImplemented');

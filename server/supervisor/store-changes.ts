@@ -9,16 +9,16 @@ import { allAddresses, securityOf } from '#server/directory/network-record';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 
 export interface StoreChangesEvents {
-  /** A store runs that was added. */
+  /** Called when an added store has started. */
   readonly joined: (storeId: number) => void;
-  /** A store has no region any more. Its process has ended, and its data were deleted. */
+  /** Called when a leaving store has no regions left, its process has ended, and its data is deleted. */
   readonly left: (storeId: number) => void;
 }
 
-/** How often it is checked whether a leaving store still has regions, in milliseconds. */
+/** How often the status of the cluster is polled during a change, in milliseconds. */
 const INTERVAL_MS = 500;
 
-/** More than an election takes on a busy machine. */
+/** How long to wait for regions to elect leaders. It is more than an election takes on a busy machine. */
 const ELECTIONS_MS = 10_000;
 
 /** Adds stores to a running cluster, and removes them. */
@@ -26,7 +26,7 @@ export class StoreChanges {
   private scheduler: SchedulerAccess | undefined;
   private isClosed = false;
   private isFinishing = false;
-  /** Completes when the last change is done: they follow one another. */
+  /** Completes when the last queued change is done. Changes run one at a time. */
   private last: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -34,7 +34,11 @@ export class StoreChanges {
     private readonly events: StoreChangesEvents,
   ) {}
 
-  /** Starts a new store. The scheduler then moves regions to it. @returns its id. @throws ClusterError */
+  /**
+   * Starts a new store. The scheduler then moves regions to it.
+   * @returns the store's id
+   * @throws ClusterError
+   */
   add(): Promise<number> {
     return this.inTurn(() => this.addNow());
   }
@@ -58,7 +62,11 @@ export class StoreChanges {
     });
   }
 
-  /** Like `remove`, after a new store was added. @returns the id of the new store. @throws ClusterError */
+  /**
+   * Adds a new store, and then removes `storeId` as `remove` does.
+   * @returns the id of the new store
+   * @throws ClusterError
+   */
   replace(storeId: number): Promise<number> {
     return this.inTurn(async () => {
       const { process } = presentStore(await this.cluster.status(), storeId);
@@ -108,12 +116,16 @@ export class StoreChanges {
     const { address, process } = presentStore(status, storeId);
     if (process === null) checkMajorities(status, storeId);
     await this.record(storeId, address!, process === null ? StoreState.Tombstone : StoreState.Offline);
-    // A store of another machine is forgotten there.
+    // A running store is removed once it is drained. A dead one is forgotten now, unless another machine's supervisor
+    // owns it.
     if (process !== null) void this.finish();
     else if (this.cluster.addresses.has(storeId)) this.cluster.forgetStore(storeId);
   }
 
-  /** After the end of a store, some regions elect leaders. This waits for them, for a limited time. */
+  /**
+   * The status, once every region has a leader and there is a scheduler, or after a timeout. Elections may be in
+   * progress after a store has died.
+   */
   private async settledStatus(): Promise<ClusterStatus> {
     for (let waitedMs = 0; ; waitedMs += INTERVAL_MS) {
       const status = await this.cluster.status();
@@ -148,14 +160,14 @@ export class StoreChanges {
         ({ id, state }) => this.cluster.addresses.has(id) && (state === 'leaving' || state === 'tombstone'),
       );
       isLeaving = leaving.length > 0 || status.scheduler === null;
-      for (const store of leaving) if (isEmpty(status, store)) await this.bury(store).catch(() => undefined);
+      for (const store of leaving) if (isEmpty(status, store)) await this.decommission(store).catch(() => undefined);
       await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
     }
     this.isFinishing = false;
   }
 
-  private async bury({ id, address, state }: StoreStatus): Promise<void> {
-    // The scheduler refuses a tombstone that still runs.
+  private async decommission({ id, address, state }: StoreStatus): Promise<void> {
+    // Stop the store first: the scheduler refuses to mark a running store as a tombstone.
     await this.cluster.stopStore(id);
     if (state !== 'tombstone') await this.record(id, address!, StoreState.Tombstone);
     if (this.isClosed) return;
@@ -173,19 +185,22 @@ function presentStore({ stores }: ClusterStatus, storeId: number): StoreStatus {
   return store;
 }
 
-/** Whether no region and no part of the scheduler needs the store. */
+/** Whether the store is drained: it has no replica of any region or of the scheduler. */
 function isEmpty({ regions, schedulerMembers }: ClusterStatus, { id }: StoreStatus): boolean {
   return isComplete(regions) && !regions.some(({ stores }) => stores.includes(id)) && !schedulerMembers.includes(id);
 }
 
-/** Without a majority, a region cannot get a new replica. @throws ClusterError */
+/**
+ * Checks that every region has a quorum without the lost store. A region needs one to add a replica.
+ * @throws ClusterError
+ */
 function checkMajorities({ regions, stores }: ClusterStatus, lost: number): void {
   const running = stores.filter(({ id, process }) => id !== lost && process !== null).map(({ id }) => id);
   const broken = regions.filter((region) => !hasMajority(region, running));
   if (broken.length === 0 && isComplete(regions)) return;
-  throw new ClusterError(
-    `store ${lost} cannot be replaced: ` +
-      `${broken.length === 0 ? 'some regions have no leader now' : `${quantity(broken.length, 'region has', 'regions have')} ` + 'no ' + 'majority without it'}. ` +
-      'Start the other stores first.',
-  );
+  const reason =
+    broken.length === 0
+      ? 'some regions have no leader now'
+      : `${quantity(broken.length, 'region has', 'regions have')} no majority without it`;
+  throw new ClusterError(`store ${lost} cannot be replaced: ${reason}. Start the other stores first.`);
 }

@@ -39,12 +39,12 @@ export interface StoreEnd {
 export interface StoreProcessEvents {
   /** The store's disk is initialized. If this throws, the store does not start. */
   readonly initialized: () => void;
-  /** See `FromStore`. */
+  /** Called when the store becomes the leader of a region, or when a region that it leads changes. */
   readonly leads: (region: PeerInspection) => void;
   readonly output: (line: string) => void;
 }
 
-/** A paused process does not answer. In milliseconds. */
+/** The timeout of `inspect`, in milliseconds. It is needed because a paused process never answers. */
 const INSPECT_TIMEOUT_MS = 2_000;
 
 /** The process of one store, as seen by the process that started it. */
@@ -55,7 +55,7 @@ export class StoreProcess {
   private readonly started: Promise<void>;
   private hasStarted = false;
   private failure: StoreFailure | undefined;
-  /** The calls of `inspect` without an answer. The answers come in their order. */
+  /** The pending calls of `inspect`. The responses arrive in the same order. */
   private readonly inspecting: ((inspection: StoreInspection) => void)[] = [];
 
   constructor(
@@ -109,7 +109,7 @@ export class StoreProcess {
 
   /** Stops the store. Completes when it has closed its disk and its process has ended. */
   async stop(): Promise<void> {
-    // A paused process would never read the message.
+    // Resume first, because a paused process would never read the message.
     this.resume();
     if (this.child.connected) this.child.send({ kind: 'stop' } satisfies ToStore, () => undefined);
     await this.ended;
@@ -121,7 +121,10 @@ export class StoreProcess {
     await this.ended;
   }
 
-  /** Does nothing if the process has ended. @throws ClusterError if this system cannot pause a process */
+  /**
+   * Suspends the process. Does nothing if it has ended.
+   * @throws ClusterError if this system cannot pause a process
+   */
   pause(): void {
     const reason = this.system.whyNot('pause');
     if (reason !== undefined)
@@ -134,7 +137,10 @@ export class StoreProcess {
     this.system.resume(this.child);
   }
 
-  /** A store that has started reports every error in a message. Before that, Node may print the error instead. */
+  /**
+   * Interprets the exit of the process. A started store reports every error in a message, so a silent exit can mean a
+   * kill. Before the start, Node may only print an error.
+   */
   private endOf(exit: Exit): StoreEnd {
     const { failure, hasStarted } = this;
     return { failure, code: exit.code, signal: this.system.signalOf(exit, failure !== undefined || !hasStarted) };

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 
 import { type FileCalls, makeTemporaryFolder, removeFolder, replaceFile, withSlashes } from './files';
 
-/** A system on which the first changes fail. */
+/** Fake file calls whose first `refusals` renames or removals fail with `code`. */
 function refusing(platform: NodeJS.Platform, code: string, refusals: number): FileCalls & { tries: number } {
   const change = (): void => {
     if (++calls.tries <= refusals) throw Object.assign(new Error(code), { code });

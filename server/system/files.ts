@@ -1,4 +1,4 @@
-/** What differs between Linux, macOS and Windows about files. */
+/** File operations that hide the differences between Linux, macOS and Windows. */
 import { closeSync, fsyncSync, mkdtempSync, openSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
@@ -14,7 +14,7 @@ const IN_USE = ['EPERM', 'EACCES', 'EBUSY', 'ENOTEMPTY'];
 /** The errors with which Windows and some network file systems refuse to sync a directory: they do not support it. */
 const NO_DIRECTORY_SYNC = ['EPERM', 'EISDIR', 'EINVAL'];
 
-/** What `replaceFile` and `removeFolder` ask of the operating system. */
+/** The system calls that `replaceFile` and `removeFolder` use. Tests replace them. */
 export interface FileCalls {
   readonly platform: NodeJS.Platform;
   rename(from: string, to: string): void;

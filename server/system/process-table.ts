@@ -9,14 +9,14 @@ export interface ProcessEntry {
 
 const KIBIBYTE = 1_024;
 
-/** `undefined` if `/proc` is not mounted. */
+/** Lists the processes from `/proc`; `undefined` if it is not mounted. */
 export function processesInProc(calls: SystemCalls): readonly ProcessEntry[] | undefined {
   const ids = (calls.list('/proc') ?? []).filter((name) => /^\d+$/.test(name));
   if (ids.length === 0) return undefined;
   return ids.flatMap((id) => {
     const status = calls.read(`/proc/${id}/status`) ?? '';
     const parent = field(status, 'PPid');
-    // A process that has ended has no file. A zombie and a thread of the kernel have no memory.
+    // A process that has just ended has no status file. Zombies and kernel threads have no VmRSS.
     return parent === undefined
       ? []
       : [{ id: Number(id), parent, residentBytes: (field(status, 'VmRSS') ?? 0) * KIBIBYTE }];
@@ -33,7 +33,10 @@ function field(status: string, name: string): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** `undefined` if `ps` fails. Each column has an option of its own: POSIX takes all text after `=` as the heading. */
+/**
+ * Lists the processes with `ps`; `undefined` if it fails. Each column needs its own `-o`, because POSIX takes all text
+ * after `=` as the heading.
+ */
 export function processesOfPs(calls: SystemCalls): readonly ProcessEntry[] | undefined {
   const output = calls.run('ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'rss=']) ?? '';
   const entries = Array.from(output.matchAll(/^ *(\d+) +(\d+) +(\d+) *$/gm), ([, id, parent, kibibytes]) => ({

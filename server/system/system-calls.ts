@@ -4,8 +4,8 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { decodeText } from '#kit/decode-text';
 
 /**
- * What `System` asks of the operating system. No call throws: a process can end at any moment, and a program may not be
- * installed.
+ * The system calls that `System` uses. None of them throws, because a process can end at any moment, and a program may
+ * not be installed.
  */
 export interface SystemCalls {
   /** The output of a program; `undefined` if it is not installed, or has failed. */
@@ -18,7 +18,10 @@ export interface SystemCalls {
   kill(id: number): void;
 }
 
-/** The programs answer in milliseconds. The caller's event loop waits for them. */
+/**
+ * The timeout for running a program, in milliseconds. The call blocks the event loop, but the programs normally finish
+ * within milliseconds.
+ */
 const RUN_MS_MAX = 10_000;
 
 export const SYSTEM_CALLS: SystemCalls = {

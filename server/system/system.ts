@@ -1,15 +1,16 @@
 /**
- * What differs between Linux, macOS and Windows about processes. `docs/systems.md` says what users see of it.
+ * Process operations that hide the differences between Linux, macOS and Windows. `docs/systems.md` describes the
+ * effects for users.
  *
- * Windows has no signals and no process groups. Node ends a process there for every signal that it knows, and throws
- * for the others.
+ * Windows has no signals and no process groups. There, Node terminates a process for every signal that it knows, and
+ * throws for the others.
  */
 import type { ChildProcess } from 'node:child_process';
 
 import { peakBytesInProc, type ProcessEntry, processesInProc, processesOfPs } from './process-table';
 import { SYSTEM_CALLS, type SystemCalls } from './system-calls';
 
-/** What only some systems can do. Ask `whyNot` before you use one, and tell the user the answer. */
+/** The features that only some systems have. Call `whyNot` before you use one, and show its reason to the user. */
 export type Feature = 'pause' | 'full disk' | 'process table' | 'sandbox';
 
 /** How a process has ended, as Node reports it. */
@@ -66,12 +67,12 @@ export class System {
     }
   }
 
-  /** Needs the feature `pause`. Does nothing if the process has ended. */
+  /** Suspends a process. Needs the feature `pause`. Does nothing if the process has ended. */
   pause(child: ChildProcess): void {
     child.kill('SIGSTOP');
   }
 
-  /** Does nothing if the process is not paused. A system that does not know the signal has no paused processes. */
+  /** Resumes a paused process. Does nothing if it is not paused, or if the system has no SIGCONT. */
   resume(child: ChildProcess): void {
     try {
       child.kill('SIGCONT');
@@ -98,10 +99,9 @@ export class System {
   }
 
   /**
-   * The signal that has ended a process; `null` if it ended by itself. If another program kills a process on Windows,
-   * Node reports only an exit code, and the most common one is also that of an uncaught error.
-   *
-   * @param hasReportedError whether the process has given a reason for its end
+   * The signal that ended a process; `null` if it exited by itself. On Windows, Node reports only an exit code for a
+   * killed process, and the most common code, 1, is also that of an uncaught error.
+   * @param hasReportedError whether the process reported an error before it exited
    */
   signalOf({ code, signal }: Exit, hasReportedError: boolean): NodeJS.Signals | null {
     if (signal !== null || !this.isWindows || hasReportedError) return signal;
@@ -124,9 +124,8 @@ export class System {
   }
 
   /**
-   * Lets every later write of a process to a file fail, as on a full disk. It sets the maximum size of its files to 0,
-   * which needs no special rights. Needs the feature `full disk`.
-   *
+   * Simulates a full disk: every later write of the process to a file fails. It sets the process's file size limit to
+   * 0, which needs no privileges. Needs the feature `full disk`.
    * @returns false if the limit was not set, for example because the process has ended
    */
   fillDisk(pid: number): boolean {

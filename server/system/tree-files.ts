@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 
 /**
- * The files below `root`/`folder`, as `folder/…` with slashes, in the order of their names; none where there is no such
+ * The files below `root`/`folder`, as `folder/…` with slashes, in the order of their names; empty if there is no such
  * folder. Hidden files are left out: systems and editors make them.
  */
 export function treeFiles(root: string, folder: string): string[] {

@@ -61,9 +61,12 @@ const CHANGEABLE: Readonly<Record<string, Value>> = {
  * The accepted SQL modes: those that this server implements or that have no effect here. Other modes would change the
  * meaning of statements.
  */
-const MODES =
-  `STRICT_TRANS_TABLES STRICT_ALL_TABLES NO_ENGINE_SUBSTITUTION ERROR_FOR_DIVISION_BY_ZERO NO_ZERO_DATE NO_ZERO_IN_DATE NO_AUTO_CREATE_USER
-  NO_AUTO_VALUE_ON_ZERO ONLY_FULL_GROUP_BY TRADITIONAL`.split(/\s+/);
+const MODES = `
+  STRICT_TRANS_TABLES STRICT_ALL_TABLES NO_ENGINE_SUBSTITUTION ERROR_FOR_DIVISION_BY_ZERO NO_ZERO_DATE
+  NO_ZERO_IN_DATE NO_AUTO_CREATE_USER NO_AUTO_VALUE_ON_ZERO ONLY_FULL_GROUP_BY TRADITIONAL
+`
+  .trim()
+  .split(/\s+/);
 
 /** The variables of a session. */
 export class Variables {

@@ -5,8 +5,8 @@ import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import type { Security } from '#server/grpc/security';
 
 /**
- * Sends one request to one store, on a connection of its own.
- * @throws Unavailable if there is no answer; the message names the store and the cause
+ * Sends one request to one store, on a new connection.
+ * @throws Unavailable if there is no response; the message names the store and the cause
  */
 export async function askStore<Request, Response>(
   address: string,

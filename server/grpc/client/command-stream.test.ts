@@ -35,7 +35,7 @@ async function serve(rawGet: (key: string) => Promise<string>): Promise<void> {
   await connect();
 }
 
-/** On a busy machine, connecting can take longer than a call allows for it. */
+/** Connects in advance, because on a busy machine connecting can exceed a call's connect timeout. */
 async function connect(): Promise<void> {
   connection = new GrpcConnection(new Map([[1, server.address]]));
   await connection.reachesAny(MINUTE);

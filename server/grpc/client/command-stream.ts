@@ -2,8 +2,7 @@ import { type ClientDuplexStream, Metadata, type ServiceError, status } from '@g
 import { type TinyKvClient, TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { type AnswerBatch, CommandBatch } from '#kit/wire/kvrpc';
 import { BatchWriter } from '#server/grpc/batch-writer';
-import { asBuffer } from '#server/grpc/as-buffer';
-import type { Outcome } from '#server/grpc/outcome';
+import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
 
 /** Why a request has no response. */
 export interface CallError {
@@ -17,18 +16,18 @@ interface Waiting {
 }
 
 /**
- * One long stream to a store, which carries many requests in each message. Alone, a request costs several times as much
+ * A long-lived stream to a store that multiplexes and batches requests. A unary call costs several times as much
  * processor time, in the client and in the store.
  */
 export class CommandStream {
-  /** The stream has ended: open another one. */
+  /** Whether the stream has ended or was closed. The caller must then open a new one. */
   isOver = false;
   private readonly waiting = new Map<number, Waiting>();
   private readonly call: ClientDuplexStream<Uint8Array, AnswerBatch>;
   private readonly writer: BatchWriter;
   private lastId = 0;
 
-  /** @param isUnknown called if the store is of an earlier release, which has no such stream */
+  /** @param isUnknown called if the store runs an earlier release, which does not implement this stream */
   constructor(client: TinyKvClient, isUnknown: () => void) {
     const { path, responseDeserialize } = TinyKvService.commands;
     this.call = client.makeBidiStreamRequest<Uint8Array, AnswerBatch>(
@@ -50,7 +49,7 @@ export class CommandStream {
     this.call.on('end', () => this.endAll({ code: status.UNAVAILABLE, details: 'the store has ended the connection' }));
   }
 
-  /** @param request encoded @returns the encoded response */
+  /** Sends an encoded request, and returns the encoded response or an error. */
   send(method: string, request: Uint8Array, timeoutMs: number): Promise<Outcome<Uint8Array, CallError>> {
     const id = ++this.lastId;
     return new Promise((resolve) => {
@@ -63,7 +62,7 @@ export class CommandStream {
     });
   }
 
-  /** Takes no more requests. Ends when the last one has ended. */
+  /** Accepts no more requests. The stream ends when the requests in flight have completed. */
   close(): void {
     this.isOver = true;
     if (this.waiting.size === 0) this.call.end();

@@ -14,7 +14,7 @@ import type { RunningServer } from '#server/grpc/serve/run-server';
 import { startStoreServer } from '#server/grpc/serve/serve';
 import { withoutWaiting } from '#server/grpc/testing/without-waiting';
 
-/** A timeout that never ends a call of a test. */
+/** A timeout so long that no call in these tests reaches it. */
 const HOUR = 3_600_000;
 const request = RawPutRequest.create({ key: bytesOf('key'), value: bytesOf('value') });
 
@@ -31,7 +31,9 @@ async function serve(rawPut: RawCalls['rawPut'], others: Partial<RawCalls> = {})
   connection = new GrpcConnection(new Map([[1, server.address]]), (failure) => failures.push(failure));
 }
 
-/** Also connects: on a busy machine, that can take longer than a call allows for it. */
+/**
+ * Starts the server and connects in advance, because on a busy machine connecting can exceed a call's connect timeout.
+ */
 async function serveConnected(...handlers: Parameters<typeof serve>): Promise<void> {
   await serve(...handlers);
   await connection.reachesAny(HOUR);
@@ -104,7 +106,7 @@ test('a call whose store stops before it answers is unknown', async () => {
     return new Promise(() => undefined);
   });
   expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toEqual({ kind: 'unknown' });
-  // The store said so. The client did not have to find out with a ping.
+  // The store closed the stream explicitly, so the client did not have to wait for a keepalive ping to fail.
   expect(failures).toMatchObject([{ reason: 'UNAVAILABLE: the store has ended the connection' }]);
 });
 

@@ -3,15 +3,14 @@ import { NotOffered, RequestRefused, ResponseTooLarge } from '#cluster/client/re
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
-import { asBuffer } from '#server/grpc/as-buffer';
+import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
 import { type CallError, CommandStream } from './command-stream';
 import { AddressBook, type AddressSource } from '#server/grpc/address-book';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { becomesReady, openChannel } from '#server/grpc/open-channel';
-import type { Outcome } from '#server/grpc/outcome';
 import type { Security } from '#server/grpc/security';
-import { MAX_BATCH_BYTES } from '#server/grpc/take-batch';
+import { MAX_BATCH_BYTES } from '#server/grpc/batch-writer';
 
 /** A call without an answer, and the reason in human-readable form. */
 export interface CallFailure {
@@ -24,7 +23,7 @@ export interface CallFailure {
 class KnownStore {
   readonly client: TinyKvClient;
   private commands: CommandStream | undefined;
-  /** A store of an earlier release takes each request alone. */
+  /** Whether the store supports the `Commands` stream. A store of an earlier release accepts only unary calls. */
   private takesCommands = true;
 
   constructor(
@@ -34,15 +33,15 @@ class KnownStore {
     this.client = openChannel(address, security);
   }
 
-  /** @param request encoded */
+  /** Sends an encoded request: on the shared stream if possible, otherwise as a unary call. */
   async send(method: keyof StoreMethods, request: Buffer, timeoutMs: number): Promise<Outcome<object, CallError>> {
-    if (!this.takesCommands || request.length > MAX_BATCH_BYTES) return this.sendAlone(method, request, timeoutMs);
+    if (!this.takesCommands || request.length > MAX_BATCH_BYTES) return this.sendUnary(method, request, timeoutMs);
     if (this.commands === undefined || this.commands.isOver)
       this.commands = new CommandStream(this.client, () => (this.takesCommands = false));
     const outcome = await this.commands.send(method, request, timeoutMs);
     if ('response' in outcome)
       return { response: STORE_SERVICE[method]!.responseDeserialize(asBuffer(outcome.response)) };
-    return this.takesCommands ? outcome : this.sendAlone(method, request, timeoutMs);
+    return this.takesCommands ? outcome : this.sendUnary(method, request, timeoutMs);
   }
 
   close(): void {
@@ -50,7 +49,7 @@ class KnownStore {
     this.client.close();
   }
 
-  private sendAlone(
+  private sendUnary(
     method: keyof StoreMethods,
     request: Buffer,
     timeoutMs: number,
@@ -79,7 +78,7 @@ class KnownStore {
  */
 const CONNECT_TIMEOUT_MS = 1_000;
 
-/** The request has the same outcome on every store, and no effect. */
+/** The statuses of a request that had no effect, and that every other store would reject too. */
 const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTICATED];
 
 /**
@@ -95,9 +94,9 @@ export class GrpcConnection implements StoreConnection {
 
   /**
    * @param addresses the address of each store, by its id: `host:port`
-   * @param failed called for each call without an answer
-   * @param source looks up other stores
-   * @param security of the cluster, if its connections are encrypted
+   * @param failed called for each call without a response
+   * @param source looks up the addresses of other stores
+   * @param security the cluster's credentials, if it uses TLS
    */
   constructor(
     addresses: ReadonlyMap<number, string>,
@@ -170,8 +169,9 @@ export class GrpcConnection implements StoreConnection {
 }
 
 /**
- * @throws RequestRefused if the message is too large: gRPC would refuse to send it, with the status of a request that a
- *   store has received
+ * Encodes a request, and checks its size. gRPC would reject an oversized request too, but with a status that does not
+ * show that nothing was sent.
+ * @throws RequestRefused if the message is too large
  */
 function encode<Method extends keyof StoreMethods>(method: Method, request: StoreMethods[Method]['request']): Buffer {
   const message = STORE_SERVICE[method]!.requestSerialize(request);
@@ -181,7 +181,10 @@ function encode<Method extends keyof StoreMethods>(method: Method, request: Stor
   );
 }
 
-/** The status alone does not say it: a connection that is used up has it, too. */
+/**
+ * Whether a message exceeded the size limit. The status alone is ambiguous, because an exhausted connection reports it
+ * too.
+ */
 function isTooLarge({ code, details }: CallError): boolean {
   return code === status.RESOURCE_EXHAUSTED && details.includes('larger than');
 }

@@ -7,7 +7,7 @@ import type { RawGetResponse, RawScanResponse } from '#kit/wire/kvrpc';
 import { MESSAGE_LIMITS } from '#server/grpc/limits';
 
 export interface RawKey {
-  /** Default: the server's, which is `default`. */
+  /** The column family. Default: `default`. */
   readonly cf?: string;
   readonly key: Uint8Array;
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: a client finds the scheduler on a store that did not exist when the client began. Method: two servers, one
- * after the other.
+ * Goal: a client finds the scheduler on a store that did not exist when the client started. Method: fake schedulers on
+ * real sockets.
  */
 import { Server } from '@grpc/grpc-js';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';

@@ -11,15 +11,15 @@ import type { StoreAddress } from '#server/grpc/store-address';
 
 export interface SchedulerConnectionOptions extends Omit<SchedulerSearchOptions, 'answered'> {
   /**
-   * Asks the scheduler for all stores, tombstones included. Called now and then after an answer: any store can become
-   * the scheduler, also one that was added later. Default: the stores never change.
+   * Fetches all stores from the scheduler, including tombstones. It is called periodically, because any store can
+   * become the scheduler, even one that was added later. Default: the list of stores never changes.
    */
   readonly stores?: () => Promise<readonly Store[]>;
-  /** Of the cluster, if its connections are encrypted. */
+  /** The cluster's credentials, if it uses TLS. */
   readonly security?: Security;
 }
 
-/** The time between two questions for the stores, in milliseconds. */
+/** How often the list of stores is refreshed, in milliseconds. */
 const STORES_INTERVAL_MS = 10_000;
 
 /** The timeout for connecting to a member, in milliseconds. */
@@ -40,7 +40,7 @@ export class SchedulerConnection {
   private readonly security: Security | undefined;
   private readonly timer: NodeJS.Timeout | undefined;
 
-  /** @param addresses of the stores, by their ids: `host:port`. At least one */
+  /** @param addresses the address of each store, by its id: `host:port`. There must be at least one */
   constructor(
     addresses: ReadonlyMap<number, string>,
     { stores, security, ...options }: SchedulerConnectionOptions = {},
@@ -50,11 +50,14 @@ export class SchedulerConnection {
     const members = [...addresses].map(([storeId, address]) => new Member(storeId, address, security));
     this.search = new SchedulerSearch(members, CLOCK, { ...options, answered: () => this.maybeAskForStores() });
     this.calls = this.search.calls;
-    // Also without calls: meanwhile, all stores that are known can be replaced by others.
+    // Refresh the list even while the client is idle. Otherwise all known stores could be replaced before its next
+    // call.
     this.timer = stores && setInterval(() => this.maybeAskForStores(), STORES_INTERVAL_MS / 2).unref();
   }
 
-  /** A store that has joined may be the scheduler soon. */
+  /**
+   * Adds a store to the candidates for the scheduler, because a store that has just joined can become the scheduler.
+   */
   hear({ storeId, address }: StoreAddress): void {
     const { search } = this;
     if (search.isClosed || search.stores.some((member) => member.storeId === storeId)) return;
@@ -77,7 +80,10 @@ export class SchedulerConnection {
     );
   }
 
-  /** Known stores keep their addresses. A store that the scheduler does not know may only not have registered yet. */
+  /**
+   * Adds new stores and drops tombstones. Known stores keep their addresses. A store that is missing from the list is
+   * kept, because it may not have registered yet.
+   */
   private learn(stores: readonly Store[]): void {
     const { search } = this;
     if (search.isClosed) return;
@@ -109,7 +115,7 @@ class Member {
       throw new Unavailable(`the scheduler at ${this.address} cannot be reached`);
     return SCHEDULER_SERVICE[method]!.requestStream
       ? this.onStream(method, request, timeoutMs)
-      : this.alone(method, request, timeoutMs);
+      : this.unary(method, request, timeoutMs);
   }
 
   close(): void {
@@ -117,7 +123,7 @@ class Member {
     this.client.close();
   }
 
-  private alone(method: string, request: object, timeoutMs: number): Promise<object> {
+  private unary(method: string, request: object, timeoutMs: number): Promise<object> {
     const { path, requestSerialize, responseDeserialize } = SCHEDULER_SERVICE[method]!;
     const deadline = Date.now() + timeoutMs;
     return new Promise((resolve, reject) => {
@@ -148,7 +154,7 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-/** A long stream of one method. The responses come in the order of the requests. */
+/** A long-lived stream for one method. The responses arrive in the order of the requests. */
 class RequestStream {
   isOver = false;
   private readonly waiting: Waiting[] = [];
@@ -170,8 +176,8 @@ class RequestStream {
   }
 
   /**
-   * If there is no answer in time, the stream ends, and with it all of its calls: their answers could not be told apart
-   * later.
+   * Sends a request. A timeout closes the stream and fails all of its calls, because responses are matched to requests
+   * only by their order.
    */
   async call(request: object, timeoutMs: number): Promise<object> {
     const timer = setTimeout(() => this.end('no answer in time'), timeoutMs);
@@ -194,7 +200,10 @@ class RequestStream {
   }
 }
 
-/** A store that does not know a method may be of an earlier release: then another one is the scheduler. */
+/**
+ * Converts a gRPC error. Most statuses become `Unavailable`, so that another store is tried. That includes
+ * UNIMPLEMENTED, from a store of an earlier release.
+ */
 function errorOf({ code, details }: ServiceError, address: string): Error {
   if (code === status.UNAUTHENTICATED) return new RequestRefused(`the store at ${address} says that ${details}`);
   return code === status.INVALID_ARGUMENT ? new Error(`scheduler: ${details}`) : new Unavailable(details);

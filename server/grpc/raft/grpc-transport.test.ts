@@ -1,4 +1,6 @@
-/** Goal: the two ends of the streams between stores, on real sockets. */
+/**
+ * Goal: Raft messages and snapshots get from one store to another. Method: both ends of the streams, on real sockets.
+ */
 import type { RawCalls } from '#cluster/services/store-methods';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { MAX_SNAPSHOT_CHUNK_BYTES } from '#kit/transport';
@@ -12,10 +14,10 @@ import { startStoreServer } from '#server/grpc/serve/serve';
 
 const calls = { rawGet: () => Promise.resolve(RawGetResponse.create()) } as unknown as RawCalls;
 
-/** A store that notes what it receives. */
+/** A fake store that records the messages that it receives. */
 class Receiver {
   readonly received: Message[] = [];
-  /** How many messages each network message had. */
+  /** The number of Raft messages in each received batch. */
   readonly batches: number[] = [];
   private readonly waiting: { readonly count: number; readonly reached: () => void }[] = [];
   private server: RunningServer | undefined;
@@ -115,7 +117,7 @@ const LARGE = { entryType: 0, term: 1, index: 1, data: new Uint8Array(8 * 1024 *
 
 test('a heartbeat does not wait for the large entries that were sent before it', async () => {
   const heartbeat = raftMessage({ msgType: MessageType.MsgHeartbeat });
-  // It opens the connection.
+  // The first heartbeat opens the connection.
   transport.send(heartbeat);
   await receiver.until(1);
   transport.send(raftMessage({ entries: [LARGE] }));
@@ -138,7 +140,7 @@ test(
 );
 
 test('a message is taken as it is when it is sent', async () => {
-  // The first ones fill the stream, so that the last one waits in the queue.
+  // The first messages fill the stream, so that the last one waits in the queue.
   for (let i = 0; i < 100; i++) transport.send(raftMessage({ index: i }));
   const message = raftMessage({ commit: 1 });
   transport.send(message);
@@ -164,7 +166,7 @@ test('a store that was down gets messages again when it is back, without anybody
 });
 
 test('messages that do not fit into the queue are dropped, and the sender continues at once', async () => {
-  // All in one turn, in which nothing can leave.
+  // Send all messages in one turn of the event loop, so that the queue cannot drain in between.
   for (let index = 0; index < 2 * MAX_QUEUED_MESSAGES; index++) transport.send(raftMessage({ index }));
   await receiver.until(MAX_QUEUED_MESSAGES);
   const last = 3 * MAX_QUEUED_MESSAGES;

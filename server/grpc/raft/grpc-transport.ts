@@ -12,16 +12,18 @@ import type { StoreAddress } from '#server/grpc/store-address';
 import { sendSnapshot } from './send-snapshot';
 
 export interface TransportOptions {
-  /** Of the cluster, if its connections are encrypted. */
+  /** The cluster's credentials, if it uses TLS. */
   readonly security?: Security | undefined;
-  /** This store, for stores that do not know it yet. */
+  /** This store's id and address, announced to stores that may not know it yet. */
   readonly sender?: StoreAddress;
   /**
-   * Called when a stream to a store has ended, or cannot begin. Without a reason, that store has ended it, because it
-   * stops.
+   * Called when a stream to a store has ended or could not be opened. `reason` is `undefined` if that store closed the
+   * stream because it is shutting down.
    */
   readonly lost?: (address: string, reason: string | undefined) => void;
-  /** Called when the connection for heartbeats has ended: usually the process of that store has. */
+  /**
+   * Called when the heartbeat connection to a store has ended. This usually means that the store's process has died.
+   */
   readonly disconnected?: (storeId: number) => void;
 }
 
@@ -53,7 +55,7 @@ export class GrpcTransport implements Transport {
   async sendSnapshot(message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const link = this.linkOf(message);
     if (link !== undefined) return sendSnapshot(link.client, message, chunks);
-    // A generator that has not started does not clean up when it is returned. So the first chunk is read and dropped.
+    // Read and drop the first chunk, because a generator that has not started does not run its cleanup on `return`.
     const iterator = chunks[Symbol.asyncIterator]();
     await iterator.next();
     await iterator.return?.();
@@ -61,8 +63,8 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * A store has called this one, and said its address. With it, a vote can be answered while nobody else can be asked
-   * for the address.
+   * Records the address that a calling store has announced. So this store can answer a vote request even while the
+   * scheduler is unavailable for address lookups.
    */
   hear({ storeId, address }: StoreAddress): void {
     this.addresses.hear(storeId, address);
@@ -99,9 +101,10 @@ const LIVENESS_MESSAGES: readonly (MessageType | undefined)[] = [
 ];
 
 /**
- * The connections to one store. Heartbeats and votes have a connection of their own. Behind an entry of many megabytes
- * they would arrive too late: the followers would elect another leader, and the entry would never be replicated. A
- * stream of its own is not enough: HTTP/2 may send the streams of a connection one after the other.
+ * The connections to one store. Heartbeats and votes have their own connection, to avoid head-of-line blocking. Behind
+ * an entry of many megabytes they would arrive too late: the followers would elect another leader, and the entry would
+ * never be replicated. A separate stream is not enough, because HTTP/2 may send the streams of a connection one after
+ * the other.
  */
 class Link {
   readonly client: TinyKvClient;

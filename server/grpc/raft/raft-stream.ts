@@ -1,10 +1,10 @@
 import type { ClientWritableStream } from '@grpc/grpc-js';
 import { TinyKvService, type TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { BatchRaftMessage, type Done, type RaftMessage } from '#kit/wire/raft-server';
-import { asBuffer } from '#server/grpc/as-buffer';
+import { asBuffer } from '#server/grpc/grpc-adapters';
 import { isDown } from '#server/grpc/open-channel';
 import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
-import { MAX_BATCH_BYTES, takeBatch } from '#server/grpc/take-batch';
+import { MAX_BATCH_BYTES, takeBatch } from '#server/grpc/batch-writer';
 
 /**
  * The limits of the queue to one store, in bytes and in messages: enough for the appends of several round trips. Older
@@ -14,34 +14,36 @@ const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 export const MAX_QUEUED_MESSAGES = 4_096;
 
 /**
- * The pause after a stream broke, in milliseconds, so that a store that accepts connections but no streams is not asked
- * constantly.
+ * The delay before a broken stream is reopened, in milliseconds. It prevents a busy loop if a store accepts connections
+ * but rejects streams.
  */
 const REOPEN_DELAY_MS = 100;
 
 /**
- * The stream of Raft messages to one store. The first message opens it; if it breaks, the first message after a pause
- * opens it again. `send` never waits: it drops messages while the store is down or the queue is full.
+ * The stream of Raft messages to one store. The first message opens it. If it breaks, it is reopened after a delay.
  *
- * The messages that are sent without waiting in between leave as one batch, because gRPC takes about as long for a
- * large message as for a small one. So do the messages that have waited for a full stream.
+ * `send` never blocks: it drops messages while the store is down or the queue is full. Messages that are queued
+ * together are sent as one batch, because gRPC's cost per message hardly depends on its size.
  */
 export class RaftStream {
   private call: ClientWritableStream<Uint8Array> | undefined;
   /**
-   * The messages that have not left yet, each encoded as a batch. Batches that are joined are the encoding of one
-   * batch.
+   * The unsent messages, each encoded as a batch of one. In protobuf, concatenating them gives the encoding of one
+   * larger batch.
    */
   private queue: Uint8Array[] = [];
   private queuedBytes = 0;
   private isBlocked = false;
-  /** The large appends that have not left yet: the name of each, by its encoding. */
+  /**
+   * The large appends that are still queued, for deduplication. Maps the encoded message to its name from
+   * `nameOfLarge`.
+   */
   private readonly large = new Map<Uint8Array, string>();
   private pausedUntil = 0;
 
   /**
-   * @param sender this store
-   * @param lost called when the stream has ended, with the reason if the other store did not end it
+   * @param sender this store's id and address
+   * @param lost called when the stream has ended; with a reason, unless the other store closed it normally
    */
   constructor(
     private readonly client: TinyKvClient,
@@ -83,7 +85,7 @@ export class RaftStream {
       if (call === this.call) this.isBlocked = false;
       this.flush(call);
     });
-    // The callback gets the end too.
+    // Ignore the event: the callback above receives the same error.
     call.on('error', () => undefined);
     return (this.call = call);
   }
@@ -96,7 +98,7 @@ export class RaftStream {
     }
   }
 
-  /** Called with or without an error: a stream normally does not end. */
+  /** Resets the state after the stream has ended, with or without an error. The next stream is opened after a delay. */
   private ended(call: ClientWritableStream<Uint8Array>, reason: string | undefined): void {
     if (call !== this.call) return;
     if (this.pausedUntil !== Infinity) this.lost(reason);
@@ -110,9 +112,9 @@ export class RaftStream {
 }
 
 /**
- * Identifies an append whose entry is larger than a batch; undefined for all other messages. Raft sends an append again
- * if its answer takes long, because it may be lost. One that still waits here is not, and each copy would take as long
- * again.
+ * A deduplication key for an append whose entry is larger than a batch; `undefined` for all other messages. Raft
+ * retransmits an append if the response is slow. While the original is still queued, a copy would only add to the
+ * delay.
  */
 function nameOfLarge({ regionId, message }: RaftMessage): string | undefined {
   const [entry] = message?.entries ?? [];

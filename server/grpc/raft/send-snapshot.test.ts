@@ -11,8 +11,8 @@ async function* chunks(): AsyncGenerator<Uint8Array> {
 }
 
 /**
- * Each message of the stream has a timeout. With messages of whole chunks, a slow network would never get a snapshot
- * through.
+ * The timeout applies to each message of the stream. If a message were a whole chunk, a snapshot could never finish on
+ * a slow network.
  */
 test('a snapshot is sent in messages of at most 64 KiB, and the last one has no data', async () => {
   const sizes: number[] = [];

@@ -12,8 +12,8 @@ const CONNECT_TIMEOUT_MS = 1_000;
 /** The maximum size of one message of the stream, in bytes. */
 const PIECE_BYTES = 64 * 1024;
 /**
- * The timeout for one message of the stream, and for the response, in milliseconds. A slow network needs more for a
- * chunk of the snapshot.
+ * The timeout for one message of the stream, and for the response, in milliseconds. It is not per chunk, because a
+ * whole chunk can take longer on a slow network.
  */
 const PIECE_TIMEOUT_MS = 10_000;
 
@@ -28,7 +28,7 @@ export async function sendSnapshot(
 ): Promise<void> {
   let transfer: Transfer | undefined;
   try {
-    // Inside the loop, so that the iterator is returned even if the store is down.
+    // The transfer begins inside the loop, so that the iterator is closed even if the store is down.
     for await (const chunk of chunks) {
       checkSize(chunk);
       transfer ??= await Transfer.begin(client, message);

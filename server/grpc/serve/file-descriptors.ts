@@ -1,6 +1,6 @@
 /**
- * The `.proto` files of our services in the form that reflection sends. Loaded with the first such request: most
- * servers never get one.
+ * The descriptors of our `.proto` files, for gRPC reflection. This module is loaded lazily, because most servers never
+ * get a reflection request.
  */
 import { createFileRegistry, type DescFile, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
@@ -14,7 +14,7 @@ export function fileNamed(name: string): Uint8Array[] | undefined {
   return file && withImports(file);
 }
 
-/** The same, for the file that declares a message, an enum, a service, or a method of a service. */
+/** Like `fileNamed`, for the file that declares a message, an enum, a service, or a method. */
 export function fileDeclaring(symbol: string): Uint8Array[] | undefined {
   const declared = registry.get(symbol) ?? registry.getService(symbol.slice(0, symbol.lastIndexOf('.')));
   const isDeclared =

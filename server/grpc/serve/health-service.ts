@@ -6,10 +6,10 @@ import {
   HealthService,
 } from '#cluster/services/gen/health';
 
-/** Tells monitoring and load balancers whether the server serves. It does until it stops. */
+/** The standard gRPC health service, for monitoring and load balancers. It reports SERVING until the server stops. */
 export class ServerHealth {
   private isServing = true;
-  /** Tells each client that watches. */
+  /** For each open `Watch` call, a function that sends the final status and ends the call. */
   private readonly watching = new Set<() => void>();
 
   /** @param services the full names of the server's services */
@@ -36,7 +36,7 @@ export class ServerHealth {
     server.addService(HealthService, { check, watch });
   }
 
-  /** From now on the server accepts no more requests. */
+  /** Reports NOT_SERVING from now on, and ends all `Watch` calls. */
   stop(): void {
     this.isServing = false;
     for (const tell of this.watching) tell();

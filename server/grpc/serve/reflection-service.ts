@@ -7,8 +7,8 @@ import {
 import type * as FileDescriptors from './file-descriptors';
 
 /**
- * Tells clients what the server's services and their messages are, for example `grpcurl`.
- * @param services the full names
+ * Adds gRPC server reflection, with which tools such as `grpcurl` discover the services and their messages.
+ * @param services the full names of the services
  */
 export function addReflection(server: Server, services: readonly string[]): void {
   const serverReflectionInfo: handleBidiStreamingCall<ServerReflectionRequest, ServerReflectionResponse> = (call) => {
@@ -41,7 +41,10 @@ function answer(request: ServerReflectionRequest, services: readonly string[]): 
   });
 }
 
-/** Our files have no extensions. */
+/**
+ * The file descriptors that a request asks for. Requests for extensions find nothing, because our `.proto` files have
+ * none.
+ */
 function filesFor({ fileByFilename, fileContainingSymbol }: ServerReflectionRequest): Uint8Array[] | undefined {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { fileNamed, fileDeclaring } = require('./file-descriptors') as typeof FileDescriptors;

@@ -44,7 +44,7 @@ export async function runServer(
  * @throws ListenError
  */
 async function bind(server: Server, address: ListenAddress, credentials: ServerCredentials): Promise<number> {
-  // If grpc-js cannot listen, it prints to stderr and reports no error code. So a plain socket tries first.
+  // Try a plain socket first. If grpc-js cannot listen, it prints to stderr and reports no error code.
   await tryToListen(address);
   return new Promise((resolve, reject) => {
     server.bindAsync(formatListenAddress(address), credentials, (error, port) => {

@@ -6,7 +6,7 @@ import { STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { outcomeOf, statusOfError } from '#server/grpc/unary-handler';
 
-/** A client that has more unanswered requests than this waits before the next ones are read. */
+/** Backpressure: the stream is not read while this many of its requests are unanswered. */
 const MAX_UNANSWERED = 4_096;
 
 type Answer = AnswerBatch['answers'][number];
@@ -24,7 +24,7 @@ export function serveCommands(
   let unanswered = 0;
   let isEnding = false;
   const endIfDone = (): void => {
-    // The answers leave in the next turn.
+    // End the stream in the next turn of the event loop, after the batch writer has flushed the last answers.
     if (isEnding && unanswered === 0) setImmediate(() => call.end());
   };
   const answer = async (command: Command): Promise<void> => {
@@ -42,17 +42,17 @@ export function serveCommands(
     endIfDone();
   };
   call.on('end', end);
-  // The client is gone. Its requests continue, as they do without a stream.
+  // An error means that the client is gone. Its requests still run to completion, as unary calls do.
   call.on('error', () => undefined);
   return (graceMs) => {
     end();
-    // If the server only destroyed the connection, the client would not notice it until its next ping, and the server
-    // would wait for that.
+    // End the stream explicitly. If the server only destroyed the connection, the client would not notice until its
+    // next keepalive ping, and the shutdown would wait for that.
     setTimeout(() => call.end(), graceMs).unref();
   };
 }
 
-/** Never rejects. */
+/** Executes one command. Never rejects: an error becomes a status in the answer. */
 async function answerOf(calls: Partial<StoreCalls>, { method, request }: Command): Promise<Omit<Answer, 'id'>> {
   if (!Object.hasOwn(STORE_METHODS, method) || calls[method as keyof StoreCalls] === undefined)
     return failed(status.UNIMPLEMENTED, `there is no method ${method}`);

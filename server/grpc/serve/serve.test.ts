@@ -15,7 +15,7 @@ const empty: RawCalls = {
   rawScan: async () => RawScanResponse.create(),
 };
 const key = bytesOf('key');
-/** A timeout that never ends a call of a test. */
+/** A timeout so long that no call in these tests reaches it. */
 const HOUR = 3_600_000;
 
 test('what is no address is InvalidArgument', async () => {

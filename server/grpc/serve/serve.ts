@@ -16,21 +16,26 @@ export interface ServerOptions<Handlers> {
 }
 
 export interface StoreServerOptions extends ServerOptions<StoreHandlers> {
-  /** Of the cluster. Without it, connections are not encrypted, and everybody who reaches the port may call. */
+  /**
+   * The cluster's credentials. Without them, connections are not encrypted, and anyone who reaches the port may call.
+   */
   readonly security?: Security;
   /** Returns the state of the store, for `INSPECT`. */
   readonly inspect?: () => Promise<object>;
-  /** See `requireToken`. */
+  /** Called for each call that fails authentication: see `requireToken`. */
   readonly refused?: (reason: string, caller: string) => void;
 }
 
 /** How long `stop` waits for calls in flight, in milliseconds. */
 const STOP_GRACE_MS = 2000;
 
-/** The same for a server of a cluster: if all stores stop, some calls never get an answer. */
+/**
+ * How long a store's `stop` waits for calls in flight, in milliseconds. It is short, because some calls never get a
+ * response if all stores stop.
+ */
 const STORE_STOP_GRACE_MS = 500;
 
-/** Channelz counts the calls of each connection, which takes time in each call. Stores do not offer its service. */
+/** Channelz is disabled: its statistics cost time in every call, and stores do not expose them. */
 const STORE_OPTIONS = { ...STORE_MESSAGE_LIMITS, 'grpc.enable_channelz': 0 };
 
 /**
@@ -79,7 +84,7 @@ export async function startStoreServer({
 const STORE_SERVICE_NAME = 'tinykvpb.TinyKv';
 const SCHEDULER_SERVICE_NAME = 'schedulerpb.Scheduler';
 
-/** Adds the services with which generic tools look at a server. */
+/** Adds the health and reflection services, which generic gRPC tools use. */
 function describe(server: Server, services: readonly string[]): ServerHealth {
   const health = new ServerHealth(services);
   health.addTo(server);

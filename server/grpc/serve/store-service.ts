@@ -13,7 +13,7 @@ import { concatBytes } from '#kit/bytes';
 import { errorText, TypeKVError } from '#kit/errors';
 import { type CommandBatch, type RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 import { type BatchRaftMessage, Done, type RaftMessage, type SnapshotChunk } from '#kit/wire/raft-server';
-import { asBuffer } from '#server/grpc/as-buffer';
+import { asBuffer } from '#server/grpc/grpc-adapters';
 import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
@@ -24,17 +24,19 @@ export interface StoreHandlers {
   /** Handles requests of clients. */
   readonly calls: Partial<StoreCalls> & Pick<StoreCalls, 'rawPut'>;
   /**
-   * Receives the messages of other stores, those of one network message together; a snapshot alone, with all its data.
-   * Must not throw.
+   * Receives a batch of Raft messages from another store. A snapshot arrives alone, with all its data. Must not throw.
    */
   readonly receive: (messages: readonly RaftMessage[]) => void;
-  /** Another store begins to send messages, and says its address. */
+  /** Called when another store opens a stream of Raft messages and announces its address. */
   readonly hear?: (sender: StoreAddress) => void;
   /** Answers requests for the scheduler, if the store may be the scheduler. */
   readonly scheduler?: SchedulerCalls & Partial<MemberCalls>;
 }
 
-/** The answers of `commands` are already encoded when they are written. */
+/**
+ * The service definition, except that responses of `commands` are not serialized again: `serveCommands` has already
+ * encoded them.
+ */
 const SERVED = {
   ...STORE_SERVICE,
   commands: { ...STORE_SERVICE['commands']!, responseSerialize: asBuffer },
@@ -42,7 +44,7 @@ const SERVED = {
 
 /** The service `tinykvpb.TinyKv` of one store: requests of clients, and streams of other stores. */
 export class StoreService {
-  /** Ends each open stream of Raft messages. A stream ends when one of the two stores stops. */
+  /** For each open stream of commands or Raft messages, a function that ends it. */
   private readonly open = new Set<(graceMs: number) => void>();
   private readonly calls: Partial<StoreCalls>;
 
@@ -127,8 +129,8 @@ function onceEnded<Message>(call: ServerReadableStream<Message, Done>, ended: (a
 }
 
 /**
- * The refusal of a put that would not fit into a message to another store. After replication has begun, it would be too
- * late to refuse.
+ * Returns an error response for a put that would not fit into a Raft message to another store. It must be rejected now,
+ * before it enters the log.
  */
 function refusalOfSize({ key, value }: RawPutRequest): RawPutResponse | undefined {
   const bytes = key.length + value.length;
@@ -154,7 +156,7 @@ class IncomingSnapshot {
     else this.isWhole = true;
   }
 
-  /** The call can stay in memory for a while. */
+  /** Frees the chunks now, because grpc-js may keep the call and its listeners alive for a while. */
   discard(): void {
     this.data.length = 0;
   }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Security } from '#server/grpc/security';
 
-/** An authority for tests, with files in a temporary directory. */
+/** A certificate authority for tests, with its files in a temporary directory. */
 export class TestAuthority {
   readonly folder = mkdtempSync(join(tmpdir(), 'typekv-certificates-'));
   readonly ca = join(this.folder, 'ca.pem');
@@ -35,7 +35,7 @@ export class TestAuthority {
     return { cert: join(this.folder, `${name}.pem`), key: join(this.folder, `${name}-key.pem`) };
   }
 
-  /** What a store has; without `names`, what a client has. */
+  /** The credentials of a store with a certificate for `names`. Without `names`, the credentials of a client. */
   security(names?: string, days?: number): Security {
     const files = names === undefined ? undefined : this.issue(names, days);
     return {

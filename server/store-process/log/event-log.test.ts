@@ -2,8 +2,7 @@
 import type { ObservedPeer } from '#cluster/store/store-observer';
 import { bytesOf, EMPTY_BYTES } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
-import { EventLog } from './event-log';
-import { Seldom } from './seldom';
+import { EventLog, LogRateLimiter } from './event-log';
 import type { Log } from './store-log';
 
 let events: unknown[];
@@ -50,10 +49,15 @@ test('a caller with a wrong token that tries again and again is noted once', () 
 
 test('after a pause, the next report says how often it happened meanwhile', () => {
   let now = 0;
-  const seldom = new Seldom(() => now);
-  expect([seldom.due('a'), seldom.due('a'), seldom.due('b'), seldom.due('a')]).toEqual([0, undefined, 0, undefined]);
+  const limiter = new LogRateLimiter(() => now);
+  expect([limiter.admit('a'), limiter.admit('a'), limiter.admit('b'), limiter.admit('a')]).toEqual([
+    0,
+    undefined,
+    0,
+    undefined,
+  ]);
   now = 30_000;
-  expect(seldom.due('a')).toBe(2);
+  expect(limiter.admit('a')).toBe(2);
 });
 
 test('a store that stops, and one that cannot be reached, are told apart; the reason is the cause alone', () => {

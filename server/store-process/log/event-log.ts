@@ -1,16 +1,15 @@
 import type { RaftMessage } from '#kit/wire/raft-server';
 import type { Transport } from '#kit/transport';
 import { RegionLog } from './region-log';
-import { Seldom } from './seldom';
 import type { Log } from './store-log';
 
-/** A sync takes some milliseconds. From here on, the disk delays every write of the cluster. */
+/** The threshold above which a disk sync is logged as slow. A normal sync takes a few milliseconds. */
 const SLOW_SYNC_MS = 500;
 
-/** Notes what an operator of a store needs to know. */
+/** Logs the events that the operator of a store needs to know about. */
 export class EventLog {
   readonly regions: RegionLog;
-  private readonly seldom = new Seldom();
+  private readonly limiter = new LogRateLimiter();
 
   constructor(private readonly log: Log) {
     this.regions = new RegionLog(log);
@@ -24,34 +23,37 @@ export class EventLog {
     this.log.write('info', 'store stopped');
   }
 
-  /** @returns `end`, which also notes the end */
+  /**
+   * Logs that this store has become the scheduler.
+   * @returns a function to call when it stops being the scheduler
+   */
   whileScheduler(): () => void {
     this.log.write('info', 'became scheduler');
     return () => this.log.write('info', 'is no longer scheduler');
   }
 
-  /** Somebody has sent a call without the right token or certificate. */
+  /** Logs a call that was rejected because of its token or certificate. */
   refused(reason: string, caller: string): void {
-    // The port differs with each connection.
+    // Drop the port, which differs for each connection and would defeat the rate limit.
     const from = caller.replace(/:\d+$/, '');
-    const skipped = this.seldom.due(`refused ${reason} ${from}`);
+    const skipped = this.limiter.admit(`refused ${reason} ${from}`);
     if (skipped !== undefined)
       this.log.write('warn', 'call refused', { from, reason, ...(skipped > 0 && { repeated: skipped }) });
   }
 
-  /** The stream of messages to another store has ended. */
+  /** Logs that the stream of Raft messages to another store has ended. */
   lost(address: string, details: string | undefined): void {
     if (details === undefined) return this.log.write('info', 'store has closed the connection', { address });
-    // Of the text of grpc-js, only the cause helps.
+    // Extract the root cause from the verbose message of grpc-js.
     const reason = /Last error: (?:Error: )?(.*?)\.? Resolution note:/.exec(details)?.[1] ?? details;
-    const skipped = this.seldom.due(`lost ${address} ${reason}`);
+    const skipped = this.limiter.admit(`lost ${address} ${reason}`);
     if (skipped !== undefined)
       this.log.write('warn', 'store cannot be reached', { address, reason, ...(skipped > 0 && { repeated: skipped }) });
   }
 
   synced(milliseconds: number): void {
     if (milliseconds < SLOW_SYNC_MS) return;
-    const skipped = this.seldom.due('slow sync');
+    const skipped = this.limiter.admit('slow sync');
     if (skipped !== undefined)
       this.log.write('warn', 'slow sync of the disk', {
         milliseconds: Math.round(milliseconds),
@@ -60,7 +62,7 @@ export class EventLog {
   }
 
   received(messages: readonly RaftMessage[]): void {
-    // A snapshot comes alone.
+    // A snapshot is never batched with other messages.
     const snapshot = messages.length === 1 ? messages[0]!.message?.snapshot : undefined;
     if (snapshot === undefined) return;
     const { regionId, fromPeer } = messages[0]!;
@@ -71,8 +73,8 @@ export class EventLog {
     });
   }
 
-  /** The same transport, which notes its snapshots. */
-  noted(transport: Transport): Transport {
+  /** Wraps a transport so that it logs the snapshots that it sends. */
+  withLogging(transport: Transport): Transport {
     return {
       send: (message) => transport.send(message),
       sendSnapshot: (message, chunks) => this.sendSnapshot(transport, message, chunks),
@@ -94,5 +96,34 @@ export class EventLog {
       this.log.write('warn', 'snapshot failed', { ...fields, reason: (error as Error).message });
       throw error;
     }
+  }
+}
+
+/** The minimum time between two log lines with the same key, in milliseconds. */
+const INTERVAL_MS = 30_000;
+
+/** The maximum number of keys that the rate limiter tracks. Beyond it, the oldest key is evicted. */
+const KEYS_MAX = 1_000;
+
+/** Limits how often the same event is logged, so that a client that keeps retrying does not fill the log. */
+export class LogRateLimiter {
+  private readonly reported = new Map<string, { readonly atMs: number; skipped: number }>();
+
+  constructor(private readonly now: () => number = () => performance.now()) {}
+
+  /**
+   * Decides whether to log an event now.
+   * @returns `undefined` to suppress it; otherwise the number of times that it was suppressed since it was last logged
+   */
+  admit(key: string): number | undefined {
+    const last = this.reported.get(key);
+    if (last !== undefined && this.now() - last.atMs < INTERVAL_MS) {
+      last.skipped++;
+      return undefined;
+    }
+    this.reported.delete(key);
+    this.reported.set(key, { atMs: this.now(), skipped: 0 });
+    if (this.reported.size > KEYS_MAX) this.reported.delete(this.reported.keys().next().value!);
+    return last?.skipped ?? 0;
   }
 }

@@ -10,7 +10,8 @@ interface Known {
 }
 
 /**
- * Notes the elections, splits and moves of the regions on a store. It is called for every message, so it must be cheap.
+ * Logs the elections, splits and membership changes of a store's regions. It is called for every message, so it must be
+ * cheap.
  */
 export class RegionLog implements StoreObserver {
   private readonly known = new Map<number, Known>();
@@ -33,7 +34,7 @@ export class RegionLog implements StoreObserver {
   }
 
   acknowledged(): void {
-    // Not needed here.
+    // This observer ignores acknowledgements.
   }
 
   private roleChanged(region: number, role: string, last: string | undefined, term: number): void {

@@ -7,23 +7,23 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 export const LOG_FORMATS = ['text', 'json'] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
 
-/** What an event is about. `undefined` is left out. */
+/** The structured fields of a log event. Fields that are `undefined` are omitted. */
 export type LogFields = Readonly<Record<string, string | number | readonly number[] | undefined>>;
 
-/** Where a store notes what happens. It never throws. */
+/** A store's log of events. Writing to it never throws. */
 export interface Log {
-  /** @param event says what happened, always in the same words: programs search for it */
+  /** @param event a fixed text that names the event. Keep it stable, because programs search for it */
   write(level: LogLevel, event: string, fields?: LogFields): void;
 }
 
 export interface LogOptions {
   readonly file: string;
-  /** Less important events are left out. */
+  /** The minimum level. Less important events are dropped. */
   readonly level: LogLevel;
   readonly format: LogFormat;
 }
 
-/** A file of this size becomes `FILE.1`, and the `FILE.1` before it is deleted. */
+/** The size at which the log is rotated: the file is renamed to `FILE.1`, which replaces the previous one. */
 const FILE_BYTES_MAX = 10 * 1024 * 1024;
 
 /** A log in a file, with one line per event. */
@@ -31,7 +31,7 @@ export class StoreLog implements Log {
   private descriptor: number | undefined;
   private bytes = 0;
 
-  /** @param fields are in every event */
+  /** @param fields added to every event */
   constructor(
     private readonly options: LogOptions,
     private readonly fields: LogFields,
@@ -52,14 +52,15 @@ export class StoreLog implements Log {
       if (this.descriptor === undefined || this.bytes + content.length > this.bytesMax) this.open(content.length);
       this.bytes += writeSync(this.descriptor!, content);
     } catch {
-      // A full disk must not stop the store here. Its next write of data says so.
+      // Ignore the error: a failure to log must not stop the store. If the disk is full, the next write of data reports
+      // it.
     }
   }
 
   private open(next: number): void {
     const { file } = this.options;
     if (this.descriptor !== undefined) closeSync(this.descriptor);
-    // The log has keys, so only this user can read it.
+    // The log contains users' keys, so only the owner may read it.
     this.descriptor = openSync(file, 'a', 0o600);
     this.bytes = fstatSync(this.descriptor).size;
     if (this.bytes === 0 || this.bytes + next <= this.bytesMax) return;
@@ -75,7 +76,7 @@ function jsonLine(content: object): string {
   return JSON.stringify(visibleTexts(content));
 }
 
-/** A text with spaces is in quotes, and a line break in it is `\n`: one event has one line. */
+/** Formats an event as one line. Values with spaces are quoted, and line breaks in them are escaped. */
 function textLine(time: string, level: LogLevel, event: string, fields: LogFields): string {
   const pairs = Object.entries(fields).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${valueText(value)}`],

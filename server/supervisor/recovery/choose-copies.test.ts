@@ -18,7 +18,10 @@ function copy({ id, range: [start, end], version = 1, storeId = 1, lastIndex = 9
   return { storeId, region, lastTerm: 6, lastIndex, writes: [] };
 }
 
-/** From which copy each key is read: `region@store`, `?` if the region has no majority, `-` if there is no copy. */
+/**
+ * For four sample keys, the chosen copy as `region@store`. `?` is appended if the region has no majority; `-` means
+ * that there is no copy.
+ */
 function sources(copies: readonly RegionCopy[]): string[] {
   const { pieces, lost } = chooseCopies(copies);
   return ['a', 'h', 'n', 'z'].map((key) => {

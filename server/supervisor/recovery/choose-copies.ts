@@ -6,23 +6,23 @@ import { rangeOf } from '#kit/store/snapshot-data';
 
 import { isNewer, type RegionCopy } from './region-copies';
 
-/** The keys that are read from one copy. */
+/** A key range, and the copy of a region from which it is recovered. */
 export interface Piece {
   readonly range: KeyRange;
   readonly copy: RegionCopy;
-  /** Whether a majority of the region's replicas is there. Then no acknowledged write is missing. */
+  /** Whether a majority of the region's replicas survived. If so, no acknowledged write is missing. */
   readonly isWhole: boolean;
 }
 
 export interface Choice {
   readonly pieces: readonly Piece[];
-  /** The keys of which there is no copy. */
+  /** The key ranges of which no copy survived. */
   readonly lost: readonly KeyRange[];
 }
 
 /**
- * Chooses the copy for each key: of each region, the one with the most up-to-date log; where regions overlap, the one
- * with the higher version. Such regions are an old one and another that was split off it later.
+ * Chooses the copy from which each key is recovered. For each region, the copy with the most up-to-date log wins. If
+ * regions overlap, because one was split off the other, the higher version wins.
  */
 export function chooseCopies(copies: readonly RegionCopy[]): Choice {
   const best = new Map<number, RegionCopy>();

@@ -1,4 +1,4 @@
-/** Goal: what is left of a cluster is found. Method: the disks of a released cluster, without some of them. */
+/** Goal: recovery finds all data that survived. Method: the disks of a released cluster, with some of them deleted. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ test.each([1, 2, 3])(
   async (survivor) => {
     for (const storeId of [1, 2, 3]) if (storeId !== survivor) lose(storeId);
     const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
-    // One of them is in the column family `lock`.
+    // The count is one higher than `EXPECTED`, because one entry is in the column family `lock`.
     expect([storeId, entries, unreadable.size, lost, incomplete.length]).toEqual([4, EXPECTED.length + 1, 2, [], 1]);
     expect(await entriesOf(4)).toEqual(EXPECTED);
     const { addresses, removed } = readClusterFile(directory)!;

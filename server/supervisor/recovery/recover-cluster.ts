@@ -20,20 +20,20 @@ import { chooseCopies, type Piece } from './choose-copies';
 import { copiesOf, type RegionCopy } from './region-copies';
 
 export interface Recovery {
-  /** The new store, which has all that was found. */
+  /** The id of the new store, which holds all recovered data. */
   readonly storeId: number;
   readonly entries: number;
   /** The stores that could not be read, and why. */
   readonly unreadable: ReadonlyMap<number, string>;
-  /** The keys of which there is no copy. */
+  /** The key ranges of which no copy survived. */
   readonly lost: readonly KeyRange[];
   /** The keys of regions without a majority: their last writes may be missing. */
   readonly incomplete: readonly KeyRange[];
 }
 
-/** Ids that the lost stores may have used and nobody knows. */
+/** How many ids to skip, because the lost stores may have used ids that no surviving disk records. */
 const SKIPPED_IDS = 1_000_000;
-/** The scheduler may have allocated timestamps of the next seconds. */
+/** How far to advance timestamps, because the lost scheduler may have allocated some ahead of the clock. */
 const SKIPPED_TIMESTAMPS_MS = 10_000;
 
 /**
@@ -70,7 +70,7 @@ export async function recoverCluster(directory: string): Promise<Recovery> {
 }
 
 interface Disks {
-  /** By the ids of their stores. */
+  /** The readable disks, by store id. */
   readonly engines: ReadonlyMap<number, Engine>;
   readonly copies: readonly RegionCopy[];
   readonly unreadable: ReadonlyMap<number, string>;
@@ -86,7 +86,8 @@ async function openDisks(directory: string, kind: 'store' | 'scheduler', { addre
     try {
       if (!existsSync(join(folder, 'CURRENT'))) throw new Error(`${folder} has no data`);
       await engine.open();
-      // A start of the cluster creates the files of a store that were lost, and then refuses it.
+      // A database without a store identity is empty. Starting a cluster creates one for a lost store, before it
+      // rejects that store.
       if (!(await hasIdentity(engine))) throw new Error(`${folder} has no data`);
       copies.push(...(await loadPeers(engine)).flatMap((peer) => copiesOf(storeId, peer)));
       engines.set(storeId, engine);
@@ -120,7 +121,7 @@ async function latestTimestampMs(members: ReadonlyMap<number, Engine>): Promise<
 }
 
 async function newDisk(directory: string, storeId: number, region: Region): Promise<Engine> {
-  // An earlier recovery may have been interrupted.
+  // Remove what an interrupted recovery may have left.
   rmSync(directory, { recursive: true, force: true });
   const engine = new LevelEngine({ directory });
   await engine.open();
@@ -192,7 +193,9 @@ async function countEntries(engine: Engine): Promise<number> {
   }
 }
 
-/** A new scheduler, which allocates no id and no timestamp again. */
+/**
+ * Writes the disk of a new scheduler. Its ids and timestamps start above all that the old cluster may have allocated.
+ */
 async function writeScheduler(
   directory: string,
   storeId: number,
@@ -222,7 +225,7 @@ function recoveredFile(
     initialized: ids,
     removed: new Set([...removed, ...addresses.keys()]),
     scheduler: { replicas: addresses.size, ...scheduler, founders: [storeId], initialized: ids },
-    // The stores of other machines belong to the old cluster.
+    // Drop the stores of other machines, which belong to the old cluster.
     ...(network && {
       network: { ...network, listen: new Map([[storeId, [...network.listen.values()][0]!]]), others: new Map() },
     }),

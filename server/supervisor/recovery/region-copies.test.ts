@@ -36,7 +36,7 @@ test(
         changePeer: { changeType: ConfChangeType.RemoveNode, peer: peers[2] },
       }),
       put('b', 5),
-      // Not in the left half.
+      // This put is rejected, because after the split its key is outside of the region.
       put('q', 5),
     ];
     const entries = commands.map((command, i) => ({

@@ -10,20 +10,18 @@ import { AdminCmdType, type RaftCmdRequest, type SplitRequest } from '#kit/wire/
 /** What one store has of one region: the data on its disk, and the writes in its log that were not applied to them. */
 export interface RegionCopy {
   readonly storeId: number;
-  /** As of the end of the log. */
+  /** The region as it is after all entries of the log. */
   readonly region: Region;
   readonly lastTerm: number;
   readonly lastIndex: number;
-  /** In the order of the log. They can also have keys of other regions. */
+  /** The unapplied writes, in log order. After a split, some of their keys belong to other regions. */
   readonly writes: readonly WriteOperation[];
 }
 
 /**
- * The copies that a peer's disk and log contain: its region, and those that were split off by entries of the log that
- * are not applied yet.
- *
- * All entries of the log are applied, also those that may not have been committed: nobody can tell any more, and each
- * of them was requested.
+ * The region copies on a peer's disk: its own region, and the regions that unapplied splits in its log create. All log
+ * entries are applied, even those that may be uncommitted. We can no longer tell which were committed, and a client
+ * requested each of them.
  */
 export function copiesOf(
   storeId: number,
@@ -43,7 +41,7 @@ export function copiesOf(
     if (cmdType === AdminCmdType.Split) {
       const [left, right] = halves(region, split!);
       region = left;
-      // The right half has a log of its own. If another store has it, that copy is newer.
+      // The right half starts with an empty log, so a real copy of it on another store counts as newer.
       splitOff.push({ storeId, region: right, lastTerm: 0, lastIndex: 0, writes: [...writes] });
     }
     writes.push(...writesOf(region, command));
@@ -52,10 +50,13 @@ export function copiesOf(
   return [{ storeId, region, lastTerm, lastIndex, writes }, ...splitOff];
 }
 
-/** The rules of lab3b (`checkEpoch`). They are repeated here because a solution may not have them. */
+/**
+ * Whether a command passes the epoch check of lab3b (`checkEpoch`). The rules are repeated here, because a solution may
+ * not implement them.
+ */
 function isValid(region: Region, { header, adminRequest }: RaftCmdRequest): boolean {
   const sent = header?.regionEpoch;
-  // A region leaves a joint configuration in any epoch.
+  // The command that leaves a joint configuration is valid in any epoch.
   if (adminRequest?.changePeerV2?.changes.length === 0) return true;
   // A cluster with one region checks no epochs.
   if (sent === undefined) return adminRequest === undefined;
@@ -80,13 +81,13 @@ function writesOf(region: Region, { requests }: RaftCmdRequest): WriteOperation[
     ...(put === undefined ? [] : [{ type: 'put', ...put } as const]),
     ...(remove === undefined ? [] : [{ type: 'delete', ...remove } as const]),
   ]);
-  // Like a store, all or nothing.
+  // As on a store, the whole command is rejected if any key is outside of the region.
   return writes.every(({ key }) => contains(rangeOf(region), key)) ? writes : [];
 }
 
 /**
- * Of two copies of a region, the one whose log is more up-to-date, as in an election: it has every entry that the other
- * one knew to be committed.
+ * Whether the log of `copy` is more up-to-date than that of `other`, by Raft's election rule. If so, it has every entry
+ * that the other knew to be committed.
  */
 export function isNewer(copy: RegionCopy, other: RegionCopy): boolean {
   return (copy.lastTerm - other.lastTerm || copy.lastIndex - other.lastIndex) > 0;

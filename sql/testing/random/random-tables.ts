@@ -46,7 +46,7 @@ export function literal(random: Random, kind: Kind): string {
 }
 
 function date(random: Random): string {
-  return `20${random.of(['00', '23', '24'])}-${random.of(['01', '02', '12'])}-${random.of(['01', '28', '31'].slice(0, 2))}`;
+  return `20${random.of(['00', '23', '24'])}-${random.of(['01', '02', '12'])}-${random.of(['01', '28'])}`;
 }
 
 export function randomTable(random: Random, name: string): RandomTable {

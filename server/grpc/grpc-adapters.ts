@@ -1,0 +1,26 @@
+import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
+
+/** A method with any messages. */
+export type AnyMethod = MethodDefinition<object, object>;
+
+/**
+ * Renames the methods of a generated service to match our method tables, which use the protocol's name with a
+ * lower-case first letter. For example, `/tinykvpb.TinyKv/KvGC` becomes `kvGC`, while the generated code calls it
+ * `kvGc`.
+ */
+export function serviceDefinition(generated: ServiceDefinition): Readonly<Record<string, AnyMethod>> {
+  return Object.fromEntries(Object.values(generated).map((method) => [nameOf(method), method as AnyMethod]));
+}
+
+function nameOf({ path }: { readonly path: string }): string {
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  return name[0]!.toLowerCase() + name.slice(1);
+}
+
+/** The same bytes as a `Buffer`, as grpc-js needs them. */
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
+/** The outcome of a gRPC call: its response or its error. */
+export type Outcome<Response, Reason = unknown> = { readonly response: Response } | { readonly error: Reason };
