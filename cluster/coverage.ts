@@ -22,6 +22,14 @@ export const COVERAGE_POINTS = [
   'the key filter knew that a key has no versions',
   'versions were evicted from the cache',
   'old versions were collected',
+  'a move was completed',
+  'a transaction committed in one phase',
+  'a transaction used async commit',
+  'a read needed no timestamp',
+  'a statement committed with a prefetched timestamp',
+  'a statement with a prefetched timestamp had a conflict, and was repeated',
+  'a statement with a prefetched timestamp read more than it wrote, and was repeated',
+  'the coprocessor of a store ran a part of a query',
 ] as const;
 
 export type CoveragePoint = (typeof COVERAGE_POINTS)[number];

@@ -8,6 +8,8 @@
  *
  * The features of Raft are a separate choice: they depend on the parts that a solution has.
  */
+import { SQL_PREFIX } from './keys/key-ranges';
+
 export type Profile = 'course' | 'production';
 
 /** The extensions of the Raft paper that a store uses. See `StoreConfig`. */
@@ -69,3 +71,11 @@ const PATIENT_ELECTION_TICKS = 20;
 export function productionConfig(features: RaftFeatures = OF_ONE_REGION): ProductionConfig {
   return { profile: 'production', ...(features.preVote && { electionTicks: PATIENT_ELECTION_TICKS }), ...features };
 }
+
+/** The options of the transaction client with which a SQL server uses a cluster. */
+export const SQL_CLIENT_OPTIONS = {
+  keyPrefix: SQL_PREFIX,
+  usesOnePhaseCommit: true,
+  usesAsyncCommit: true,
+  prefetchesTimestamps: true,
+} as const;

@@ -2,6 +2,7 @@ import type { TransactionClient } from '#cluster/client/transactions/transaction
 
 import { IdAllocator } from './catalogue/id-allocator';
 import { SchemaNode, type SqlRuntime } from './catalogue/schema-node';
+import type { SchemaTimes } from './catalogue/schema-times';
 import { SchemaUpkeep } from './catalogue/schema-upkeep';
 import type { ParsedStatement } from './parser/definition-nodes';
 import { parse } from './parser/parse';
@@ -14,6 +15,8 @@ export interface SqlNodeOptions {
   readonly now: () => number;
   /** Receives the errors of background work. */
   readonly log: (message: string) => void;
+  /** Default: `SCHEMA_TIMES`. */
+  readonly times?: SchemaTimes;
 }
 
 const PARSED_MAX = 2_000;
@@ -27,7 +30,7 @@ export class SqlNode {
   private sessions = 0;
 
   constructor(private readonly options: SqlNodeOptions) {
-    this.schema = new SchemaNode(options.client, options.runtime);
+    this.schema = new SchemaNode(options.client, options.runtime, options.times);
     this.upkeep = new SchemaUpkeep(this.schema, options.log);
     this.ids = new IdAllocator(options.client);
   }

@@ -7,7 +7,7 @@ import { reachCluster } from '#server/connect/find-cluster';
 import { securityOf } from '#server/directory/network-record';
 import type { ProcessRuntime } from '#server/system/process-runtime';
 import type { Coprocessor } from '#cluster/transactions/coprocessor';
-import { SQL_PREFIX } from '#cluster/keys/key-ranges';
+import { SQL_CLIENT_OPTIONS } from '#cluster/profiles';
 import type { transactionCalls } from '#cluster/transactions/transaction-service';
 import { PROJECT_ROOT } from '#grader/root';
 import { findParts } from '#cli/solution-code';
@@ -90,12 +90,7 @@ async function find(flags: SqlFlags): Promise<ReachableCluster | undefined> {
 
 function transactionsOf(client: ClusterClient): TransactionClient {
   try {
-    return client.transactions({
-      keyPrefix: SQL_PREFIX,
-      usesOnePhaseCommit: true,
-      usesAsyncCommit: true,
-      prefetchesTimestamps: true,
-    });
+    return client.transactions(SQL_CLIENT_OPTIONS);
   } catch (error) {
     throw error instanceof NoTransactions ? new UsageError(`SQL needs transactions: ${error.message}.`) : error;
   }

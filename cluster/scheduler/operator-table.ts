@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { assert } from '#kit/assert';
 import type { RegionTree } from '#kit/scheduler/region-tree';
 import type { RegionInfo } from '#kit/scheduler/region-info';
@@ -68,6 +69,7 @@ export class OperatorTable {
       this.progress.get(operator)!.update(info, this.now());
       return operator;
     }
+    if (isFollowed && operator.add !== undefined && operator.remove !== undefined) cover('a move was completed');
     this.end(operator, isFollowed ? OperatorStatus.SUCCESS : OperatorStatus.CANCEL);
     return undefined;
   }

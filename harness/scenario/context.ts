@@ -193,6 +193,14 @@ export class ScenarioContext implements OperationFilter {
     return Math.max(min, Math.min(count, this.options.variation.stores ?? count));
   }
 
+  /**
+   * New instances of all modules, for clients. A client that uses them runs the code under test, also if that is a
+   * mutant.
+   */
+  clientCode(): ModuleScope {
+    return this.options.loadCode('clients');
+  }
+
   client(): SimulatedClient {
     const id = this.clients.length + 1;
     this.clients.push(clientAddress(id));

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { NotOffered } from '#cluster/client/request-refused';
 import type { BoundedRange, ComputedPart } from '#cluster/client/transactions/snapshot-reads';
 
@@ -71,6 +72,7 @@ async function* scanRegions(
       if (!(error instanceof NotOffered)) throw error;
       return yield { unread: rest };
     }
+    cover('the coprocessor of a store ran a part of a query');
     rest = part.rest;
     maxRows &&= maxRows * PART_GROWTH;
     next = maxRows === undefined && rest.length > 0 ? compute() : undefined;

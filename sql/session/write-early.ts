@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { FreshTimestampNeeded } from '#cluster/client/transactions/prefetched-transaction';
 import { Unavailable } from '#kit/unavailable';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
@@ -29,10 +30,15 @@ export async function writeEarly(
   try {
     const result = await work(use);
     const { kind } = await node.commit(use);
+    if (kind === 'committed') cover('a statement committed with a prefetched timestamp');
+    if (kind === 'aborted') cover('a statement with a prefetched timestamp had a conflict, and was repeated');
     if (kind !== 'unknown') return kind === 'committed' ? result : undefined;
   } catch (error) {
     if (error instanceof Unavailable) throw error;
-    if (error instanceof FreshTimestampNeeded) tooEarly.add(statement);
+    if (error instanceof FreshTimestampNeeded) {
+      cover('a statement with a prefetched timestamp read more than it wrote, and was repeated');
+      tooEarly.add(statement);
+    }
     // The error may be caused by a stale snapshot, so retry in a normal transaction. A real error will occur there
     // again.
     return undefined;

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
 
@@ -47,6 +48,7 @@ export class AsyncCommit {
    */
   private commitAt(commitTimestamp: bigint): CommitOutcome | undefined {
     if (commitTimestamp === 0n) return undefined;
+    cover('a transaction used async commit');
     inBackground(this.requests.commit(this.requests.all, commitTimestamp));
     return { kind: 'committed', commitTimestamp };
   }

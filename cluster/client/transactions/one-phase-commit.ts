@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { RegionReply, RegionRequests } from '#cluster/client/region-requests';
 import { lockKey } from '#kit/mvcc/keys';
 import { contains } from '#kit/store/key-range';
@@ -78,5 +79,7 @@ export class OnePhaseCommit {
  * back to another protocol.
  */
 function committedAt(commitTimestamp: bigint): CommitOutcome | undefined {
-  return commitTimestamp === 0n ? undefined : { kind: 'committed', commitTimestamp };
+  if (commitTimestamp === 0n) return undefined;
+  cover('a transaction committed in one phase');
+  return { kind: 'committed', commitTimestamp };
 }

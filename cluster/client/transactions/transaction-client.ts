@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { Backoff } from '#cluster/client/backoff';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { decomposeTimestamp } from '#kit/timestamp';
@@ -67,6 +68,7 @@ export class TransactionClient {
     // A read at `MAX_TIMESTAMP` is blocked by every lock, so it could starve on a busy key. Fall back to a transaction,
     // which waits only for older transactions.
     if (locks.length > 0) return (await this.begin()).get(key);
+    cover('a read needed no timestamp');
     return response.notFound ? undefined : response.value;
   }
 

@@ -50,6 +50,10 @@ export interface ClientWorkloadOptions {
    */
   readonly everyMs?: number;
   readonly timeouts?: ClientTimeouts;
+  /** Default: "a" to "e". */
+  readonly keys?: readonly Uint8Array[];
+  /** The value of a put. `unique` is different for each operation, and is the default. */
+  readonly valueFor?: (unique: Uint8Array, client: number, operation: number) => Uint8Array;
   /** The operations from which a client draws with equal probability. Default: a mix of all kinds. */
   readonly mixOf?: (client: number) => readonly OperationKind[] | undefined;
   /** Is called for each operation that was answered. `begunAt` is in virtual microseconds. */
@@ -72,7 +76,9 @@ export interface OtherStores {
 export class ClientWorkload {
   private readonly history: MapHistory;
   private readonly clients: readonly WorkloadClient[];
-  private readonly numbers: number[];
+  private readonly keys: readonly Uint8Array[];
+  /** The number of the last operation of each client, by its id. */
+  private readonly numbers = new Map<number, number>();
   answered = 0;
 
   constructor(
@@ -86,33 +92,39 @@ export class ClientWorkload {
         : new StoreClient(context.simulation, context.client(), group, options.timeouts);
     this.history = new History(context, keyValueMapModel);
     this.clients = Array.from({ length: options.clients }, newClient);
-    this.numbers = this.clients.map(() => 0);
+    this.keys = options.keys ?? KEYS.map(bytesOf);
+    for (const { id } of this.clients) this.numbers.set(id, 0);
     context.describe = () => `${group.describe()}\n${this.history.print()}`;
   }
 
   /** Completes when every client has finished its last operation. */
-  async run(): Promise<void> {
-    await Promise.all(this.clients.map((client) => this.runClient(client)));
+  async run(untilMs = this.options.untilMs): Promise<void> {
+    await Promise.all(this.clients.map((client) => this.runClient(client, untilMs)));
+  }
+
+  /** Each client begins `count` operations at the same moment. */
+  async burst(count: number, what: OperationKind): Promise<void> {
+    await Promise.all(this.clients.flatMap((client) => Array.from({ length: count }, () => this.next(client, [what]))));
   }
 
   /**
    * The begin times are drawn in advance: an operation that is left out or is shorter does not change when the next
    * ones begin.
    */
-  private async runClient(client: WorkloadClient): Promise<void> {
+  private async runClient(client: WorkloadClient, untilMs: number): Promise<void> {
     const { simulation } = this.context;
-    const { untilMs, everyMs = 50 } = this.options;
+    const { everyMs = 50 } = this.options;
     let begin = simulation.now;
     while (Math.max(simulation.now, this.nextDueAt(client)) < untilMs * MICROSECONDS_PER_MILLISECOND) {
       await this.next(client);
-      const gap = chooseBetween(simulation.choices, GAP, client.id, this.numbers[client.id - 1]!, 0, everyMs);
+      const gap = chooseBetween(simulation.choices, GAP, client.id, this.numbers.get(client.id)!, 0, everyMs);
       begin = Math.max(begin + gap * MICROSECONDS_PER_MILLISECOND, simulation.now);
       await simulation.sleep((begin - simulation.now) / MICROSECONDS_PER_MILLISECOND);
     }
   }
 
   private nextDueAt({ id }: WorkloadClient): number {
-    return this.context.dueAt(id, this.numbers[id - 1]! + 1);
+    return this.context.dueAt(id, this.numbers.get(id)! + 1);
   }
 
   /**
@@ -128,10 +140,10 @@ export class ClientWorkload {
   }
 
   /** @returns whether the operation was answered or left out */
-  private async next(client: WorkloadClient): Promise<boolean> {
-    const number = ++this.numbers[client.id - 1]!;
+  private async next(client: WorkloadClient, mix = this.options.mixOf?.(client.id) ?? DEFAULT_MIX): Promise<boolean> {
+    const number = this.numbers.get(client.id)! + 1;
+    this.numbers.set(client.id, number);
     const begunAt = this.context.simulation.now;
-    const mix = this.options.mixOf?.(client.id) ?? DEFAULT_MIX;
     const what = mix[this.context.simulation.choices.choose(WHAT, client.id, number, mix.length)]!;
     const outcome = await this.operate(client, number, what);
     if (outcome === 'answered') {
@@ -144,9 +156,10 @@ export class ClientWorkload {
 
   private operate(client: WorkloadClient, number: number, what: OperationKind): Promise<CallEnd | 'skipped'> {
     const { choices } = this.context.simulation;
-    const key = bytesOf(KEYS[choices.choose(KEY, client.id, number, KEYS.length)]!);
-    const limit = chooseBetween(choices, LIMIT, client.id, number, 1, KEYS.length);
-    const value = bytesOf(`${client.id}.${number}`);
+    const key = this.keys[choices.choose(KEY, client.id, number, this.keys.length)]!.slice();
+    const limit = chooseBetween(choices, LIMIT, client.id, number, 1, this.keys.length);
+    const unique = bytesOf(`${client.id}.${number}`);
+    const value = this.options.valueFor?.(unique, client.id, number) ?? unique;
     const { history } = this;
     if (what === 'get')
       return history.record(
@@ -183,6 +196,6 @@ export class ClientWorkload {
 
   /** A scan is atomic only within a region. So with many regions it counts as one read of each key in its range. */
   checkKeysLinearizable(): void {
-    checkLinearizable(keyValueModel, readsOfKeys(this.history, KEYS.map(bytesOf)));
+    checkLinearizable(keyValueModel, readsOfKeys(this.history, this.keys));
   }
 }

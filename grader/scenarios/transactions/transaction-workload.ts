@@ -68,13 +68,13 @@ export class TransactionWorkload {
   }
 
   /** Completes when every client has finished its last transaction. */
-  async run(): Promise<void> {
-    await Promise.all(this.sessions.map((session) => this.runClient(session)));
+  async run(untilMs = this.options.untilMs): Promise<void> {
+    await Promise.all(this.sessions.map((session) => this.runClient(session, untilMs)));
   }
 
-  private async runClient(session: TransactionSession): Promise<void> {
+  private async runClient(session: TransactionSession, untilMs: number): Promise<void> {
     const { simulation } = this.context;
-    const { untilMs, everyMs = 40 } = this.options;
+    const { everyMs = 40 } = this.options;
     const index = this.sessions.indexOf(session);
     while (
       simulation.now < untilMs * MICROSECONDS_PER_MILLISECOND &&

@@ -2,15 +2,18 @@
  * The cluster of `typekv cluster` in the simulation. Only sizes and times are smaller, so that regions split and move
  * within a few seconds.
  */
-import { type RaftParts, productionConfig, raftFeatures } from '#cluster/profiles';
+import type * as Coverage from '#cluster/coverage';
+import { productionConfig, raftFeatures } from '#cluster/profiles';
 import { wholeRegion } from '#cluster/keys/whole-region';
-import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
+import { SQL_PREFIX, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { makeRegions, startAll } from '#grader/scenarios/regions/simulate-regions';
+import type { ModuleScope } from '#harness/scenario/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { RequestLog } from '#harness/scenario/transactions/request-log';
 import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';
 import { TransactionLog } from '#harness/scenario/transactions/transaction-log';
 import { purpose } from '#harness/simulation/choices/choices';
+import type * as CoprocessorFile from '#sql/coprocessor/coprocessor';
 
 const SETTING = purpose('production: setting');
 
@@ -22,25 +25,47 @@ export const REPLICAS = 3;
 /** The lifetime of a transaction. A garbage collection takes twice as long. */
 const LIFETIME_MS = 3_000;
 
+/** See `SchedulerConfig`. */
+export const STORE_DOWN_AFTER_MS = 3_000;
+
 /** See `StoreConfig`. */
-export const LARGE_COMMAND_BYTES = 1_000;
+export const LARGE_COMMAND_BYTES = 400;
+
+export interface ProductionCluster extends TransactionCluster {
+  readonly code: ModuleScope;
+}
+
+/** SQL needs the parts for rows and for schema changes. */
+export function hasSql(context: ScenarioContext): boolean {
+  return context.hasPart('lab6a') && context.hasPart('lab6b');
+}
+
+/** Reports the coverage points of these modules to the run. */
+export function covered(context: ScenarioContext, code: ModuleScope): ModuleScope {
+  code.load<typeof Coverage>('#cluster/coverage').onCover((point) => context.cover(point));
+  return code;
+}
 
 /**
  * Starts the stores, and waits until the first region has a leader. Each seed draws the settings in which real clusters
  * and clients differ.
  */
-export async function startProduction(context: ScenarioContext, parts: RaftParts): Promise<TransactionCluster> {
+export async function startProduction(context: ScenarioContext): Promise<ProductionCluster> {
   let draws = 0;
   const oneOf = <Value>(...values: Value[]): Value =>
     values[context.simulation.choices.choose(SETTING, 0, ++draws, values.length)]!;
-  const raft = raftFeatures(oneOf('production', 'production', 'production', 'basic'), parts);
+  const raft = raftFeatures(oneOf('production', 'production', 'production', 'basic'), {
+    changesRegions: true,
+    readsWithoutLog: context.hasPart('lab5b'),
+    jointConsensus: context.hasPart('lab5c'),
+  });
   const requests = new RequestLog(context.simulation);
   const group = makeRegions(context, {
     stores: context.storeCount(oneOf(3, 4, 4, 5), FOUNDERS.length),
     regions: [wholeRegion(FOUNDERS.length)],
     config: {
       ...productionConfig(raft),
-      regionMaxBytes: oneOf(1_500, 4_000),
+      regionMaxBytes: oneOf(3_000, 8_000),
       largeCommandBytes: LARGE_COMMAND_BYTES,
       hibernateTicks: oneOf(2, 10),
       splitCheckTicks: 4,
@@ -51,7 +76,7 @@ export async function startProduction(context: ScenarioContext, parts: RaftParts
       config: {
         maxReplicas: REPLICAS,
         balanceIntervalMs: 300,
-        storeDownAfterMs: 3_000,
+        storeDownAfterMs: STORE_DOWN_AFTER_MS,
         operatorTimeoutMs: 3_000,
         idBatch: 20,
         timestampBatchMs: 1_000,
@@ -60,12 +85,17 @@ export async function startProduction(context: ScenarioContext, parts: RaftParts
       lifetimeMs: LIFETIME_MS,
     },
     transactions: true,
-    changes: true,
+    changes: context.hasPart('lab6c'),
+    ...(hasSql(context) && {
+      coprocessor: (code) =>
+        code.load<typeof CoprocessorFile>('#sql/coprocessor/coprocessor').sqlCoprocessor(SQL_PREFIX),
+    }),
     storage: { cachedKeys: oneOf(4, 16, 1_000) },
     onReader: requests.onReader,
   });
   await startAll(context, group);
   const commits = { usesAsyncCommit: oneOf(true, false), usesOnePhaseCommit: oneOf(true, false) };
   const options = { keyPrefix: TRANSACTION_PREFIX, lockTtlMs: 300, lifetimeMs: LIFETIME_MS, ...commits };
-  return { group, scheduler: group.scheduler!, log: new TransactionLog(), requests, options };
+  const code = covered(context, context.clientCode());
+  return { group, scheduler: group.scheduler!, log: new TransactionLog(), requests, options, code };
 }

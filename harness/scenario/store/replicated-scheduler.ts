@@ -1,17 +1,20 @@
 import type { SchedulerMember } from '#cluster/assemble-store';
 import { type RegionSource, regionsOf } from '#cluster/client/region-cache';
 import type { RaftFeatures } from '#cluster/profiles';
-import { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-client';
+import type * as CallClientFile from '#cluster/scheduler/scheduler-call-client';
 import type { SchedulerConfig } from '#cluster/scheduler/scheduler-config';
 import { groupRegion, groupSize } from '#cluster/scheduler-group/group-region';
-import { type Candidate, SchedulerSearch } from '#cluster/scheduler-group/scheduler-search';
+import type * as SearchFile from '#cluster/scheduler-group/scheduler-search';
+import type { ModuleScope } from '#harness/scenario/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { CLUSTER_ID, type SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
+import { TimestampOrder } from '#harness/scenario/scheduler/timestamp-order';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { CallNode, NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import type { Runtime } from '#kit/runtime';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import { Unavailable } from '#kit/unavailable';
+import type { Region } from '#kit/wire/meta';
 
 import { clientRuntime } from './client-runtime';
 import { IncarnationObserver } from './incarnation-observer';
@@ -33,6 +36,11 @@ export interface ReplicatedSchedulerOptions {
  */
 export class ReplicatedScheduler implements SchedulerClients {
   readonly watched: WatchedRegions;
+  /** The modules of the scheduler's clients. */
+  private readonly code: ModuleScope;
+  private readonly timestamps: TimestampOrder;
+  /** The store that was elected last. */
+  private leader: number | undefined;
 
   constructor(
     private readonly context: ScenarioContext,
@@ -40,6 +48,8 @@ export class ReplicatedScheduler implements SchedulerClients {
     private readonly options: ReplicatedSchedulerOptions,
   ) {
     const { founders } = options;
+    this.code = context.clientCode();
+    this.timestamps = new TimestampOrder(context.simulation);
     const disks = stores.map((store) => ({ id: store.id, actor: store.actor, disk: store.addSecondDisk() }));
     this.watched = new WatchedRegions(
       context,
@@ -65,7 +75,26 @@ export class ReplicatedScheduler implements SchedulerClients {
       wallClock: () => runtime.now(),
       observer: new IncarnationObserver(this.context.simulation, address, this.watched, true, isAlive),
       connect: () => connectionOf(interfaces),
+      elected: () => {
+        this.noteLeader(address);
+        return () => undefined;
+      },
     };
+  }
+
+  private noteLeader(storeId: number): void {
+    if ((this.leader ?? storeId) !== storeId) this.context.cover('another store became the scheduler');
+    this.leader = storeId;
+  }
+
+  /** Checks that each disk of the scheduler agrees with the committed entries. */
+  checkDisks(): void {
+    for (const { id } of this.stores) this.watched.checkDisk(id, `the scheduler's disk of store ${id} at the end`);
+  }
+
+  /** The newest state of the scheduler's Raft group. */
+  get region(): Region {
+    return this.watched.map.regions()[0]!;
   }
 
   /** @param reconnected see `SchedulerSearchOptions` */
@@ -89,11 +118,15 @@ export class ReplicatedScheduler implements SchedulerClients {
     reconnected?: () => void,
   ): SchedulerClient {
     const candidates = this.stores.map(({ id }) => candidate(id, call));
-    return new SchedulerCallClient(CLUSTER_ID, new SchedulerSearch(candidates, runtime, { reconnected }).calls);
+    const { SchedulerCallClient } = this.code.load<typeof CallClientFile>('#cluster/scheduler/scheduler-call-client');
+    const { SchedulerSearch } = this.code.load<typeof SearchFile>('#cluster/scheduler-group/scheduler-search');
+    const client = new SchedulerCallClient(CLUSTER_ID, new SchedulerSearch(candidates, runtime, { reconnected }).calls);
+    client.timestamp = this.timestamps.checked(client.timestamp.bind(client));
+    return client;
   }
 }
 
-function candidate(storeId: number, call: CallNode): Candidate {
+function candidate(storeId: number, call: CallNode): SearchFile.Candidate {
   return {
     async call(method, request, timeoutMs) {
       const outcome = await call(storeId, method, request, timeoutMs);

@@ -1,4 +1,5 @@
-import { KvClient } from '#cluster/client/kv-client';
+import type { KvClient } from '#cluster/client/kv-client';
+import type { ModuleScope } from '#harness/scenario/code-source';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 import type { CallResult } from '#cluster/client/store-connection';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
@@ -6,6 +7,7 @@ import type { Simulation } from '#harness/simulation/simulation';
 import { printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 
+import { clientClasses } from './client-classes';
 import { clientRuntime } from './client-runtime';
 import { SimulatedConnection } from './simulated-connection';
 
@@ -18,6 +20,13 @@ export interface ClientTimeouts {
   readonly timeoutMs?: number;
 }
 
+export interface StoreClientOptions {
+  /** See `clientClasses`. */
+  readonly code?: ModuleScope;
+  /** See `KvClient`. */
+  readonly end?: Uint8Array;
+}
+
 /** The client of the replicated store (`cluster/client`) in the simulation. Each call is one operation in the trace. */
 export class StoreClient {
   private readonly kv: KvClient;
@@ -27,14 +36,18 @@ export class StoreClient {
     private readonly client: SimulatedClient,
     group: StoreGroup,
     timeouts: ClientTimeouts = {},
+    { code, end }: StoreClientOptions = {},
   ) {
     const connection = new SimulatedConnection(client, group);
-    this.kv = new KvClient({
-      ...timeouts,
-      connection,
-      regions: group.regionsFor(client),
-      runtime: clientRuntime(simulation, client.id),
-    });
+    this.kv = new (clientClasses(code).KvClient)(
+      {
+        ...timeouts,
+        connection,
+        regions: group.regionsFor(client),
+        runtime: clientRuntime(simulation, client.id),
+      },
+      end,
+    );
   }
 
   get id(): number {

@@ -86,7 +86,8 @@ export class StoreGroup {
   readonly stores: readonly KvStore[];
   readonly regions: readonly Region[];
   private readonly watched: WatchedRegions;
-  private readonly replicated: ReplicatedScheduler | undefined;
+  /** `undefined` unless the stores replicate the scheduler. */
+  readonly replicated: ReplicatedScheduler | undefined;
   private readonly incarnations: number[] = [];
   private lastId = FIRST_ID;
 
@@ -201,6 +202,7 @@ export class StoreGroup {
       : [this.watched, store?.peer(message.regionId)];
     if (this.isProduction && peer !== undefined) watched.sendsEarly(peer, message);
     watched.checkSending(peer, message);
+    if (this.isProduction && peer !== undefined) watched.checkCommitIndex(peer, message);
   }
 
   /** Checks that a store's disk agrees with the committed entries. @param who names the store in messages */

@@ -1,4 +1,5 @@
 import type { ObservedPeer } from '#cluster/store/store-observer';
+import { messageName } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
 import type { Proposal } from '#kit/store/store-peer';
 import { hasPeer, isInitialized } from '#kit/store/region';
@@ -7,13 +8,15 @@ import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import type { RegionMap } from '#harness/checkers/store/region-map';
 import { check } from '#harness/scenario/check';
-import type { Entry } from '#kit/wire/raft';
+import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
 /** Checks the invariants of one region. The nodes of its Raft group are its peers, identified by the peers' ids. */
 export class WatchedRegion {
   private readonly watcher: GroupWatcher;
   private readonly incarnations = new WeakMap<ObservedPeer, number>();
   private created = 0;
+  /** The greatest commit index that a message has had. */
+  private announced = 0;
   /** In ascending order: entries up to `upTo` were committed by a majority of each of these groups. */
   private readonly commits: { upTo: number; readonly groups: readonly (readonly number[])[] }[] = [];
 
@@ -60,8 +63,43 @@ export class WatchedRegion {
    * that committed it.
    */
   checkAcknowledged(store: number, peer: ObservedPeer, { index, term }: Proposal): void {
-    const { groups } = this.commits.find(({ upTo }) => upTo >= index) ?? { groups: votersOf(peer.inspect()) };
-    for (const members of groups) this.checkOnMajority(store, peer, { index, term }, members);
+    for (const members of this.committersOf(index, peer.inspect()))
+      this.checkOnMajority(store, peer, { index, term }, members);
+  }
+
+  /**
+   * The safety rule of messages that leave before the write (Raft thesis, section 10.2.1). A leader counts its own copy
+   * of an entry before it is durable. But a follower applies the entries up to the commit index of a message, so these
+   * must be on the disks of a majority.
+   */
+  checkCommitIndex(state: Readonly<RaftState>, { msgType, from, to, commit }: Message): void {
+    if (commit <= this.announced || (msgType !== MessageType.MsgAppend && msgType !== MessageType.MsgHeartbeat)) return;
+    this.announced = commit;
+    // An entry that the log no longer has was applied, so it was durable.
+    const term = state.log.entries[commit - state.log.snapshotIndex - 1]?.term;
+    if (term === undefined) return;
+    for (const members of this.committersOf(commit, state)) {
+      const replicas = this.replicasOf(commit, term, members);
+      check(
+        replicas * 2 > members.length,
+        'commit index of a message',
+        () =>
+          `Peer ${from} of region ${this.regionId} sends the commit index ${commit} to peer ${to}, in a ` +
+          'message of type ' +
+          `${messageName(msgType)}. Expected that entry on the disks of a majority, found it on ${replicas} of ` +
+          `${members.length}. (Ongaro 2014, section 10.2.1.)`,
+      );
+    }
+  }
+
+  /** The groups of voters that have committed an entry. */
+  private committersOf(index: number, state: Readonly<RaftState>): readonly (readonly number[])[] {
+    return this.commits.find(({ upTo }) => upTo >= index)?.groups ?? votersOf(state);
+  }
+
+  /** How many of the members have an entry on their disks. A member that was removed since may have deleted its log. */
+  private replicasOf(index: number, term: number, members: readonly number[]): number {
+    return members.filter((member) => this.isRemoved(member) || this.durable(member).has(index, term)).length;
   }
 
   private checkOnMajority(
@@ -70,8 +108,7 @@ export class WatchedRegion {
     { index, term }: Omit<Proposal, 'callback'>,
     members: readonly number[],
   ): void {
-    // A member that was removed since may have deleted its log.
-    const replicas = members.filter((member) => this.isRemoved(member) || this.durable(member).has(index, term)).length;
+    const replicas = this.replicasOf(index, term, members);
     const message = (): string =>
       `store ${store} acknowledges a client's command, entry ${index} of term ${term}. Expected the entry on the ` +
       `disks of a majority, found it on ${replicas} of ${members.length}. ` +

@@ -2,6 +2,7 @@ import type { ObservedPeer } from '#cluster/store/store-observer';
 import type { WriteBatch } from '#kit/engine';
 import { messageName } from '#kit/raft/message';
 import { peerOnStore, printRegion } from '#kit/store/region';
+import { isJoint, isLearner } from '#kit/store/roles';
 import type { Proposal } from '#kit/store/store-peer';
 import type { Region } from '#kit/wire/meta';
 import { MessageType } from '#kit/wire/raft';
@@ -120,6 +121,11 @@ export class WatchedRegions {
       this.regionOf(peer.regionId).sendsEntries(peer.inspect(), message.entries);
   }
 
+  /** See `WatchedRegion.checkCommitIndex`. */
+  checkCommitIndex(peer: ObservedPeer, { message }: RaftMessage): void {
+    if (message?.from === peer.self.id) this.regionOf(peer.regionId).checkCommitIndex(peer.inspect(), message);
+  }
+
   /** Checks a message that a peer sends. */
   checkSending(peer: ObservedPeer | undefined, { regionId, fromPeer, message }: RaftMessage): void {
     if (message === undefined) return;
@@ -158,6 +164,8 @@ export class WatchedRegions {
   private cover({ id, peers }: Region, isTombstone: boolean, before: RegionRecord | undefined): void {
     if (before?.isTombstone !== false && !isTombstone && !this.initial.has(id))
       this.context.cover('a region was split');
+    if (peers.some(isLearner)) this.context.cover('a region had a learner');
+    if (isJoint({ peers })) this.context.cover('a region had a joint configuration');
     if (isTombstone && before?.isTombstone === false) this.context.cover('a peer was removed');
     if (!isTombstone && before?.isTombstone === false && peers.length > before.region.peers.length)
       this.context.cover('a peer was added');

@@ -1,4 +1,5 @@
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
+import type { ModuleScope } from '#harness/scenario/code-source';
 import type { SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 
@@ -11,6 +12,8 @@ export interface TransactionCluster {
   readonly scheduler: SchedulerClients;
   readonly log: TransactionLog;
   readonly requests: RequestLog;
+  /** The modules that clients run. Default: those of the harness. */
+  readonly code?: ModuleScope;
   /** See `TransactionOptions`. */
   readonly options: Pick<
     TransactionOptions,

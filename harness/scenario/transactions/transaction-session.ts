@@ -1,9 +1,9 @@
-import { RegionRequests } from '#cluster/client/region-requests';
 import type { StoreConnection } from '#cluster/client/store-connection';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
-import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { clientClasses } from '#harness/scenario/store/client-classes';
 import { clientRuntime } from '#harness/scenario/store/client-runtime';
 import { SimulatedConnection } from '#harness/scenario/store/simulated-connection';
 import type { CallResult } from '#cluster/client/store-connection';
@@ -59,7 +59,8 @@ export class TransactionSession {
   }
 
   private start(): TransactionSession['life'] {
-    const { group, scheduler, requests: requestLog, options } = this.cluster;
+    const { group, scheduler, requests: requestLog, options, code } = this.cluster;
+    const classes = clientClasses(code);
     const crashing = new CrashingClient(this.context.simulation);
     const connection = crashing.connection(
       this.observed(requestLog.observed(new SimulatedConnection(this.client, group))),
@@ -69,8 +70,8 @@ export class TransactionSession {
     const regions = (key: Uint8Array) => crashing.call(() => find(key));
     const timestamps = scheduler.clientFor(this.client);
     const timestamp = (): Promise<bigint> => crashing.call(() => timestamps.timestamp());
-    const requests = new RegionRequests({ connection, regions, runtime });
-    return { crashing, transactions: new TransactionClient({ requests, timestamp, runtime, ...options }) };
+    const requests = new classes.RegionRequests({ connection, regions, runtime });
+    return { crashing, transactions: new classes.TransactionClient({ requests, timestamp, runtime, ...options }) };
   }
 
   private observed(connection: StoreConnection): StoreConnection {

@@ -1,0 +1,78 @@
+import type { CallResult } from '#cluster/client/store-connection';
+import type { Draws } from '#grader/scenarios/draws';
+import { check } from '#harness/scenario/check';
+import type { ScriptResult, SqlServerService, TextRows } from '#harness/scenario/sql/sql-server';
+import type { ClientOperation } from '#harness/scenario/verdict';
+import type { SimulatedClient } from '#harness/simulation/simulated-client';
+import type { SimulatedNode } from '#harness/simulation/simulated-node';
+
+export type SqlServerNode = SimulatedNode<SqlServerService>;
+
+/** MySQL's codes for a lock wait timeout, a conflict and a changed table. The transaction had no effect. */
+const RETRYABLE_CODES = [1205, 1213, 1412];
+
+const UNKNOWN_OUTCOME = 'No answer to the commit';
+
+const TIMEOUT_MS = 3_000;
+
+export interface ScriptOptions {
+  /** The codes of other errors that the statements may have, without an effect. */
+  readonly refusals?: readonly number[];
+  readonly timeoutMs?: number;
+}
+
+/** Sends statements to random SQL servers, over the simulated network. */
+export class SqlClient {
+  private operations = 0;
+
+  constructor(
+    private readonly client: SimulatedClient,
+    private readonly servers: readonly SqlServerNode[],
+  ) {}
+
+  get id(): number {
+    return this.client.id;
+  }
+
+  /** The name in the trace of the last call of `run`. */
+  get lastOperation(): ClientOperation {
+    return { actor: this.client.actor, operation: this.operations };
+  }
+
+  /**
+   * Runs one transaction in a new session.
+   * @returns the result of each statement. An unexpected error is a violation
+   */
+  run(
+    draws: Draws,
+    statements: readonly string[],
+    { refusals = [], timeoutMs = TIMEOUT_MS }: ScriptOptions = {},
+  ): Promise<CallResult<readonly TextRows[]>> {
+    const name = statements.join('; ');
+    const server = draws.oneOf(this.servers);
+    const script = { statements, pauseMs: draws.below(draws.oneIn(8) ? 300 : 10) };
+    const run = async (): Promise<CallResult<readonly TextRows[]>> => {
+      const result = await this.client.ask(server, name, 'runScript', script, timeoutMs);
+      return result.kind === 'answered' ? outcomeOf(statements, result.response, refusals) : result;
+    };
+    this.operations++;
+    return this.client.operation(name, run, server.actor);
+  }
+}
+
+function outcomeOf(
+  statements: readonly string[],
+  { results, error }: ScriptResult,
+  refusals: readonly number[],
+): CallResult<readonly TextRows[]> {
+  if (error === undefined) return { kind: 'answered', response: results };
+  if (error.message.startsWith(UNKNOWN_OUTCOME)) return { kind: 'unknown' };
+  check(
+    RETRYABLE_CODES.includes(error.code) || refusals.includes(error.code),
+    'answers',
+    () =>
+      `${statements[results.length]}: expected a result, or an error after which clients retry. ` +
+      `Found error ${error.code}: ${error.message}`,
+  );
+  return { kind: 'refused' };
+}

@@ -1,0 +1,134 @@
+import { Draws } from '#grader/scenarios/draws';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { bootSqlServer } from '#harness/scenario/sql/sql-server';
+import { purpose } from '#harness/simulation/choices/choices';
+import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import type { SchemaTimes } from '#sql/catalogue/schema-times';
+
+import { type ProductionCluster, covered } from './production-cluster';
+import { SqlClient, type SqlServerNode } from './sql-client';
+import { Accounts, Notes, type SqlTable, Users } from './sql-tables';
+
+const SQL = purpose('production: SQL');
+
+export const SQL_COVERAGE = ['a SQL node crashed', 'a new index was compared with its table'];
+
+const SERVERS = 2;
+const CLIENTS = 4;
+
+/** About a sixth of the times of a real server. */
+const TIMES: SchemaTimes = {
+  refreshMs: 200,
+  adoptMs: 1_500,
+  leaseMs: 2_500,
+  commitMs: 5_000,
+  oldUseMs: 800,
+  changeMs: 15_000,
+};
+
+/** MySQL's codes for an index that exists already, and for one that does not exist. */
+const INDEX_REFUSALS = [1061, 1091];
+
+/** Each operation has its own draws, so that it stays the same if a shrunk run leaves others out. */
+const OPERATIONS_MAX = 100_000;
+
+/** Clients of SQL servers. One of them creates and drops an index, while the others read and write. */
+export class SqlWorkload {
+  readonly servers: readonly SqlServerNode[];
+  private readonly clients: readonly SqlClient[];
+  private readonly administrator: SqlClient;
+  private readonly notes = new Notes();
+  private readonly tables: readonly SqlTable[];
+  /** The number of the last operation of each client. */
+  private readonly numbers = new Map<SqlClient, number>();
+  private hasIndex = false;
+
+  constructor(
+    private readonly context: ScenarioContext,
+    { scheduler, options: { lockTtlMs, lifetimeMs } }: ProductionCluster,
+  ) {
+    const options = { scheduler, lockTtlMs, lifetimeMs, times: TIMES };
+    this.servers = Array.from({ length: SERVERS }, () =>
+      context.sqlNode((interfaces, code) => bootSqlServer(interfaces, covered(context, code), options)),
+    );
+    this.clients = Array.from({ length: CLIENTS }, () => new SqlClient(context.client(), this.servers));
+    this.administrator = new SqlClient(context.client(), this.servers);
+    this.tables = [this.notes, new Accounts(context), new Users()];
+  }
+
+  /** Starts the servers and creates the tables, before any fault. */
+  async open(): Promise<void> {
+    const [first, ...others] = this.servers;
+    await first!.start();
+    const { error } = await first!.service!.runScript({
+      statements: this.tables.flatMap(({ setup }) => setup),
+      pauseMs: 0,
+    });
+    check(error === undefined, 'answers', () => `Expected that the tables are created, found: ${error!.message}`);
+    await Promise.all(others.map((server) => server.start()));
+  }
+
+  /**
+   * Clients begin transactions until the virtual time `untilMs`. The result does not wait for a change of the index.
+   */
+  async run(untilMs: number): Promise<void> {
+    const { context, notes, tables } = this;
+    this.repeat(this.administrator, untilMs, 1_500, (draws) => this.changeIndex(draws)).catch((error: unknown) =>
+      context.simulation.failWith(error),
+    );
+    await Promise.all(
+      this.clients.map((client) =>
+        this.repeat(client, untilMs, 100, (draws, unique) =>
+          draws.oneOf([notes, ...tables]).step(client, draws, unique),
+        ),
+      ),
+    );
+  }
+
+  private async repeat(
+    client: SqlClient,
+    untilMs: number,
+    pauseMsMax: number,
+    step: (draws: Draws, unique: string) => Promise<unknown>,
+  ): Promise<void> {
+    const { context } = this;
+    while (context.simulation.now < untilMs * MICROSECONDS_PER_MILLISECOND) {
+      const { number, draws } = this.next(client);
+      const pauseMs = draws.between(1, pauseMsMax);
+      if (context.shouldRun(client.id, number)) {
+        await context.untilDue(client.id, number);
+        await step(draws, `${client.id}.${number}`);
+      }
+      await context.simulation.sleep(pauseMs);
+    }
+  }
+
+  private next(client: SqlClient): { readonly number: number; readonly draws: Draws } {
+    const number = (this.numbers.get(client) ?? 0) + 1;
+    this.numbers.set(client, number);
+    return { number, draws: new Draws(this.context, SQL, client.id * OPERATIONS_MAX + number) };
+  }
+
+  private async changeIndex(draws: Draws): Promise<void> {
+    const drops = this.hasIndex;
+    if (drops && draws.oneIn(2)) return;
+    const statement = drops ? 'DROP INDEX by_balance ON accounts' : 'CREATE INDEX by_balance ON accounts (balance)';
+    const { kind } = await this.administrator.run(draws, [statement], {
+      refusals: INDEX_REFUSALS,
+      timeoutMs: TIMES.changeMs,
+    });
+    if (kind === 'answered') this.hasIndex = !drops;
+  }
+
+  /** Reads and checks all tables, after the faults have ended. */
+  async finish(): Promise<void> {
+    await Promise.all(
+      this.tables.map(async (table, i) => {
+        const client = this.clients[i]!;
+        while (!(await table.audit(client, this.next(client).draws))) await this.context.simulation.sleep(100);
+      }),
+    );
+    this.notes.checkLinearizable();
+  }
+}

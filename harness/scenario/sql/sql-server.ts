@@ -1,0 +1,83 @@
+import { regionsOf } from '#cluster/client/region-cache';
+import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
+import { SQL_CLIENT_OPTIONS } from '#cluster/profiles';
+import type { ModuleScope } from '#harness/scenario/code-source';
+import type { SchedulerClients } from '#harness/scenario/scheduler/scheduler-access';
+import { clientClasses } from '#harness/scenario/store/client-classes';
+import { connectionOf } from '#harness/scenario/store/simulated-connection';
+import type { NodeInterfaces } from '#harness/simulation/simulated-node';
+import { SqlError } from '#kit/sql/errors';
+import type { SchemaTimes } from '#sql/catalogue/schema-times';
+import type { StatementResult } from '#sql/session/session';
+import type * as SqlNodeFile from '#sql/sql-node';
+
+import { untilAnswered } from './until-answered';
+
+export interface SqlServerOptions extends Pick<TransactionOptions, 'lockTtlMs' | 'lifetimeMs'> {
+  readonly scheduler: SchedulerClients;
+  readonly times: SchemaTimes;
+}
+
+/** The statements of one session. */
+export interface SqlScript {
+  readonly statements: readonly string[];
+  /** The pause between two statements, in milliseconds. */
+  readonly pauseMs: number;
+}
+
+/** Rows with their values as text. A statement without rows has one value: the number of affected rows. */
+export type TextRows = readonly (readonly string[])[];
+
+export interface ScriptResult {
+  /** One per statement that has succeeded. */
+  readonly results: readonly TextRows[];
+  /** Of the statement that has failed. The session ends there. */
+  readonly error?: { readonly code: number; readonly message: string };
+}
+
+export interface SqlServerService {
+  runScript(script: SqlScript): Promise<ScriptResult>;
+}
+
+/** Starts all of a SQL server but the MySQL protocol, with the options that it has on a real cluster. */
+export async function bootSqlServer(
+  interfaces: NodeInterfaces,
+  code: ModuleScope,
+  { scheduler, times, ...lifetimes }: SqlServerOptions,
+): Promise<SqlServerService> {
+  const { runtime } = interfaces;
+  const { RegionRequests, TransactionClient } = clientClasses(code);
+  const { SqlNode } = code.load<typeof SqlNodeFile>('#sql/sql-node');
+  const calls = scheduler.clientOf(interfaces);
+  const requests = new RegionRequests({ connection: connectionOf(interfaces), regions: regionsOf(calls), runtime });
+  const timestamp = (): Promise<bigint> => calls.timestamp();
+  const client = new TransactionClient({ requests, timestamp, runtime, ...lifetimes, ...SQL_CLIENT_OPTIONS });
+  const node = new SqlNode({ client, runtime, times, now: () => runtime.now(), log: (line) => runtime.log(line) });
+  await untilAnswered(runtime, () => node.start());
+  return {
+    async runScript({ statements, pauseMs }) {
+      const session = node.session();
+      const results: TextRows[] = [];
+      try {
+        for (const statement of statements) {
+          if (results.length > 0) await runtime.sleep(pauseMs);
+          results.push(await textOf(await session.execute(node.parse(statement))));
+        }
+        return { results };
+      } catch (error) {
+        if (!(error instanceof SqlError)) throw error;
+        return { results, error: { code: error.code, message: error.message } };
+      } finally {
+        session.rollback();
+      }
+    },
+  };
+}
+
+async function textOf(result: StatementResult): Promise<TextRows> {
+  if (result.kind === 'done') return [[String(result.affectedRows)]];
+  const found: string[][] = [];
+  for await (const rows of result.rows)
+    for (const row of rows) found.push(row.slice(0, result.columns.length).map((value) => String(value ?? 'NULL')));
+  return found;
+}

@@ -1,0 +1,20 @@
+import { KvClient } from '#cluster/client/kv-client';
+import { RegionRequests } from '#cluster/client/region-requests';
+import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import type { ModuleScope } from '#harness/scenario/code-source';
+
+export interface ClientClasses {
+  readonly KvClient: typeof KvClient;
+  readonly RegionRequests: typeof RegionRequests;
+  readonly TransactionClient: typeof TransactionClient;
+}
+
+/** @param code the modules of the code under test. Default: the harness's own instances */
+export function clientClasses(code?: ModuleScope): ClientClasses {
+  if (code === undefined) return { KvClient, RegionRequests, TransactionClient };
+  return {
+    KvClient: code.load<ClientClasses>('#cluster/client/kv-client').KvClient,
+    RegionRequests: code.load<ClientClasses>('#cluster/client/region-requests').RegionRequests,
+    TransactionClient: code.load<ClientClasses>('#cluster/client/transactions/transaction-client').TransactionClient,
+  };
+}
