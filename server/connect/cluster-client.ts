@@ -53,7 +53,7 @@ export class ClusterClient {
   readonly connection: GrpcConnection;
   /** Missing if the cluster has one region, which never changes. */
   readonly scheduler: SchedulerAccess | undefined;
-  // A client sets no timers, so no callback can fail.
+  // The error callback is empty: it handles only exceptions of timer callbacks, and a client sets no timers.
   private readonly runtime = new ProcessRuntime(() => undefined);
   private readonly regions: RegionSource;
 

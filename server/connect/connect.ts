@@ -26,13 +26,13 @@ export interface ConnectOptions {
   /** The directory of the cluster. Default `.cluster`, as in `npx typekv cluster`. */
   readonly directory?: string;
   /**
-   * The address of a store of a cluster on any machine: `10.0.0.1:20160`, or several with commas. Default:
-   * `TYPEKV_ADDRESS` of the environment.
+   * The address of one of the cluster's stores, such as `10.0.0.1:20160`, or several separated by commas. Default: the
+   * environment variable `TYPEKV_ADDRESS`.
    */
   readonly address?: string;
   /** The file with the CA certificate, if connections use TLS. Default: the environment variable `TYPEKV_CA`. */
   readonly ca?: string;
-  /** The file with the token of the cluster. Default: `TYPEKV_TOKEN_FILE` of the environment. */
+  /** The file with the cluster's token. Default: the environment variable `TYPEKV_TOKEN_FILE`. */
   readonly tokenFile?: string;
   /** The maximum time of a read, a write or a transaction with all its retries, in milliseconds. Default 30,000. */
   readonly timeoutMs?: number;
@@ -69,7 +69,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Database> {
 
 const decoder = new TextDecoder();
 
-/** The text of UTF-8 bytes; `undefined` for `undefined`, so it can be called with the result of `get`. */
+/** Decodes UTF-8 bytes. Passes `undefined` through, so it can be called with the result of `get`. */
 export function textOf<Value extends Uint8Array | undefined>(
   bytes: Value,
 ): Value extends Uint8Array ? string : string | undefined;

@@ -39,10 +39,11 @@ export interface ClusterPlace {
   /** The directory of a cluster on this machine. */
   readonly directory: string;
   /**
-   * The address of a store of a cluster on any machine, or several of them with commas. Then the directory is not read.
+   * The address of one of the cluster's stores, or several separated by commas. If it is set, the directory is not
+   * read.
    */
   readonly address?: string | undefined;
-  /** See `SecurityFiles`. */
+  /** The files with the CA certificate and the token: see `SecurityFiles`. */
   readonly ca?: string | undefined;
   readonly tokenFile?: string | undefined;
 }

@@ -1,7 +1,7 @@
 import type { SecurityFiles } from './security-files';
 
 /**
- * The address of each store of a cluster, by its id (from 1 on): `127.0.0.1:20160`. Without stores that were removed.
+ * The address of each store, such as `127.0.0.1:20160`, by store id. Ids start at 1. Removed stores are not included.
  */
 export type StoreAddresses = ReadonlyMap<number, string>;
 
@@ -12,7 +12,7 @@ export interface ClusterFile {
   readonly initialized: ReadonlySet<number>;
   /** The ids of the stores that were removed. No other store ever gets one of them. Missing if there are none. */
   readonly removed?: ReadonlySet<number>;
-  /** Missing as long as the cluster has one region, which never changes. */
+  /** The scheduler's configuration. Missing if the cluster has no scheduler, and so only one fixed region. */
   readonly scheduler?: SchedulerRecord;
   /** Missing as long as all stores of the cluster are in this directory, and listen on loopback without TLS. */
   readonly network?: NetworkRecord;

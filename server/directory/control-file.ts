@@ -20,7 +20,7 @@ export function writeControlFile(directory: string, content: ControlFile): void 
   writeFileSync(file, `${JSON.stringify(content)}\n`, { mode: 0o600, flag: 'wx' });
 }
 
-/** `undefined` if no cluster runs in the directory, or if it was killed while it wrote the file. */
+/** Reads `control.json`. Returns `undefined` if no cluster runs in the directory, or if the file is incomplete. */
 export function readControlFile(directory: string): ControlFile | undefined {
   try {
     const { port, token } = JSON.parse(decodeText(readFileSync(fileIn(directory)))) as Partial<ControlFile>;

@@ -1,7 +1,7 @@
 /** Looks up the address of a store, `host:port`; `undefined` if there is no such store. */
 export type AddressSource = (storeId: number) => Promise<string | undefined>;
 
-/** How long a store that was not found is not looked up again, in milliseconds. */
+/** How long to wait before a failed lookup of a store is retried, in milliseconds. */
 const PAUSE_MS = 500;
 
 /** The addresses of stores: those that were known at the start, and others that are looked up when they are needed. */

@@ -1,6 +1,6 @@
 import { concatBytes } from '#kit/bytes';
 
-/** The writing side of a stream of gRPC. */
+/** The writable side of a gRPC stream. */
 interface MessageStream {
   /** @returns false if the stream's buffer is full. The stream emits `drain` when it has room again */
   write(message: Uint8Array): boolean;

@@ -10,10 +10,7 @@ export const MAX_MESSAGE_BYTES = MAX_BATCH_BYTES;
 /** The options of a server or a channel. A larger message fails with RESOURCE_EXHAUSTED. */
 export const MESSAGE_LIMITS = limitedTo(MAX_MESSAGE_BYTES);
 
-/**
- * The maximum overhead of a client's value in a message to another store, in bytes: the key, the command, the entry,
- * the message.
- */
+/** The maximum overhead, in bytes, of wrapping a client's value in a command, a log entry and a Raft message. */
 const ENVELOPE_BYTES = 64 * 1024;
 
 /**

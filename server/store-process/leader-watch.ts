@@ -8,7 +8,7 @@ import { inspectPeer, type PeerInspection } from './store-inspection';
  * changes. It is called for every message, so it must be cheap.
  */
 export class LeaderWatch implements StoreObserver {
-  /** The last report of each peer that leads, by region. */
+  /** The term and region that were last reported for each leader on this store, by region id. */
   private readonly reported = new Map<number, { readonly term: number; readonly region: Region }>();
   private readonly terms = new Map<number, number>();
   /** How often a peer has moved to a later term. */

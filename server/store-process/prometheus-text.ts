@@ -100,7 +100,7 @@ export function prometheusText(stores: readonly MeasuredStore[]): string {
   ].join('');
 }
 
-/** The buckets of a histogram are cumulative. */
+/** The samples of the histogram of request durations. Prometheus expects cumulative buckets. */
 function durations({ requests }: StoreMetrics, store: number): Sample[] {
   return Object.entries(requests).flatMap(([method, request]) => {
     let value = 0;

@@ -1,5 +1,6 @@
 /**
- * Goal: the store of a process answers all requests of clients. Method: one store on LevelDB, and clients over gRPC.
+ * Goal: a store that runs as a real process serves all kinds of client requests. Method: one store on LevelDB, and
+ * clients over gRPC.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

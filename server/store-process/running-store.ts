@@ -24,7 +24,7 @@ import { readSecurity } from '#server/directory/security-files';
 
 /** The code of a store, loaded with one solution. */
 export interface ProcessCode extends StoreCode {
-  /** Default: none. */
+  /** Executes pushed-down SQL scans. Default: none. */
   readonly coprocessor?: Coprocessor;
 }
 

@@ -27,7 +27,7 @@ export interface PeerInspection {
   readonly stores: readonly number[];
   /** The ids of the stores whose peers do not vote. Missing: none. */
   readonly learners?: readonly number[];
-  /** Missing if the region is in no joint configuration. */
+  /** The old and new voters, while the region is in a joint configuration. */
   readonly joint?: JointVoters;
   readonly leads: boolean;
   /** The ids of the stores whose peers are still catching up. Only a leader knows them. */
@@ -40,7 +40,7 @@ export interface PeerInspection {
   readonly bytes?: number;
 }
 
-/** The stores of the voters of a joint configuration. A decision needs a majority of each group. */
+/** The voters of a joint configuration, as store ids. A decision needs a majority of both sets. */
 export interface JointVoters {
   readonly old: readonly number[];
   readonly new: readonly number[];

@@ -62,7 +62,7 @@ export type FromStore =
 export type ToStore =
   /** The supervisor has durably recorded that the store's disk is initialized. */
   | { readonly kind: 'recorded' }
-  /** Asks a store that accepts requests for its state. */
+  /** Asks a started store for its state. */
   | { readonly kind: 'inspect' }
   | { readonly kind: 'stop' };
 
@@ -76,7 +76,7 @@ export interface StoreFailure {
 }
 
 export function failureOf(error: unknown): StoreFailure {
-  // Reads the fields instead of checking the class: it can be an Error of another realm.
+  // Read the fields instead of using instanceof, which fails for an Error from another JavaScript realm.
   const { name = 'Error', message = String(error), stack, code } = (error ?? {}) as Partial<Error> & { code?: string };
   return { name, message, stack, code };
 }

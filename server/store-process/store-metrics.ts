@@ -11,12 +11,12 @@ export interface StoreMetrics {
   readonly requests: Readonly<Record<string, RequestMetrics>>;
   /** How often a peer has moved to a later term. */
   readonly termChanges: number;
-  /** The entries in the logs of all peers now. */
+  /** The current number of entries in the Raft logs of all peers. */
   readonly logEntries: number;
   /** Writes that were synced to disk. Several requests can share one. */
   readonly syncedWrites: number;
   readonly cpuSeconds: number;
-  /** The memory of the process now. */
+  /** The current resident memory of the process. */
   readonly memoryBytes: number;
   /** When the process started, in seconds since 1970. */
   readonly startTime: number;

@@ -13,13 +13,13 @@ export interface ClusterStatus {
   /** The stores that replicate the scheduler's state. */
   readonly schedulerMembers: readonly number[];
   readonly stores: readonly StoreStatus[];
-  /** In the order of their keys. */
+  /** The regions, in key order. */
   readonly regions: readonly RegionStatus[];
 }
 
 export interface StoreStatus {
   readonly id: number;
-  /** `host:port`; `null` for a tombstone. */
+  /** The store's `host:port`; `null` if the store was removed. */
   readonly address: string | null;
   /** The id of its process; `null` if none runs. */
   readonly process: number | null;
@@ -56,8 +56,8 @@ export interface RegionStatus {
   /** The latest term that one of its stores knows. */
   readonly term: number;
   /**
-   * How many entries the other stores have to receive from the leader. Missing for a store that has not answered this
-   * leader.
+   * How many log entries each follower is behind the leader. A follower that has not responded to this leader is not
+   * listed.
    */
   readonly lag: readonly StoreLag[];
   /** The approximate size of the data; `null` if it was not measured yet. */

@@ -16,7 +16,7 @@ import type { SchedulerMemberOptions } from '#server/store-process/store-message
 import { type StoreEnd, StoreProcess, type StoreProgram } from './supervised-store';
 import { removeFolder } from '#server/system/files';
 
-/** The directory is created if it does not exist. */
+/** The options of a local cluster. Its directory is created if it does not exist. */
 export interface LocalClusterOptions extends PlaceOptions {
   /** The number of replicas that each region should have. Default: that of the last start; 3 for a new cluster. */
   readonly replicas?: number;

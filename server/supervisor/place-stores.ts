@@ -18,7 +18,7 @@ export interface PlaceOptions {
   readonly listen?: string;
   /** Where others reach store 1: `host` or `host:port`. Default: where it listens. */
   readonly advertise?: string;
-  /** Default: the files of the last start. */
+  /** The files with the TLS certificates and the token. Default: those of the last start. */
   readonly security?: Partial<SecurityFiles>;
 }
 
@@ -86,7 +86,10 @@ function addressIn(option: string, text: string, port: number): ListenAddress {
   }
 }
 
-/** @throws ClusterError if some of the options are missing */
+/**
+ * Resolves the TLS options to absolute paths. Returns `undefined` if none is given.
+ * @throws ClusterError if only some of them are given
+ */
 export function filesOf({ ca, cert, key, tokenFile }: Partial<SecurityFiles> = {}): SecurityFiles | undefined {
   const all = { '--ca': ca, '--cert': cert, '--key': key, '--token-file': tokenFile };
   const missing = Object.entries(all).flatMap(([name, file]) => (file === undefined ? [name] : []));

@@ -44,9 +44,9 @@ export class StoreChanges {
   }
 
   /**
-   * Begins to remove a store. If it runs, its regions first move to other stores; `left` follows. If it does not run,
-   * its regions get new replicas from the others, and its folder stays.
-   * @throws ClusterError if the other stores are not enough
+   * Begins to remove a store. A running store is drained first, and the event `left` reports when that is done. If the
+   * store is down, its regions get new replicas from the other stores, and its folder is kept.
+   * @throws ClusterError if too few stores would remain
    */
   remove(storeId: number): Promise<void> {
     return this.inTurn(async () => {

@@ -86,7 +86,10 @@ export class StoreProcess {
     return this.child.pid!;
   }
 
-  /** Completes with undefined when the store accepts requests; with the end of the process if it ended before. */
+  /**
+   * Waits for the store to start. Resolves to `undefined` once it accepts requests, or to its exit status if the
+   * process ends first.
+   */
   untilStarted(): Promise<StoreEnd | undefined> {
     return Promise.race([this.started.then(() => undefined), this.ended]);
   }

@@ -1,5 +1,5 @@
 'use strict';
-// Plain JavaScript, because threads without a compiler load it.
+// This file is plain JavaScript, because it is loaded by threads that have no TypeScript compiler.
 
 /**
  * Whether the process that started this one has ended. Linux and macOS give an orphan another parent. On Windows,

@@ -60,7 +60,8 @@ async function attempt(node: SchemaNode, edit: (schema: Schema) => Schema): Prom
 }
 
 /**
- * `edit` may return copies of the tables that it does not change. The order of the fields in a copy does not matter.
+ * Compares two table definitions by value, ignoring the order of fields. `edit` may return copies of tables that it did
+ * not change.
  */
 function isSameDefinition(left: Table, right: Table): boolean {
   return left === right || (left.id === right.id && sortedJson(left) === sortedJson(right));

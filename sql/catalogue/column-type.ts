@@ -28,7 +28,7 @@ export const BYTES_MAX: Readonly<Partial<Record<ColumnTypeName, number>>> = {
   longblob: 4_294_967_295,
 };
 
-/** The type of the values of a column in an expression. */
+/** The type that a column's values have in expressions. */
 export function valueTypeOf(type: ColumnType): SqlType {
   const { scale = 0, isUnsigned = false } = type;
   const kind = kindOf(type);
@@ -45,7 +45,7 @@ export function valueTypeOf(type: ColumnType): SqlType {
   }
 }
 
-/** As `DESCRIBE` shows it: `int(11)`, `decimal(10,2) unsigned`. */
+/** Prints a column type as `DESCRIBE` shows it: `int(11)`, `decimal(10,2) unsigned`. */
 export function printColumnType({ name, length, precision, scale = 0, isUnsigned = false }: ColumnType): string {
   const size =
     precision !== undefined

@@ -8,7 +8,7 @@ import { TestSession } from '#sql/testing/memory-sql';
 import { SchemaNode } from './schema-node';
 
 test('a read is repeated if the schema has changed meanwhile, and not otherwise', async () => {
-  // The change waits until the lease of the reading node expires.
+  // Use virtual time, because the schema change waits until the lease of the reading node expires.
   const clock = new VirtualClock();
   const now = (): number => clock.now();
   const client = new TransactionClient(await memoryOptions(transactionCalls, clock, now));

@@ -18,7 +18,7 @@ import { TransactionUse } from './transaction-use';
 export const SCHEMA_KEY = catalogueKey('schema');
 const LEASES = catalogueKey('lease/');
 
-/** The runtime that everything in `sql/` gets. */
+/** The part of `Runtime` that the code in `sql/` uses. */
 export type SqlRuntime = Pick<Runtime, 'now' | 'sleep' | 'random' | 'setTimer'>;
 
 const decoder = new TextDecoder();
@@ -31,7 +31,7 @@ export class SchemaNode {
   readonly id: string;
   private schema: Schema = FIRST_SCHEMA;
   private readonly uses = new Set<TransactionUse>();
-  /** When the lease expires, in milliseconds of the runtime's clock. 0: the node has none. */
+  /** When the schema lease expires, in milliseconds of the runtime's clock. 0 if the node has no lease. */
   private validUntilMs = 0;
   private published = '';
   private refreshing: Promise<void> = Promise.resolve();

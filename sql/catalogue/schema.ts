@@ -26,7 +26,7 @@ export function findTable(schema: Schema, database: string, name: string): Table
   return schema.tables.find((table) => isSameName(table.name, name) && isSameName(table.database, database));
 }
 
-/** @throws SqlError 1146 */
+/** @throws SqlError 1146 if the table does not exist */
 export function tableNamed(schema: Schema, database: string, name: string): Table {
   const table = findTable(schema, database, name);
   if (table === undefined) throw unknownTable(database, name);

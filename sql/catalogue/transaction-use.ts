@@ -46,7 +46,7 @@ export class TransactionUse {
     });
   }
 
-  /** @throws SqlError 1412 */
+  /** @throws SqlError 1412 if the transaction was revoked, and so must not commit */
   checkValid(): void {
     if (this.isRevoked) throw tableChanged([...this.written.values()].map(({ name }) => name).join(', '));
   }

@@ -5,7 +5,7 @@ import type { Value } from '#kit/sql/value';
 import { encodeKeyValue } from '#labs/lab6a/key-codec';
 import { encodeRow } from '#labs/lab6a/row-codec';
 
-/** A value of each kind. */
+/** One sample value of each kind. Their encodings form the fingerprint of the row format. */
 const SAMPLES: readonly (readonly [Value, ColumnType])[] = [
   [null, { name: 'int' }],
   [-5n, { name: 'bigint' }],

@@ -29,7 +29,7 @@ const VERSION = 1;
 
 interface PortableScan {
   readonly version: number;
-  /** See `formatOfRows`. */
+  /** The fingerprint of the SQL server's row format: see `formatOfRows`. */
   readonly format: string;
   readonly source: EntrySource;
   readonly filter: readonly PortableExpression[];

@@ -6,7 +6,7 @@ import type { Execution, PlanLine, PlanNode } from './plan-node';
 
 export interface LockedHandle {
   readonly table: Table;
-  /** The position of the handle in the rows. */
+  /** The position in a result row of the handle, which identifies the stored row. */
   readonly slot: number;
 }
 

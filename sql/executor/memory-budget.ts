@@ -18,7 +18,10 @@ export class MemoryBudget {
     this.left = max;
   }
 
-  /** @throws SqlError 1038 */
+  /**
+   * Adds the rows to the statement's memory use.
+   * @throws SqlError 1038 if the limit is exceeded
+   */
   take(rows: readonly Row[]): void {
     for (const row of rows) {
       this.left -= ROW_BYTES + VALUE_BYTES * row.length;

@@ -3,13 +3,13 @@ import type { Row } from '#kit/sql/value';
 
 import type { MemoryBudget } from './memory-budget';
 
-/** How a query reads and locks rows. */
+/** The methods of a transaction with which a query reads and locks rows. */
 export type RowReader = Pick<
   ClientTransaction,
   'batchGet' | 'scanPage' | 'scanPageBack' | 'lock' | 'compute' | 'byRegion' | 'hasWritten'
 >;
 
-/** What the steps of a plan need while they run. */
+/** The context in which the steps of a plan run. */
 export interface Execution {
   readonly transaction: RowReader;
   readonly memory: MemoryBudget;

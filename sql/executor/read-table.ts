@@ -28,7 +28,10 @@ export type KeysToRead =
 const FIRST_PAGE = 16;
 const PAGE_MAX = 256;
 
-/** The rows of a range, in the order of its keys, or in the opposite one. The last value of a row is its handle. */
+/**
+ * Reads the rows of some keys or a range, in ascending or descending key order. The last value of each row is its
+ * handle, which identifies the stored row.
+ */
 export async function* readRange(
   transaction: RowReader,
   access: TableAccess,
@@ -89,7 +92,7 @@ async function rowsOf(transaction: RowReader, access: TableAccess, entries: read
   );
 }
 
-/** The rows with these handles, in their order. */
+/** Reads the rows with these handles (encoded primary keys), in the order of the handles. */
 export async function readRows(
   transaction: RowReader,
   table: Table,

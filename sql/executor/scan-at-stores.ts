@@ -10,7 +10,7 @@ export interface ComputationAtStores {
   readonly ranges: readonly BoundedRange[];
   /** How many rows to request at first, if the query has a limit. Missing: all rows are needed. */
   readonly firstRows?: number;
-  /** Whether the last keys come first. */
+  /** Whether to scan in descending key order. */
   readonly isDescending: boolean;
 }
 

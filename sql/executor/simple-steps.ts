@@ -6,7 +6,7 @@ import type { Row } from '#kit/sql/value';
 import type { Execution, PlanLine, PlanNode } from './plan-node';
 import { type RowFilter, filterRows } from './row-filter';
 
-/** One empty row: `SELECT 1` has no table. */
+/** Yields one empty row, as the input of a query without a table, such as `SELECT 1`. */
 export class OneRow implements PlanNode {
   readonly inputs = [];
   readonly line = { step: 'one row' };
@@ -101,7 +101,7 @@ export class Distinct implements PlanNode {
   }
 }
 
-/** The rows of one query after those of another. */
+/** Concatenates the rows of its inputs, and converts them to the union's column types. */
 export class Union implements PlanNode {
   readonly line = { step: 'union' };
 

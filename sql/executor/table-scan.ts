@@ -32,7 +32,7 @@ export interface TableScanOptions {
   readonly filter: RowFilter;
   /** The number of rows after which the query may stop reading. */
   readonly limit?: number;
-  /** Whether the last keys come first. Default: false. */
+  /** Whether to scan in descending key order. Default: false. */
   readonly isDescending?: boolean;
   readonly line: PlanLine;
 }
@@ -147,7 +147,9 @@ export class TableScan implements PlanNode {
     );
   }
 
-  /** Reads the rows of index entries, if the index does not have all columns, and tests the other conditions. */
+  /**
+   * Fetches the full rows if the index does not cover the query, and applies the conditions that were not pushed down.
+   */
   private async completed({ transaction }: Execution, found: readonly Value[][]): Promise<readonly Row[]> {
     const { access, offset, width } = this.options;
     const handleAt = access.table.columns.length;

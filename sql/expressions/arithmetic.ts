@@ -113,7 +113,10 @@ function integers(operator: BinaryOperator, operands: readonly Expression[], isU
   );
 }
 
-/** @throws SqlError 1690 */
+/**
+ * Returns the value if it fits into 64 bits.
+ * @throws SqlError 1690 if it overflows
+ */
 export function inRange(value: bigint, isUnsigned: boolean, where: string): bigint {
   const fits = isUnsigned ? value >= 0n && value < 2n ** 64n : value >= -(2n ** 63n) && value < 2n ** 63n;
   if (!fits) throw outOfRange(isUnsigned ? 'BIGINT UNSIGNED' : 'BIGINT', where);

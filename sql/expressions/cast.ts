@@ -4,7 +4,10 @@ import type { SqlType } from '#sql/values/sql-type';
 
 import { type Expression, convertedTo, derived } from './expression';
 
-/** `CAST`: a value that does not fit becomes the nearest one that does. @param length see `CastType` */
+/**
+ * `CAST`. A value that is out of range is clamped, and a text that is too long is truncated.
+ * @param length the maximum number of characters or bytes, or the precision of a decimal
+ */
 export function cast(operand: Expression, type: SqlType, length?: number): Expression {
   const { type: from, evaluate } = operand;
   if (type.kind === 'integer')

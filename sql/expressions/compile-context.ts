@@ -25,7 +25,7 @@ export interface PlannedSubquery {
   rows(maxRows: number): Promise<readonly Row[]>;
 }
 
-/** What the names and parameters in an expression stand for. */
+/** The context in which an expression is compiled. It resolves names and parameters. */
 export interface CompileContext {
   readonly scope: Scope;
   readonly session: SessionFacts;
@@ -37,7 +37,7 @@ export interface CompileContext {
    * Resolves an alias of the select list, as in `ORDER BY`. An alias takes precedence over a column with the same name.
    */
   readonly alias?: (name: string) => Expression | undefined;
-  /** The new values in `ON DUPLICATE KEY UPDATE`. */
+  /** Resolves `VALUES(column)` in `ON DUPLICATE KEY UPDATE` to the value that the statement tried to insert. */
   readonly newValue?: (column: string) => Expression;
   /** The name of the clause, for error messages. */
   readonly place?: string;

@@ -27,7 +27,7 @@ export function compared(operator: BinaryOperator, left: Expression, right: Expr
   const test = TESTS[operator];
   const found = derived(INTEGER, [first, second], (row) => {
     const [a, b] = [first.evaluate(row), second.evaluate(row)];
-    // Only <=> finds NULL equal to NULL.
+    // This is the NULL-safe operator <=>, the only one for which NULL equals NULL.
     if (test === undefined) return booleanOf(order(a, b) === 0);
     return a === null || b === null ? null : booleanOf(test(order(a, b)));
   });
@@ -61,7 +61,7 @@ export function tested(operand: Expression, what: 'NULL' | 'TRUE' | 'FALSE'): Ex
   return what === 'NULL' ? { ...found, test: { kind: 'null', operand } } : found;
 }
 
-/** `operand IN (…)`. If there is no equal value, but a NULL, the answer is unknown. */
+/** `operand IN (…)`. If nothing matches and the list contains a NULL, the result is NULL. */
 export function isIn(operand: Expression, list: readonly Expression[]): Expression {
   const found =
     inConstants(operand, list) ??

@@ -17,5 +17,5 @@ export type Operation =
   | Kind<'case'>
   | Kind<'cast', 'type' | 'length'>
   | Kind<'call', 'name'>
-  /** See `asShown`. */
+  /** Rounds a decimal to its displayed digits: see `asShown`. */
   | { readonly kind: 'shown' };

@@ -21,7 +21,7 @@ export interface ScopeColumn {
 export interface ScopeSource {
   readonly alias: string;
   readonly columns: readonly ScopeColumn[];
-  /** Its bit in `Expression.uses`. */
+  /** The source's bit in the mask `Expression.uses`. */
   readonly bit: number;
 }
 

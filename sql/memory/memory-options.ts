@@ -43,7 +43,7 @@ export async function memoryOptions(
   return { requests, timestamp, runtime, usesOnePhaseCommit: true };
 }
 
-/** Deletes old versions as long as the process runs. */
+/** Runs the garbage collection of old MVCC versions for as long as the process runs. */
 export async function collectMemory(options: TransactionOptions): Promise<never> {
   const collector = new GarbageCollector(options, { updateGcSafePoint: async (safePoint) => safePoint });
   for (;;) await collector.collect();

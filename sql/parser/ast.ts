@@ -73,7 +73,7 @@ export interface CaseBranch {
 export interface AggregateNode {
   readonly name: string;
   readonly isDistinct: boolean;
-  /** `COUNT(*)` has none. */
+  /** The arguments. Empty for `COUNT(*)`. */
   readonly arguments: readonly ExpressionNode[];
   /** The `ORDER BY` inside `GROUP_CONCAT`. */
   readonly order: readonly OrderNode[];

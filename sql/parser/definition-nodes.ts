@@ -1,4 +1,4 @@
-/** Statements that define tables, and those about the session. */
+/** The syntax tree of statements that define tables or control the session. */
 import type { ColumnType } from '#kit/sql/column-type';
 
 import type { ExpressionNode, QueryNode, TableName, WriteNode } from './ast';
@@ -27,7 +27,7 @@ export interface CreateTableNode {
   readonly indexes: readonly IndexNode[];
   readonly comment?: string;
   readonly autoIncrement?: bigint;
-  /** `CREATE TABLE … LIKE …` */
+  /** The table to copy in `CREATE TABLE … LIKE …`. */
   readonly like?: TableName;
 }
 

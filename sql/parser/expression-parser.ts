@@ -8,7 +8,7 @@ import type { TokenStream } from './token-stream';
 export interface ExpressionParser {
   readonly tokens: TokenStream;
   expression(): ExpressionNode;
-  /** An expression without comparisons, `AND` and `OR`. */
+  /** Parses an arithmetic expression: one without comparisons, `AND` and `OR`. */
   calculation(): ExpressionNode;
   query(): QueryNode;
 }

@@ -4,7 +4,7 @@ export type TokenKind = 'word' | 'quoted' | 'text' | 'hex' | 'number' | 'paramet
 
 export interface Token {
   readonly kind: TokenKind;
-  /** Words as written, texts without quotes and escapes, symbols as they are. */
+  /** The token's text. For a quoted text, the quotes are removed and the escapes are resolved. */
   readonly text: string;
   /** Words in upper case, to compare them with keywords. */
   readonly word: string;
@@ -19,7 +19,7 @@ const SPACE = /(?:\s|--(?=\s|$)[^\n]*|#[^\n]*|\/\*(?!!)[\s\S]*?\*\/)+/y;
  * comments are ignored.
  */
 const EXECUTED = /\/\*!\d*/y;
-/** As in `SERVER_VERSION`: 8.0.11. */
+/** This server's version, 8.0.11 as in `SERVER_VERSION`, in the numeric form of executable comments. */
 const OWN_VERSION = 80_011;
 const NUMBER = /(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?![\p{L}\d_$])/uy;
 const WORD = /[\p{L}\d_$]+/uy;
@@ -37,7 +37,7 @@ export class Lexer {
 
   constructor(private readonly sql: string) {}
 
-  /** @throws SqlError 1064 */
+  /** @throws SqlError 1064 for an unexpected character or an unclosed quote */
   tokens(): Token[] {
     const found: Token[] = [];
     do found.push(this.next());

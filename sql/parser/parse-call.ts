@@ -2,7 +2,7 @@ import type { ExpressionNode, OrderNode } from './ast';
 import type { ExpressionParser } from './expression-parser';
 import { parseCastType } from './parse-type';
 
-/** Functions that are called without parentheses, too. */
+/** The functions that may be called without parentheses. */
 const WITHOUT_PARENTHESES = [
   'CURRENT_TIMESTAMP',
   'CURRENT_DATE',

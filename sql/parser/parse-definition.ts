@@ -38,7 +38,7 @@ function parseElement(parser: ExpressionParser, columns: ColumnNode[], indexes: 
   else columns.push(parseColumn(parser, indexes));
 }
 
-/** @returns `undefined` if a column comes next */
+/** Parses the definition of an index or a key. Returns `undefined` if the next element is a column instead. */
 export function parseIndex(parser: ExpressionParser): IndexNode | undefined {
   const { tokens } = parser;
   const constraint = tokens.accept('CONSTRAINT');

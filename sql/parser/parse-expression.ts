@@ -149,7 +149,7 @@ export function parseCalculation(parser: ExpressionParser, level = 0): Expressio
   return left;
 }
 
-/** `date + INTERVAL 1 DAY` */
+/** Parses date arithmetic, such as `date + INTERVAL 1 DAY`. */
 function parseDateStep(parser: ExpressionParser, operator: string, date: ExpressionNode): ExpressionNode {
   const name = operator === '+' ? 'DATE_ADD' : 'DATE_SUB';
   return { kind: 'call', name, arguments: [date, ...parseInterval(parser)] };

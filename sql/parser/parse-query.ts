@@ -2,7 +2,7 @@ import type { ExpressionNode, LimitNode, OutputNode, QueryNode, SelectNode, Sour
 import { parseOrder } from './parse-call';
 import type { ExpressionParser } from './expression-parser';
 
-/** `SELECT`, also with `UNION`, and with parentheses around it. */
+/** Parses a query: a `SELECT` or a `UNION`, possibly in parentheses. */
 export function parseQuery(parser: ExpressionParser): QueryNode {
   const { tokens } = parser;
   if (tokens.isNext('WITH')) throw tokens.unsupported('WITH: use a subquery in FROM');

@@ -31,7 +31,7 @@ function parseVariable(parser: ExpressionParser, hasScope: boolean): Assignments
   const text = tokens.next.kind === 'variable' ? tokens.take().text : tokens.name('a variable');
   if (!tokens.acceptOneOf('=', ':=')) throw tokens.error('expected =');
   const name = text.replace(/^@@?(?:(?:session|global|local)\.)?/i, '').toLowerCase();
-  // `SET autocommit = ON`: ON and DEFAULT are no expressions.
+  // ON and DEFAULT are reserved words, not expressions, so they become texts: `SET autocommit = ON`.
   const word = ['ON', 'DEFAULT'].find((candidate) => tokens.accept(candidate));
   return { name, isSystem: !isUsers, value: word === undefined ? parser.expression() : textNode(word) };
 }

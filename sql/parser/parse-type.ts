@@ -108,7 +108,7 @@ interface CastType {
   readonly length?: number;
 }
 
-/** The types of `CAST`, which are not those of columns. */
+/** Parses the target type of `CAST`. Its type names differ from those of columns. */
 export function parseCastType(tokens: TokenStream): CastType {
   const { word, text } = tokens.take();
   const sizes = tokens.isNext('(') ? tokens.inParentheses(() => tokens.list(() => tokens.wholeNumber())) : [];

@@ -5,7 +5,7 @@ import { parseClause, parseLimit, parseSources } from './parse-query';
 
 const PRIORITIES = ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'QUICK'];
 
-/** `INSERT` and `REPLACE` */
+/** Parses `INSERT` and `REPLACE`. */
 export function parseInsert(parser: ExpressionParser): InsertNode {
   const { tokens } = parser;
   const isReplace = tokens.take().word === 'REPLACE';

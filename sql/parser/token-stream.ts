@@ -3,7 +3,7 @@ import { syntaxError, unsupported } from '#kit/sql/errors';
 import type { TableName } from './ast';
 import { Lexer, type Token } from './lexer';
 
-/** Words that cannot be a name without quotes. After an expression, they end it instead of being its alias. */
+/** The reserved words. They need quotes to be used as names, and are never taken for an alias. */
 const RESERVED = new Set(
   `
   ADD ALL ALTER AND AS ASC BETWEEN BY CASE COLLATE COLUMN CONSTRAINT CREATE CROSS DEFAULT DELETE DESC DISTINCT DIV

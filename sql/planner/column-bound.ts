@@ -9,8 +9,8 @@ import { NULL_TYPE, type SqlType, TEXT, isTemporal } from '#sql/values/sql-type'
 import type { Value } from '#kit/sql/value';
 
 /**
- * What a condition says about one column, in a form that an index can use. An index may give more rows than the
- * condition allows: each row is tested again.
+ * A bound that a condition puts on one column, in a form that an index can use. The bound may be looser than the
+ * condition, because each row is tested again.
  */
 export interface ColumnBound {
   /** The position of the column in the rows of the query. */

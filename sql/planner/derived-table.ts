@@ -8,9 +8,9 @@ export class DerivedTable implements PlanNode {
   readonly line: PlanLine;
 
   /**
-   * @param offset the place of its values in the rows of the query around it
-   * @param count the number of its columns; its rows can have more values
-   * @param width the number of values in the rows of the query around it
+   * @param offset the position of the subquery's first value in the rows of the enclosing query
+   * @param count the number of the subquery's columns; its rows can have extra values
+   * @param width the number of values in the rows of the enclosing query
    */
   constructor(
     private readonly query: PlanNode,

@@ -5,7 +5,10 @@ import type { Expression } from '#sql/expressions/expression';
 
 import type { OrderColumn } from './access-path';
 
-/** `MAX(column)` is in the last row of an index, and `MIN(column)` in the first one that is not NULL. */
+/**
+ * An optimization that computes `MAX(column)` or `MIN(column)` from one row: the last entry of an index, or its first
+ * entry that is not NULL.
+ */
 export interface Extreme {
   /** The order in which the first row holds the result. */
   readonly order: OrderColumn;
@@ -14,7 +17,8 @@ export interface Extreme {
 }
 
 /**
- * @param aggregates of a query without `GROUP BY`
+ * Checks whether the query computes only `MIN` or only `MAX` of one column, so that one row is enough.
+ * @param aggregates the aggregates of a query without `GROUP BY`
  * @param resultSlots the columns that the query uses outside of its conditions
  * @returns `undefined` if the result needs more than one row
  */

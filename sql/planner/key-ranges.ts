@@ -42,7 +42,7 @@ export function keysOf(table: Table, path: AccessPath, row: Row, isLimited = fal
   });
 }
 
-/** Whether each combination of values is the key of at most one row. */
+/** Whether the path does point lookups: its equality conditions fix all columns of a unique key. */
 export function findsSingleRows({ index, columns, equal }: AccessPath): boolean {
   const isWhole = equal.length === columns.length && columns.length > 0;
   return isWhole && (index === undefined || (index.isUnique && equal.every(({ findsNull }) => findsNull !== true)));

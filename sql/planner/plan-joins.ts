@@ -18,7 +18,7 @@ import { describePath } from './describe-path';
 import { findsSingleRows, keysOf, readsOneKey } from './key-ranges';
 import { type JoinTree, type QuerySource, maskOf, sourcesOf } from './query-source';
 
-/** What the planner of joins needs of the query. */
+/** The information about a query that the join planner needs. */
 export interface JoinRequest {
   /** The number of values in a row of the query. */
   readonly width: number;

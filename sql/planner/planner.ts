@@ -24,9 +24,11 @@ export interface PlannedQuery {
 export interface PlannerEnvironment {
   readonly schema: Schema;
   readonly session: SessionFacts;
-  /** The values of `?`. Missing ones are NULL: the query is only prepared. */
+  /**
+   * The values of the `?` placeholders. They are missing, and count as NULL, while a statement is only being prepared.
+   */
   readonly parameters: readonly Expression[];
-  /** The execution to which subqueries belong. */
+  /** Returns the context in which subqueries run. */
   readonly execution: () => Execution;
   /** Tables that are computed, such as those of `information_schema`. */
   readonly virtualTable: (database: string, name: string) => PlannedQuery | undefined;

@@ -32,7 +32,7 @@ test.each([
 ])('%s reads: %s', async (sql, line) => {
   const plan = (await session.run(`EXPLAIN ${sql}`)).replace(/ +/g, ' ');
   expect(plan).toContain(line);
-  // Without an index, the result is the same.
+  // Run the same query with `+ 0` on each column, which prevents the use of an index. The result must be the same.
   const plain = sql.replace(/\b(id|a|c) (=|IN|>|<=|<)/g, '$1 + 0 $2');
   const sorted = async (query: string): Promise<string[]> => (await session.run(query)).split(', ').sort();
   expect(await sorted(sql)).toEqual(await sorted(plain));

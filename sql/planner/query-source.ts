@@ -31,7 +31,7 @@ export function sourcesOf(tree: JoinTree): readonly QuerySource[] {
   return tree.kind === 'source' ? [tree.source] : [...sourcesOf(tree.left), ...sourcesOf(tree.right)];
 }
 
-/** The bits of all sources: see `Expression.uses`. */
+/** The bit mask of all sources in the tree: see `Expression.uses`. */
 export function maskOf(tree: JoinTree): number {
   return sourcesOf(tree).reduce((mask, { bit }) => mask | bit, 0);
 }

@@ -33,7 +33,7 @@ export interface ConnectionOptions {
   readonly startSession: (login: Pick<Login, 'user' | 'database'>) => Session;
 }
 
-/** The first byte of a command. */
+/** The command codes, which are the first byte of a client's packet. */
 export const COMMAND = {
   quit: 0x01,
   useDatabase: 0x02,

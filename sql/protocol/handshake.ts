@@ -77,7 +77,7 @@ const sha1 = (...pieces: readonly Uint8Array[]): Buffer => {
   return hash.digest();
 };
 
-/** How a client proves that it knows the password, without sending it. */
+/** The `mysql_native_password` response, with which a client proves that it knows the password without sending it. */
 export function proofOf(password: string, salt: Buffer): Buffer {
   const once = sha1(Buffer.from(password));
   const mask = sha1(salt, sha1(once));

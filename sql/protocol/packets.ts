@@ -1,6 +1,8 @@
 import type { Duplex } from 'node:stream';
 
-/** A longer payload is sent in several packets. The last one is shorter than this, and can be empty. */
+/**
+ * The maximum payload of one packet. A longer payload is split. Its last packet is shorter than this, and can be empty.
+ */
 const PACKET_MAX = 0xffffff;
 const HEADER_BYTES = 4;
 /** Outgoing packets are buffered until they reach this size, or until the response is complete. */

@@ -84,7 +84,7 @@ export class PayloadReader {
     return this.take(this.length());
   }
 
-  /** `undefined` stands for NULL. */
+  /** Reads a length-prefixed value. Returns `undefined` for NULL. */
   nullableText(): Buffer | undefined {
     if (this.payload[this.at] !== 0xfb) return this.text();
     this.at++;

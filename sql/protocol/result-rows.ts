@@ -13,7 +13,7 @@ function withLength(value: string | Uint8Array): Buffer {
   return Buffer.concat([encodeLength(bytes.length), bytes]);
 }
 
-/** A row as text, for statements that are sent as text. */
+/** Encodes a row in the text protocol, which plain queries use. */
 export function textRow(columns: readonly ResultColumn[], row: Row): Buffer {
   return Buffer.concat(
     columns.map(({ type }, i) => {
@@ -23,7 +23,7 @@ export function textRow(columns: readonly ResultColumn[], row: Row): Buffer {
   );
 }
 
-/** A row for prepared statements. */
+/** Encodes a row in the binary protocol, which prepared statements use. */
 export function binaryRow(columns: readonly ResultColumn[], row: Row): Buffer {
   // The first two bits of the NULL bitmap are reserved.
   const nulls = Buffer.alloc((columns.length + 9) >> 3);

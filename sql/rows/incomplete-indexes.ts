@@ -36,7 +36,10 @@ export async function writeEntries(
   if (added !== undefined) transaction.put(added.key, added.value);
 }
 
-/** While a unique index is incomplete, its entry can belong to another row with the same values. */
+/**
+ * Whether the index entry belongs to this row. In an incomplete unique index, it can belong to another row with the
+ * same values.
+ */
 async function owns(
   transaction: SqlTransaction,
   { isUnique }: Index,

@@ -17,7 +17,7 @@ import { KnownKeys } from './known-keys';
 /** Writes rows of a table together with their index entries. */
 export class RowWriter {
   private readonly known: KnownKeys;
-  /** The table with its public indexes only. */
+  /** The table with only its public indexes, that is, without those that are being added or dropped. */
   private readonly complete: Table;
   private readonly incomplete: readonly Index[];
 

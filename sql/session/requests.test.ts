@@ -11,7 +11,7 @@ import { TestSession } from '#sql/testing/memory-sql';
 
 const sent: string[] = [];
 let session: TestSession;
-/** How many requests are waiting for their answers, and the maximum. */
+/** The number of requests in flight, and its maximum so far. */
 let [waiting, maxWaiting] = [0, 0];
 
 beforeAll(async () => {

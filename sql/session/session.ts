@@ -32,7 +32,7 @@ import { Variables } from './variables';
 import { writeAlone } from './write-alone';
 import { writeEarly } from './write-early';
 
-/** What all sessions of a server share. */
+/** The state that all sessions of a server share. */
 export interface SharedState {
   readonly node: SchemaNode;
   readonly ids: IdAllocator;
@@ -87,7 +87,11 @@ export class Session implements SessionFacts {
     return this.variables.get(name, isSystem);
   }
 
-  /** @throws SqlError; a failed statement has no effect, and its transaction continues, except after 1213 and 1412 */
+  /**
+   * Executes a statement. A failed statement has no effect, and its transaction continues. Only a conflict (1213) or a
+   * schema change (1412) rolls the transaction back.
+   * @throws SqlError
+   */
   async execute({ node }: ParsedStatement, parameters: readonly Expression[] = []): Promise<StatementResult> {
     this.startedAtMs = this.shared.now();
     try {

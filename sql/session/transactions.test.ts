@@ -1,4 +1,4 @@
-/** Goal: what transactions of SQL promise. Method: sessions on data in memory. */
+/** Goal: SQL transactions are atomic and isolated. Method: sessions on data in memory. */
 import { TestSession, memoryNode, testSession } from '#sql/testing/memory-sql';
 
 const ACCOUNTS = [

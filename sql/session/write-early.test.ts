@@ -1,6 +1,6 @@
 /**
- * Goal: a statement that does not wait for its timestamp has the same effect and answer. Method: two servers on data in
- * memory, one of which has an old timestamp.
+ * Goal: a statement with a prefetched timestamp has the same effect and result as one with a fresh timestamp. Method:
+ * two servers on data in memory, one of which has a stale timestamp.
  */
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { SqlNode } from '#sql/sql-node';

@@ -60,7 +60,7 @@ function modifiedColumn(table: Table, from: string, node: ColumnNode): Table {
   });
 }
 
-/** The table with a new column that is still hidden. Rows without it have its default value. */
+/** Adds a column that is still hidden from statements. Existing rows get its default value when they are read. */
 export function withHiddenColumn(table: Table, node: ColumnNode, nowMs: number): Table {
   if (findColumn(table, node.name) !== undefined) throw duplicateColumn(node.name);
   if (node.isAutoIncrement) throw unsupported('a new AUTO_INCREMENT column for an existing table');

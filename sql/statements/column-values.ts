@@ -21,7 +21,7 @@ export function nowFor({ type }: Column, nowMs: number): string {
   return type.name === 'date' ? formatDate(now) : formatDateTime(now, valueTypeOf(type).scale ?? 0);
 }
 
-/** @throws SqlError 1048 */
+/** @throws SqlError 1048 if a `NOT NULL` column is NULL */
 export function checkNotNull(table: Table, row: Row): void {
   for (const id of table.order)
     if (row[id] === null && !table.columns[id]!.isNullable)

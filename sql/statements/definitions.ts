@@ -186,7 +186,10 @@ function renamed(schema: Schema, table: Table, database: string, name: string): 
   return withTable(schema, { ...table, database, name });
 }
 
-/** The first step of a change that needs several. @returns `undefined` if there is nothing to do */
+/**
+ * Starts a multi-step schema change: returns the table after the first step, and the job that does the rest.
+ * @returns `undefined` if there is nothing to do
+ */
 function startChange(
   table: Table,
   change: TableChange,

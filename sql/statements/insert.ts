@@ -26,7 +26,7 @@ type Given = { readonly value: Value; readonly type: SqlType } | undefined;
 /** How many rows are checked for duplicate keys in one batch of reads. */
 const BATCH_ROWS = 256;
 
-/** `INSERT` and `REPLACE` */
+/** Executes `INSERT` and `REPLACE`. */
 export async function insert(context: StatementContext, node: InsertNode): Promise<WriteResult> {
   const { use, planner } = context;
   const table = tableNamed(use.schema, planner.databaseOf(node.table), node.table.name);

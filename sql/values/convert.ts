@@ -7,7 +7,10 @@ import type { SqlType } from './sql-type';
 
 const decoder = new TextDecoder();
 
-/** The text of a value, as a client sees it. @param type of the value: a quotient has more digits than it shows */
+/**
+ * The text of a value, as a client sees it.
+ * @param type decides how many fractional digits are printed; a quotient has more internally
+ */
 export function toText(value: Exclude<Value, null>, type?: SqlType): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'bigint') return value.toString();

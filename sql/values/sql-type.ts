@@ -61,7 +61,10 @@ export function commonType(types: readonly SqlType[]): SqlType {
   return kinds.has('binary') ? BINARY : TEXT;
 }
 
-/** Signed and unsigned integers together need a decimal. */
+/**
+ * The common type of integers. A mix of signed and unsigned ones needs a decimal, because no integer type holds both
+ * ranges.
+ */
 function commonInteger(types: readonly SqlType[]): SqlType {
   const unsigned = types.filter(({ isUnsigned }) => isUnsigned === true).length;
   if (unsigned === 0) return INTEGER;

@@ -96,7 +96,7 @@ type CallArguments<Response> = [
   (error: ServiceError | null, response: Response) => void,
 ];
 
-/** The response to a request has an error. The message is that of the response. */
+/** Thrown if a response contains an error. The message is the response's error text. */
 export class RequestError extends Error {
   override readonly name = 'RequestError';
 

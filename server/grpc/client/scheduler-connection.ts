@@ -97,7 +97,7 @@ export class SchedulerConnection {
   }
 }
 
-/** A store that may be the scheduler. */
+/** The connection to one store that may be the scheduler. */
 class Member {
   private readonly client: Client;
   private readonly streams = new Map<string, RequestStream>();

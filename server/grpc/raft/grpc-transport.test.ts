@@ -171,7 +171,7 @@ test('messages that do not fit into the queue are dropped, and the sender contin
   await receiver.until(MAX_QUEUED_MESSAGES);
   const last = 3 * MAX_QUEUED_MESSAGES;
   transport.send(raftMessage({ index: last }));
-  // The messages that the queue accepted before arrive first.
+  // The messages that were already queued arrive before the last one.
   for (let count = MAX_QUEUED_MESSAGES; receiver.received.at(-1)!.index !== last; count++) await receiver.until(count);
   expect(receiver.received.length).toBeLessThan(1.5 * MAX_QUEUED_MESSAGES);
 });
@@ -206,7 +206,7 @@ test('of a snapshot whose sender fails half-way, the receiver sees nothing', asy
     i === 2 ? Promise.reject(new Error('the disk failed')) : undefined,
   );
   await expect(transport.sendSnapshot(snapshotMessage(), chunks)).rejects.toThrow('the disk failed');
-  // A message that is sent later on the same connection arrives later.
+  // Send a later message as a marker. Once it has arrived, the snapshot would have arrived too.
   transport.send(raftMessage({ index: 1 }));
   await receiver.until(1);
   expect(receiver.received.map(({ msgType }) => msgType)).toEqual([MessageType.MsgAppend]);

@@ -7,8 +7,8 @@ import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
 import { MAX_BATCH_BYTES, takeBatch } from '#server/grpc/batch-writer';
 
 /**
- * The limits of the queue to one store, in bytes and in messages: enough for the appends of several round trips. Older
- * messages are of little use to Raft, which sends them again.
+ * The limits of the send queue to one store, in bytes and in messages. They hold the appends of several round trips. A
+ * longer queue would not help, because Raft retransmits lost messages.
  */
 const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 export const MAX_QUEUED_MESSAGES = 4_096;

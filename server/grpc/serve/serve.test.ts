@@ -99,7 +99,7 @@ test('a call that never ends does not keep the server from stopping', async () =
 });
 
 test('a call that takes too long is given up by the client', async () => {
-  // The answer comes before the default timeout, so a client that ignores its own timeout gets it.
+  // The response arrives before the default timeout, so the test fails if the client ignores its own, shorter timeout.
   const rawGet = () =>
     new Promise<RawGetResponse>((resolve) => setTimeout(resolve, 1_000, RawGetResponse.create()).unref());
   const server = await startServer({ listen: '127.0.0.1:0', handlers: { ...empty, rawGet } });

@@ -1,7 +1,4 @@
-/**
- * Goal: generic gRPC tools can look at a server. Method: the requests that such tools send, to a server of raw
- * requests.
- */
+/** Goal: generic gRPC tools can inspect a server. Method: send the health and reflection requests of such tools. */
 import { credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { HealthCheckResponse_ServingStatus as Status, HealthClient } from '#cluster/services/gen/health';
 import {

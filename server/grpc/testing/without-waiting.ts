@@ -1,9 +1,12 @@
-/** Far more than any exchange on this machine needs, and less than the timeout of a unit test. */
+/**
+ * How long to wait for the result: far longer than any local request needs, but shorter than the timeout of a unit
+ * test.
+ */
 const PATIENCE_MS = 20_000;
 
 /**
- * For a test of code that must not wait for its own timeout. Give the code a much longer timeout, and compare the
- * result. If the code waits, this comparison fails, whatever jest's timeout is.
+ * Resolves to the result of `work`, or to `'still waiting'` after 20 s. Use it to test that code does not wait for its
+ * own timeout: give the code a much longer timeout, and assert the result.
  */
 export function withoutWaiting<Result>(work: Promise<Result>): Promise<Result | 'still waiting'> {
   let timer: NodeJS.Timeout;

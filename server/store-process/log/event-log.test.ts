@@ -1,4 +1,4 @@
-/** Goal: the log tells an operator what happens to the regions, and one cause does not fill it. */
+/** Goal: the log tells an operator what happens to the regions, and a repeated event does not flood it. */
 import type { ObservedPeer } from '#cluster/store/store-observer';
 import { bytesOf, EMPTY_BYTES } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';

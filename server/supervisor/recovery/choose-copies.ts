@@ -50,7 +50,7 @@ function hasMajority({ region }: RegionCopy, copies: readonly RegionCopy[]): boo
   return region.peers.filter(({ storeId }) => stores.has(storeId)).length * 2 > region.peers.length;
 }
 
-/** The keys of `open` before and after those of `range`, which overlaps it. */
+/** Subtracts the second range from `open`, which it overlaps. Returns the remaining parts. */
 function without(open: KeyRange, { start, end }: KeyRange): KeyRange[] {
   const before = intersection(open, { end: start ?? EMPTY_BYTES });
   const after = end === undefined ? undefined : intersection(open, { start: end });

@@ -129,7 +129,10 @@ async function newDisk(directory: string, storeId: number, region: Region): Prom
   return engine;
 }
 
-/** @returns the number of entries */
+/**
+ * Writes the disk of the new store from the chosen copies.
+ * @returns the number of entries
+ */
 async function writeStore(
   directory: string,
   storeId: number,

@@ -7,7 +7,7 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 import { AdminCmdType, type RaftCmdRequest, type SplitRequest } from '#kit/wire/raft-command';
 
-/** What one store has of one region: the data on its disk, and the writes in its log that were not applied to them. */
+/** One store's copy of a region: the data on its disk, and the unapplied writes in its log. */
 export interface RegionCopy {
   readonly storeId: number;
   /** The region as it is after all entries of the log. */

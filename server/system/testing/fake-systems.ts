@@ -1,4 +1,4 @@
-/** Windows and macOS for tests on any machine, as the documentation of Node describes them. */
+/** Fakes of Windows and macOS for tests on any machine. They behave as the documentation of Node describes. */
 import { ChildProcess } from 'node:child_process';
 
 import { System } from '#server/system/system';

@@ -14,7 +14,8 @@ function weekday(date: Pick<DateTime, 'year' | 'month' | 'day'>): number {
  */
 export function weekOf(date: DateTime, mode: number): { readonly week: number; readonly year: number } {
   const isMondayFirst = (mode & 1) !== 0;
-  // With Monday as the first day, the first week has more than 3 days of the year. Bit 2 reverses this.
+  // Week 1 is the first week with at least 4 days in the year if weeks begin on Monday, and otherwise the first full
+  // week. Bit 2 swaps these rules.
   const needsFourDays = isMondayFirst !== ((mode & 4) !== 0);
   const countsFromOne = (mode & 2) !== 0;
   const startOf = (year: number): number => {
@@ -70,7 +71,7 @@ const PARTS: Readonly<Record<string, (date: DateTime) => string>> = {
   y: ({ year }) => two(year % 100),
 };
 
-/** `DATE_FORMAT`: `%Y-%m-%d`. Another character after `%` stands for itself. */
+/** Implements `DATE_FORMAT`, with patterns such as `%Y-%m-%d`. An unknown character after `%` is printed as it is. */
 export function formatWithPattern(date: DateTime, pattern: string): string {
   return pattern.replace(/%([^])/g, (_, letter: string) => PARTS[letter]?.(date) ?? letter);
 }

@@ -19,7 +19,7 @@ import { type SqlFunction, strict } from './define-function';
 import { formatWithPattern, weekOf } from './date-format';
 import { addInterval, unitsBetween } from './intervals';
 
-/** A function of a date. A text that is no date gives NULL. */
+/** Defines a function of one date. It returns NULL if its argument is not a valid date. */
 function ofDate(type: SqlType, compute: (date: DateTime) => Value): SqlFunction {
   return strict(['text'], type, (text) => {
     const date = parseDateTime(text);
@@ -39,7 +39,7 @@ function partOfTime(read: (date: DateTime) => number, unit: RegExp): SqlFunction
   });
 }
 
-/** Sunday is 0. */
+/** The day of the week, from 0 for Sunday to 6. */
 function weekday(date: DateTime): number {
   return (dayNumber(date) + 4 + 7 * 200_000) % 7;
 }
@@ -67,7 +67,7 @@ const timeOfDay = now(scaleOfArgument, (date, scale) => formatDateTime(date, sca
   scale: 0,
 });
 
-/** `DATE_ADD(date, INTERVAL amount unit)`: the type depends on the unit, because a date has no hours. */
+/** `DATE_ADD` and `DATE_SUB`. The result type depends on the unit: adding hours to a date gives a datetime. */
 function dateStep(sign: 1 | -1): SqlFunction {
   return {
     count: [3, 3],

@@ -85,7 +85,7 @@ function roundHalfEven(value: number): number {
   return Math.abs(value % 1) === 0.5 && rounded % 2 !== 0 ? rounded - 1 : rounded;
 }
 
-/** `GREATEST` and `LEAST` */
+/** Defines `GREATEST` (sign 1) or `LEAST` (sign -1). */
 function extreme(sign: number): SqlFunction {
   return {
     count: [2, Infinity],

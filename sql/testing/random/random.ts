@@ -14,7 +14,7 @@ export class Random {
     return items[this.below(items.length)]!;
   }
 
-  /** True once in `count` times. */
+  /** Returns true with probability 1 / `count`. */
   once(count: number): boolean {
     return this.below(count) === 0;
   }
