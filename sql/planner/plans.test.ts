@@ -4,10 +4,10 @@ import { type TestSession, testSession } from '#sql/testing/memory-sql';
 let session: TestSession;
 
 beforeAll(async () => {
+  const rows = Array.from({ length: 40 }, (_, id) => `(${id}, ${id % 5}, 'b${id % 7}', ${id < 35 ? id * 2 : 'NULL'})`);
   session = await testSession(
     'CREATE TABLE t (id INT PRIMARY KEY, a INT, b VARCHAR(10), c INT, KEY by_ab (a, b), UNIQUE KEY by_c (c))',
-    'INSERT INTO t VALUES ' +
-      `${Array.from({ length: 40 }, (_, id) => `(${id}, ${id % 5}, 'b${id % 7}', ` + `${id < 35 ? id * 2 : 'NULL'})`).join()}`,
+    `INSERT INTO t VALUES ${rows.join()}`,
   );
 });
 
