@@ -55,8 +55,8 @@ const VALUES = {
 
 test.each(METHODS)('mysql2 reads the values that it wrote, with %s', async (method) => {
   const db = await connect();
-  await db.query(`CREATE TABLE ${method}_values (id BIGINT PRIMARY KEY, small INT, price DECIMAL(30, 2), ratio DOUBLE, day DATE, at DATETIME,
-    name VARCHAR(20), data VARBINARY(20), nothing INT)`);
+  await db.query(`CREATE TABLE ${method}_values (id BIGINT PRIMARY KEY, small INT, price DECIMAL(30, 2), ratio DOUBLE,
+    day DATE, at DATETIME, name VARCHAR(20), data VARBINARY(20), nothing INT)`);
   const marks = Object.keys(VALUES).fill('?').join();
   const send = sender(db, method);
   expect(await send(`INSERT INTO ${method}_values VALUES (${marks})`, Object.values(VALUES))).toMatchObject({

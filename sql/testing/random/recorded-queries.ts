@@ -49,11 +49,11 @@ export async function record(port: number): Promise<void> {
     recorded.push({ seed, queries: queries.filter(({ rows = [] }) => rows.length <= 30) });
   }
   client.close();
-  writeFileSync(
-    FILE,
-    `[\n${recorded.map(({ seed, queries }) => `{"seed":${seed},"queries":[\n` + `${queries.map((query) => JSON.stringify(query)).join(',\n')}\n]}`).join(',\n')}\n` +
-      ']\n',
-  );
+  const seeds = recorded.map(({ seed, queries }) => {
+    const lines = queries.map((query) => JSON.stringify(query));
+    return `{"seed":${seed},"queries":[\n${lines.join(',\n')}\n]}`;
+  });
+  writeFileSync(FILE, `[\n${seeds.join(',\n')}\n]\n`);
 }
 
 async function answerTo(client: SqlClient, sql: string): Promise<RecordedQuery> {
