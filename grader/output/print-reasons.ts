@@ -1,5 +1,6 @@
 import type { createColors } from 'picocolors';
 
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { firstFrame } from '#grader/run/explain/reasons';
 import type { TestResult } from '#grader/run/results';
 import { hintCommand } from '#harness/report/hint-command';
@@ -40,6 +41,7 @@ function printReason(tests: readonly TestResult[], maxMessageLines: number, styl
   const shown = tests[0]!;
   const { rule, message, replay, report, seed } = shown.failure!;
   const { read } = aboutFailure(shown);
+  const hasHints = read !== undefined && !isWithoutPoints(partOf(shown.id));
   return [
     ...printTitle(shown, style),
     `${INDENT}${colors.red(`${shown.verdict}: ${rule}`)}`,
@@ -49,7 +51,7 @@ function printReason(tests: readonly TestResult[], maxMessageLines: number, styl
     `${INDENT}${colors.dim(seed === null ? 'replay:' : `seed ${seed}:`)} ${colors.cyan(replay)}`,
     ...(report === null ? [] : [`${INDENT}${colors.dim('report:')} ${report}`]),
     ...(read === undefined ? [] : indented(`read: ${pagePaths(read)}`, style)).map((line) => colors.dim(line)),
-    ...(read === undefined ? [] : [`${INDENT}${colors.dim('hints:')} ${hintCommand(shown.id, replay)}`]),
+    ...(hasHints ? [`${INDENT}${colors.dim('hints:')} ${hintCommand(shown.id, replay)}`] : []),
     ...printSame(shown, tests, style).map((line) => colors.dim(line)),
     '',
   ];
@@ -57,7 +59,7 @@ function printReason(tests: readonly TestResult[], maxMessageLines: number, styl
 
 function printTitle(test: TestResult, { colors, columns }: ReasonStyle): string[] {
   const { title } = aboutFailure(test);
-  const about = `(${test.id}, ${quantity(test.points, 'point')})`;
+  const about = isWithoutPoints(partOf(test.id)) ? `(${test.id})` : `(${test.id}, ${quantity(test.points, 'point')})`;
   const mark = colors.red('✗');
   if (`✗ ${title}  ${about}`.length <= columns) return [`${mark} ${colors.bold(title)}  ${colors.dim(about)}`];
   const [first, ...rest] = wrap(title, columns - INDENT.length);

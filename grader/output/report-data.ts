@@ -1,3 +1,4 @@
+import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { pagePaths } from '#grader/output/page-path';
 import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
@@ -28,6 +29,7 @@ export function reportData(
     replay,
     // The debugger shows only stores that run by themselves. Its command names the same run.
     debug: isScripted || part.at(-1)!.at === 0 ? undefined : replay.replace('typekv grade', 'typekv debug'),
+    ...(isWithoutPoints(test.part) && { hasHints: false }),
     // Transactions need few of the milliseconds of a run.
     axis: isScripted || anomaly !== undefined ? 'step' : 'time',
     leftOut,

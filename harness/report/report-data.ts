@@ -25,6 +25,8 @@ export interface FailureReport {
   readonly replay: string;
   /** The command in which a person decides what happens next. Missing for a test that only calls functions. */
   readonly debug?: string | undefined;
+  /** Whether `typekv next` has hints for the test. Default: true. */
+  readonly hasHints?: boolean;
   /**
    * The unit of the axis that suits the run: virtual time, or one step of the run after the other. The page can switch.
    */

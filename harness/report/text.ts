@@ -45,7 +45,7 @@ function head(report: FailureReport): string {
     `Reproduce: ${replay}`,
     ...(debug === undefined ? [] : [`Debug:     ${debug}`]),
     `Read:      ${whatToRead({ docs, references })}`,
-    `Hints:     ${hintCommand(testId, replay)}`,
+    ...(report.hasHints === false ? [] : [`Hints:     ${hintCommand(testId, replay)}`]),
   ].join('\n');
 }
 

@@ -51,10 +51,14 @@ function header(report: FailureReport, site: string | undefined): string {
       <code id="replay">${text(replay)}</code></p>
     <p class="references"><span class="caption">Read</span> ${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</p>
     ${debug === undefined ? '' : '<p class="references"><span ' + 'class="caption">Debug</span> ' + `<code>${text(debug)}</code></p>`}
-    <p class="references"><span class="caption">Hints</span> <code>${text(hintCommand(testId, replay))}</code></p>
+    ${report.hasHints === false ? '' : hints(hintCommand(testId, replay))}
     <button type="button" id="theme" aria-label="Switch between light and dark"></button>
   </div>
 </header>`;
+}
+
+function hints(command: string): string {
+  return `<p class="references"><span class="caption">Hints</span> <code>${text(command)}</code></p>`;
 }
 
 /** @param docs `docs/lab1.md#requests` */
