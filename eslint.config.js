@@ -24,6 +24,7 @@ const SIMULATED = [
   'reference/**/*.ts',
   'labs/**/*.ts',
   'cluster/**/*.ts',
+  'sql/**/*.ts',
   'harness/**/*.ts',
   'tests/harness/**/*.ts',
 ];
@@ -34,6 +35,9 @@ const RUNTIMES = [
   'kit/engines/level-files/**',
   'kit/engines/make-folder.ts',
   'cluster/client/transactions/testing/virtual-clock.ts',
+  'sql/server.ts',
+  'sql/protocol/**',
+  'sql/testing/**',
   'harness/workers/**',
   'harness/report/testing/chromium.ts',
   'tests/harness/etcd-raft/record.ts',
@@ -126,6 +130,13 @@ module.exports = [
   },
   { files: SIMULATED, ignores: [...TESTS, ...RUNTIMES], rules: { 'typekv/no-node-api': 'error' } },
   { files: ['kit/engines/mem-tree.ts'], rules: { 'typekv/no-node-api': ['error', { allow: ['Buffer'] }] } },
+  // Arithmetic of the calendar. It never reads the clock.
+  { files: ['sql/values/dates.ts'], rules: { 'typekv/no-node-api': ['error', { allow: ['Date'] }] } },
+  // RAND() and UUID() use the Web Crypto API, which browsers have, too.
+  {
+    files: ['sql/expressions/functions/call-function.ts'],
+    rules: { 'typekv/no-node-api': ['error', { allow: ['crypto'] }] },
+  },
   { files: ['**/*.ts'], ignores: TESTS, rules: { 'no-restricted-syntax': ['error', TEXT_FILES] } },
   { files: ['reference/**/*.ts'], ignores: TESTS, rules: { 'typekv/reference-shape': 'error' } },
   {

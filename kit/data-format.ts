@@ -3,10 +3,9 @@
  * families, and the files of its engine. A release that changes them increases it, and migrates the data of every
  * earlier version.
  *
- * | version | difference from the one before | migration |
- * | --- | --- | --- |
- * | 1 | | |
- * | 2 | peers can have roles (`kit/store/roles`), and logs can have entries of the type `EntryConfChangeV2` | none: a peer without a role is a voter |
+ * - Version 1 is the first.
+ * - Version 2: peers can have roles (`kit/store/roles`), and logs can have entries of the type `EntryConfChangeV2`. It
+ *   needs no migration: a peer without a role is a voter.
  */
 export const DATA_FORMAT = 2;
 

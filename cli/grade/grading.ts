@@ -69,7 +69,8 @@ export async function gradeParts(
 const REPORTS_AFTER_INTERRUPT_MS = 500;
 
 /** Below a failure with `--in-process --seed`. */
-const NOT_SHRUNK = `This is the run of the seed itself. Without --in-process, the message is of a smaller run, which can have other values.
+const NOT_SHRUNK = `This is the run of the seed itself. \
+Without --in-process, the message is of a smaller run, which can have other values.
 To debug the smaller run, replace --seed by --replay and the .replay.json file that is beside the report.
 `;
 

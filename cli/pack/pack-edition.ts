@@ -75,7 +75,8 @@ function packageFile(): string {
     readonly optionalDependencies: Readonly<Record<string, string>>;
   };
   const optional = Object.entries(file.optionalDependencies).filter(([name]) => name !== ONLY_IN_A_CHECKOUT);
-  return `${JSON.stringify({ ...file, scripts: undefined, optionalDependencies: Object.fromEntries(optional) }, null, 2)}\n`;
+  const packed = { ...file, scripts: undefined, optionalDependencies: Object.fromEntries(optional) };
+  return `${JSON.stringify(packed, null, 2)}\n`;
 }
 
 function isIncluded(path: string, { reference }: Edition): boolean {

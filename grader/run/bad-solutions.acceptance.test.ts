@@ -108,7 +108,10 @@ test('a missing file is named, with the file that imports it', async () => {
   const { verdict, property, message } = await grade(breakReference({ 'standalone-storage.ts': null }));
   expect([verdict, property]).toEqual(['crash', 'does not load']);
   expect(message).toMatch(
-    /lab1\/standalone-storage\.ts is missing \('#labs\/lab1\/standalone-storage' is imported by cluster\/raw-node\.ts\)/,
+    new RegExp(
+      /lab1\/standalone-storage\.ts is missing /.source +
+        /\('#labs\/lab1\/standalone-storage' is imported by cluster\/raw-node\.ts\)/.source,
+    ),
   );
 });
 

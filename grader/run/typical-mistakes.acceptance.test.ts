@@ -39,7 +39,10 @@ const MISTAKES: readonly Mistake[] = [
       'const value = withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key)) as ' +
       'unknown as Uint8Array;',
     test: 'buffers-are-copies',
-    says: /^answers: get "key".*: expected a response with bytes in value and a boolean in notFound, found .*value: a Promise that was not awaited,/,
+    says: new RegExp(
+      /^answers: get "key".*: expected a response with bytes in value and a boolean in notFound, /.source +
+        /found .*value: a Promise that was not awaited,/.source,
+    ),
   },
   {
     name: 'a put that does not await its write',
@@ -47,7 +50,10 @@ const MISTAKES: readonly Mistake[] = [
     code: "await storage.write([{ type: 'put'",
     wrong: "void storage.write([{ type: 'put'",
     test: 'buffers-are-copies',
-    says: /^buffers: get "key".*: expected "value", found nothing\.\nrawPut .* Nothing awaits this call:\n +at rawPut \(.*raw-api\.ts:\d+:\d+\)$/,
+    says: new RegExp(
+      /^buffers: get "key".*: expected "value", found nothing\.\n/.source +
+        /rawPut .* Nothing awaits this call:\n +at rawPut \(.*raw-api\.ts:\d+:\d+\)$/.source,
+    ),
   },
   {
     name: 'a loop that awaits the engine for ever',
@@ -55,7 +61,10 @@ const MISTAKES: readonly Mistake[] = [
     code: 'if (entry === undefined) break;',
     wrong: 'if (entry === undefined) continue;',
     test: 'scan-bounds',
-    says: /^liveness: No end after \d+ events\. The loop that begins at .*raw-api\.ts:\d+ does not end\.\n {2}still waiting: .* scan from /,
+    says: new RegExp(
+      /^liveness: No end after \d+ events\. The loop that begins at .*raw-api\.ts:\d+ does not end\.\n/.source +
+        / {2}still waiting: .* scan from /.source,
+    ),
   },
   {
     name: 'a stop that is not written',
@@ -71,7 +80,10 @@ const MISTAKES: readonly Mistake[] = [
     code: 'if (error instanceof TypeKVError) return errorText(error);',
     wrong: 'void [TypeKVError, errorText];',
     test: 'before-start-after-stop',
-    says: /^named errors: get before start: expected a response .*"NotStarted: ", found that the request throws the error "NotStarted: /,
+    says: new RegExp(
+      /^named errors: get before start: expected a response .*"NotStarted: ", /.source +
+        /found that the request throws the error "NotStarted: /.source,
+    ),
   },
   {
     name: 'a scan that ignores its limit',
@@ -79,7 +91,10 @@ const MISTAKES: readonly Mistake[] = [
     code: 'while (pairs.length < request.limit)',
     wrong: 'while (pairs.length < Infinity)',
     test: 'binary-data',
-    says: /^scan: scan from .*, limit 1: expected a response with at most as many entries as the limit, found 25 entries\./,
+    says: new RegExp(
+      /^scan: scan from .*, limit 1: expected a response with at most as many entries as the limit, /.source +
+        /found 25 entries\./.source,
+    ),
   },
   {
     name: 'a reader that stays open',
@@ -87,7 +102,10 @@ const MISTAKES: readonly Mistake[] = [
     code: '    reader.close();',
     wrong: '',
     test: 'closed-reader',
-    says: /^closed reader: after gets.*found \d+ snapshots and .* A reader was opened here and not closed:\n[^]* at withReader \(.*raw-api\.ts:\d+/,
+    says: new RegExp(
+      /^closed reader: after gets.*found \d+ snapshots and .* /.source +
+        /A reader was opened here and not closed:\n[^]* at withReader \(.*raw-api\.ts:\d+/.source,
+    ),
   },
   {
     name: 'a delete in another column family',

@@ -42,7 +42,10 @@ test(
       'No event is left.',
       '  still waiting: client 1: get x on store 1',
       expect.stringMatching(
-        /^ {2}store 1 last did: start incarnation=1 at 0 ms; got #1 from client 1 at [\d.]+ ms; log message=I will think about it at [\d.]+ ms$/,
+        new RegExp(
+          /^ {2}store 1 last did: start incarnation=1 at 0 ms; got #1 from client 1 at [\d.]+ ms; /.source +
+            /log message=I will think about it at [\d.]+ ms$/.source,
+        ),
       ),
     ]);
   },

@@ -95,7 +95,10 @@ function details(message: Message, describeData?: DescribeData): string {
     case MessageType.MsgPreVote:
       return `: asks for an election in term ${term}, log ends at ${index}@${logTerm}${round && `, ${round}`}`;
     case MessageType.MsgPreVoteResp:
-      return `: ${reject ? `no, the voter is in term ${term}` : `yes to an election in term ${term}`}${round && `, ${round}`}`;
+      return (
+        (reject ? `: no, the voter is in term ${term}` : `: yes to an election in term ${term}`) +
+        `${round && `, ${round}`}`
+      );
     case MessageType.MsgHeartbeat:
       return `: commit ${commit}${round && `, ${round}`}`;
     case MessageType.MsgHeartbeatResponse:

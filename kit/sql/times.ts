@@ -36,5 +36,6 @@ export function formatTime(us: number, scale: number): string {
   const parts = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60, seconds % 60].map((part) =>
     String(part).padStart(2, '0'),
   );
-  return `${us < 0 ? '-' : ''}${parts.join(':')}${scale > 0 ? `.${String(fraction).padStart(6, '0').slice(0, scale)}` : ''}`;
+  const decimals = scale > 0 ? `.${String(fraction).padStart(6, '0').slice(0, scale)}` : '';
+  return `${us < 0 ? '-' : ''}${parts.join(':')}${decimals}`;
 }

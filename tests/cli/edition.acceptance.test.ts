@@ -62,8 +62,11 @@ describe('a new project', () => {
     const folders = /^(?:cli|cluster|grader|harness|kit|releases|server|sql)\/.*\.[jt]s$/;
     const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => folders.test(name));
     // A `require` in a function is not listed: commands use it for what only a checkout has.
-    const imports =
-      /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/gm;
+    const imports = new RegExp(
+      /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|/.source +
+        /^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/.source,
+      'gm',
+    );
     const missing = files.flatMap((file) =>
       [...readFileSync(join(home, file), 'utf8').matchAll(imports)]
         .map((match) => match[1] ?? match[2] ?? match[3]!)

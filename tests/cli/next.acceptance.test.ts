@@ -87,7 +87,10 @@ test(
     const { stdout } = await runTypekv('next', 'lab4b', '--assume', 'lab4a');
     expect(stdout).toMatch(/^Write \w+ in labs\/lab4b\//);
     expect(stdout).toMatch(
-      /Run it: npx typekv grade lab4b --test \S+ --assume lab4a\nNext hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/,
+      new RegExp(
+        /Run it: npx typekv grade lab4b --test \S+ --assume lab4a\n/.source +
+          /Next hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/.source,
+      ),
     );
     expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
       '--assume lab4: no part is left to work on.\n',

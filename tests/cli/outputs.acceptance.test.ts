@@ -60,7 +60,10 @@ test(
   async () => {
     const { stdout } = await gradeDelete('--seed', '3');
     expect(stdout).toMatch(
-      /lab1\/delete: \d+ events, [\d.]+ virtual seconds, trace [0-9a-f]{16}\n( {2}[\d.]+ ms {2}store 1: �\[2Jdeletes \d+ bytes\n)+/,
+      new RegExp(
+        /lab1\/delete: \d+ events, [\d.]+ virtual seconds, trace [0-9a-f]{16}\n/.source +
+          /( {2}[\d.]+ ms {2}store 1: �\[2Jdeletes \d+ bytes\n)+/.source,
+      ),
     );
   },
 );

@@ -28,12 +28,15 @@ describe('no-node-api', () => {
     'cluster/peer.ts',
     'harness/simulation/simulation.ts',
     'harness/network/link.ts',
+    'sql/values/compare.ts',
   ])('covers %s', async (file) => expect(await applies('typekv/no-node-api', file)).toBe(true));
 
   it.each([
     'kit/engines/level-engine.ts',
     'kit/engines/level-engine.test.ts',
     'server/grpc/server.ts',
+    'sql/server.ts',
+    'sql/protocol/packets.ts',
     'server/supervisor/local-cluster.ts',
     'harness/workers/pool/child.ts',
     'harness/workers/loader/module-loader.ts',

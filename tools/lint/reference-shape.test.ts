@@ -21,11 +21,13 @@ ruleTester.run('reference-shape', rules['reference-shape'], {
     `/**\n * The limit.\n * @given\n */\nexport const LIMIT = 3;`,
     `/** All of it. @given */ export class Table { rows = []; static empty = new Table(); static { init(); } }`,
     `/** Says. */
-    export class Table { readonly rows: number[]; static count: number; constructor(private readonly limit = 3) { super1(); } }`,
+    export class Table { readonly rows: number[]; static count: number; \
+constructor(private readonly limit = 3) { super1(); } }`,
     '/** Says. */ export class Table { /** @given */ private rows = []; /** @given */ size() { return 3; ' +
       '} private sum() { return 3; } }',
     `/** Says. */
-    export abstract class Table { abstract get(key: string): number; set size(value: number) {} get size(): number { return 1; } }`,
+    export abstract class Table { abstract get(key: string): number; set size(value: number) {} \
+get size(): number { return 1; } }`,
     `/** Says. */ export class Table extends Base { get(): number { return 1; } }`,
     '/** Says. */ export interface Row { a: number } /** Says. */ export type Rows = Row[]; /** Says. ' +
       '*/ export enum Kind { A }',

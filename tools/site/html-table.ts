@@ -21,7 +21,8 @@ export function htmlTable({ label, className, columns, rows, foot }: TableOption
   const attributes = className === undefined ? '' : ` class="${className}"`;
   return `<div class="table" tabindex="0" role="region" aria-label="${escapeMarkup(label)}"><table${attributes}>
 <thead>${row(head)}</thead>
-<tbody>\n${rows.map(row).join('\n')}\n</tbody>${foot === undefined ? '' : `\n<tfoot>${row(foot)}</tfoot>`}</table></div>\n`;
+<tbody>\n${rows.map(row).join('\n')}\n</tbody>\
+${foot === undefined ? '' : `\n<tfoot>${row(foot)}</tfoot>`}</table></div>\n`;
 }
 
 function row(cells: readonly string[]): string {

@@ -69,7 +69,8 @@ ${head}<meta name="viewport" content="width=device-width, initial-scale=1">
 <a class="brand" href="${to('index.html')}">TypeKV</a>
 <button type="button" class="menu" aria-expanded="false" aria-controls="pages" hidden>Pages</button>
 <div class="search" role="search" hidden>
-<input type="search" id="search" placeholder="Search  /" aria-label="Search the pages" autocomplete="off" spellcheck="false" role="combobox" aria-expanded="false" aria-controls="results" aria-autocomplete="list">
+<input type="search" id="search" placeholder="Search  /" aria-label="Search the pages" autocomplete="off" \
+spellcheck="false" role="combobox" aria-expanded="false" aria-controls="results" aria-autocomplete="list">
 <ul id="results" role="listbox" aria-label="Results" hidden></ul>
 </div>
 <button type="button" class="theme" hidden>Theme</button>

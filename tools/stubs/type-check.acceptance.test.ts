@@ -21,7 +21,8 @@ const rows = new Map<string, Row>();
 export const LIMIT = 64;
 
 /** Reads. */
-export async function read(engine: Engine, key = 'k', { limit = LIMIT }: { limit?: number } = {}): Promise<Row | undefined> {
+export async function read(engine: Engine, key = 'k', { limit = LIMIT }: { limit?: number } = {}): \
+Promise<Row | undefined> {
   if (limit === 0) throw new TypeKVError('InvalidArgument', 'no');
   await engine.snapshot().get('default', bytesOf(key));
   return rows.get(key);

@@ -6,5 +6,6 @@ export function literal(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
   if (fields.length === 0) return '{}';
-  return `{ ${fields.map(([name, field]) => `${/^[a-z_]\w*$/i.test(name) ? name : literal(name)}: ` + `${literal(field)}`).join(', ')} }`;
+  const texts = fields.map(([name, field]) => `${/^[a-z_]\w*$/i.test(name) ? name : literal(name)}: ${literal(field)}`);
+  return `{ ${texts.join(', ')} }`;
 }

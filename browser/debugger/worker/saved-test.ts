@@ -23,6 +23,7 @@ export function savedTest({ replay, title, end, did }: TestedRun): NamedFile {
   const { decisions = [], ...variation } = replay.variation;
   const file = `${name}-debugged.test.ts`;
   const lines = decisions.flatMap((decision, i) => [`  // ${inComment(did[i]!)}`, `  ${literal(decision)},`]);
+  const fields = Object.entries(variation).map(([field, value]) => `${field}: ${literal(value)}`);
   const text = `/**
  * A run of the test ${replay.test} that was found in the debugger. It violated: ${inComment(end.property)}.
  * Save this file in labs/${folder}/, and run it: npx jest labs/${folder}/${file}
@@ -41,7 +42,7 @@ const run = {
   schema: 1,
   test: ${literal(replay.test)},
   seed: ${replay.seed},
-  variation: { ${[...Object.entries(variation).map(([field, value]) => `${field}: ${literal(value)}`), 'decisions'].join(', ')} },
+  variation: { ${[...fields, 'decisions'].join(', ')} },
 };
 
 test(${literal(title)}, () => {
@@ -49,7 +50,8 @@ test(${literal(title)}, () => {
   const file = join(folder, 'run.replay.json');
   writeFileSync(file, JSON.stringify(run));
   try {
-    execSync(\`npx typekv grade ${part} --replay "\${file}" --report "\${folder}" --no-type-check\`, { encoding: 'utf8', stdio: 'pipe' });
+    execSync(\`npx typekv grade ${part} --replay "\${file}" --report "\${folder}" --no-type-check\`, \
+{ encoding: 'utf8', stdio: 'pipe' });
   } catch (error) {
     throw new Error((error as { stdout: string }).stdout);
   } finally {

@@ -1,13 +1,15 @@
 /** The style sheet of the pictures. The colours are those of the reports. */
 export const PICTURE_STYLE = `
-.moving-picture { display: block; max-width: 100%; height: auto; color-scheme: light dark; background: light-dark(#ffffff, #171c24);
+.moving-picture { display: block; max-width: 100%; height: auto; color-scheme: light dark;
+  background: light-dark(#ffffff, #171c24);
   font: 11px system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', 'DejaVu Sans', sans-serif; }
 .moving-picture text { fill: light-dark(#1b2330, #e6eaf0); }
 .moving-picture .lane { stroke: light-dark(#dfe3e9, #2b333f); }
 .moving-picture .time { stroke: light-dark(#eef1f5, #222a35); }
 .moving-picture .press { stroke: light-dark(#1b2330, #e6eaf0); stroke-dasharray: 2 3; }
 .moving-picture text.pressed { font-weight: 600; }
-.moving-picture text.pressed, .moving-picture text.told { paint-order: stroke; stroke: light-dark(#ffffff, #171c24); stroke-width: 3px; }
+.moving-picture text.pressed, .moving-picture text.told { paint-order: stroke; stroke: light-dark(#ffffff, #171c24);
+  stroke-width: 3px; }
 .moving-picture .gutter { fill: light-dark(#ffffff, #171c24); }
 .moving-picture .name { font-weight: 600; font-size: 12px; }
 .moving-picture .leader { fill: light-dark(#1f6f54, #3fb58b); }
@@ -15,7 +17,8 @@ export const PICTURE_STYLE = `
 .moving-picture .candidate { fill: light-dark(#f3c24c, #d9a532); }
 .moving-picture text.on-candidate { fill: light-dark(#3d2c00, #241a00); font-weight: 600; }
 .moving-picture .follower, .moving-picture .up { fill: light-dark(#d5dce6, #394455); }
-.moving-picture .down { fill: light-dark(#ffffff, #171c24); stroke: light-dark(#8f99a8, #5d6878); stroke-dasharray: 4 3; }
+.moving-picture .down { fill: light-dark(#ffffff, #171c24); stroke: light-dark(#8f99a8, #5d6878);
+  stroke-dasharray: 4 3; }
 .moving-picture text.on-down { fill: light-dark(#5b6678, #a0abbb); }
 .moving-picture .call { fill: light-dark(#d9e6fb, #223658); stroke: light-dark(#7ba1de, #4f76b8); }
 .moving-picture .call.refused, .moving-picture .call.unknown { stroke-dasharray: 3 3; }

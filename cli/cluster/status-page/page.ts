@@ -27,9 +27,12 @@ export const PAGE = `<!doctype html>
   </section>
   <section aria-labelledby="keys-title">
     <h2 id="keys-title">Key space</h2>
-    <p class="legend"><span><i class="cell leader"></i> leader</span> <span><i class="cell follower"></i> follower</span>
-      <span><i class="cell learner"></i> learner</span> <span><i class="cell pending"></i> receives its data</span> <span><i class="cell lost"></i> does not answer</span></p>
-    <div id="map"><div id="rows" aria-hidden="true"></div><div id="regions" role="group" aria-label="Regions in the order of their keys. Arrow keys move."></div></div>
+    <p class="legend"><span><i class="cell leader"></i> leader</span> \
+<span><i class="cell follower"></i> follower</span>
+      <span><i class="cell learner"></i> learner</span> \
+<span><i class="cell pending"></i> receives its data</span> <span><i class="cell lost"></i> does not answer</span></p>
+    <div id="map"><div id="rows" aria-hidden="true"></div>\
+<div id="regions" role="group" aria-label="Regions in the order of their keys. Arrow keys move."></div></div>
     <div id="region" aria-live="off"></div>
   </section>
   <div class="columns">
@@ -47,7 +50,9 @@ export const PAGE = `<!doctype html>
 </html>
 `;
 
-export const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><path fill="#2f6fdb" d="M1 2h14v3H1z"/><path fill="#8447c6" d="M1 6.5h14v3H1z"/><path fill="#16806f" d="M1 11h14v3H1z"/></svg>
+export const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">\
+<path fill="#2f6fdb" d="M1 2h14v3H1z"/>\
+<path fill="#8447c6" d="M1 6.5h14v3H1z"/><path fill="#16806f" d="M1 11h14v3H1z"/></svg>
 `;
 
 /** Store 8 has the colour of store 1, and so on. The numbers of the stores are always shown, too. */
@@ -57,64 +62,82 @@ export const STYLE = `${COLORS}
 :root { --on-store: light-dark(#ffffff, #0f1319); --row: 26px; }
 ${STORE_COLORS.map((color, i) => `.color-${i} { --store: var(--${color}); }`).join('\n')}
 * { box-sizing: border-box; }
-body { margin: 0; background: var(--page); color: var(--text); font: 16px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
+body { margin: 0; background: var(--page); color: var(--text);
+  font: 16px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
 p, h1, h2, dl, dd, ol { margin: 0; }
 [hidden] { display: none !important; }
-button { font: inherit; color: inherit; cursor: pointer; padding: 3px 11px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface); }
+button { font: inherit; color: inherit; cursor: pointer; padding: 3px 11px; border: 1px solid var(--line);
+  border-radius: 6px; background: var(--surface); }
 button:hover:enabled { border-color: var(--faint); }
 button:disabled { color: var(--faint); cursor: default; }
 :focus-visible { outline: 2px solid var(--accent); outline-offset: 1px; }
 
-header { display: flex; flex-wrap: wrap; align-items: center; gap: 4px 18px; padding: 10px 20px; background: var(--surface); border-top: 4px solid var(--leader);
+header { display: flex; flex-wrap: wrap; align-items: center; gap: 4px 18px; padding: 10px 20px;
+  background: var(--surface); border-top: 4px solid var(--leader);
   border-bottom: 1px solid var(--line); }
 header.bad { border-top-color: var(--bad); }
 h1 { font-size: 21px; font-weight: 650; letter-spacing: -0.01em; }
 #health { flex: 1; color: var(--muted); }
 .bad #health { color: var(--bad); font-weight: 600; }
 #problem { padding: 8px 20px; background: var(--bad-soft); color: var(--bad); overflow-wrap: anywhere; }
-main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 20px; max-width: 1500px; margin: 0 auto; padding: 16px 20px 28px; }
+main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 20px; max-width: 1500px; margin: 0 auto;
+  padding: 16px 20px 28px; }
 h2 { margin-bottom: 8px; font-size: 17px; font-weight: 650; }
 
 #stores { display: grid; grid-template-columns: repeat(auto-fit, minmax(225px, 1fr)); gap: 12px; }
-.store { display: flex; flex-direction: column; padding: 11px 14px 13px; border: 1px solid var(--line); border-left: 6px solid var(--store); border-radius: 8px; background: var(--surface); }
+.store { display: flex; flex-direction: column; padding: 11px 14px 13px; border: 1px solid var(--line);
+  border-left: 6px solid var(--store); border-radius: 8px; background: var(--surface); }
 .store.down, .store.paused { border-left-color: var(--hatch); border-left-style: dashed; background: var(--down); }
 .store h3 { display: flex; flex-wrap: wrap; align-items: center; gap: 3px 9px; margin: 0; font-size: 18px; }
-.badge { padding: 0 9px; border-radius: 99px; background: var(--follower); color: var(--on-follower); font-size: 13px; font-weight: 600; }
+.badge { padding: 0 9px; border-radius: 99px; background: var(--follower); color: var(--on-follower); font-size: 13px;
+  font-weight: 600; }
 .up .badge.state { background: var(--leader); color: var(--on-leader); }
 .down .badge.state { background: var(--bad); color: var(--on-bad); }
 .paused .badge.state, .leaving .badge.state { background: var(--candidate); color: var(--on-candidate); }
-.store dl { display: grid; grid-template-columns: repeat(3, auto); justify-content: space-between; gap: 6px 10px; margin: 8px 0 11px; font-variant-numeric: tabular-nums; }
+.store dl { display: grid; grid-template-columns: repeat(3, auto); justify-content: space-between; gap: 6px 10px;
+  margin: 8px 0 11px; font-variant-numeric: tabular-nums; }
 .store dt { color: var(--muted); font-size: 13px; }
 .store dd { font-size: 17px; }
 .store .buttons { display: flex; gap: 6px; margin-top: auto; }
 .store .buttons button { flex: 1; padding-inline: 4px; }
 
 .legend { display: flex; flex-wrap: wrap; gap: 2px 16px; margin-bottom: 8px; color: var(--muted); font-size: 14px; }
-.legend .cell { --store: var(--append); display: inline-block; width: 22px; height: 12px; margin-right: 3px; vertical-align: -1px; }
+.legend .cell { --store: var(--append); display: inline-block; width: 22px; height: 12px; margin-right: 3px;
+  vertical-align: -1px; }
 #map { display: flex; padding: 10px; border: 1px solid var(--line); border-radius: 8px; background: var(--surface); }
-#rows { flex: none; padding-right: 10px; color: var(--muted); font-size: 14px; line-height: var(--row); white-space: nowrap; }
+#rows { flex: none; padding-right: 10px; color: var(--muted); font-size: 14px; line-height: var(--row);
+  white-space: nowrap; }
 #rows div { height: var(--row); margin-top: 3px; }
 #rows div:first-child { height: 34px; margin: 0; line-height: 34px; }
 #regions { display: flex; flex: 1; min-width: 0; gap: 2px; overflow-x: auto; padding: 3px; margin: -3px; }
-.region { container-type: inline-size; flex: 1 1 0; min-width: 5px; padding: 0; border: 0; border-radius: 4px; background: none; font-size: 13px; font-variant-numeric: tabular-nums; }
-#regions .region[aria-pressed='true'] { position: relative; z-index: 1; outline: 2px solid var(--accent); outline-offset: 1px; }
-.range { height: 34px; border-radius: 4px; background: var(--store); color: var(--on-store); font-size: 12px; font-weight: 600; line-height: 34px; overflow: hidden; }
+.region { container-type: inline-size; flex: 1 1 0; min-width: 5px; padding: 0; border: 0; border-radius: 4px;
+  background: none; font-size: 13px; font-variant-numeric: tabular-nums; }
+#regions .region[aria-pressed='true'] { position: relative; z-index: 1; outline: 2px solid var(--accent);
+  outline-offset: 1px; }
+.range { height: 34px; border-radius: 4px; background: var(--store); color: var(--on-store); font-size: 12px;
+  font-weight: 600; line-height: 34px; overflow: hidden; }
 .range.none { background: var(--bad-soft); color: var(--bad); box-shadow: inset 0 0 0 2px var(--bad); }
-.cell { height: var(--row); margin-top: 3px; border-radius: 3px; line-height: var(--row); overflow: hidden; color: var(--text); }
+.cell { height: var(--row); margin-top: 3px; border-radius: 3px; line-height: var(--row); overflow: hidden;
+  color: var(--text); }
 .cell.absent { background: var(--page); }
 .cell.follower { background: color-mix(in srgb, var(--store) 30%, var(--surface)); }
-.cell.learner { background: var(--surface); box-shadow: inset 0 0 0 2px color-mix(in srgb, var(--store) 45%, var(--surface)); }
+.cell.learner { background: var(--surface);
+  box-shadow: inset 0 0 0 2px color-mix(in srgb, var(--store) 45%, var(--surface)); }
 .cell.leader { background: var(--store); color: var(--on-store); }
-.cell.pending { background: repeating-linear-gradient(135deg, color-mix(in srgb, var(--store) 45%, var(--surface)) 0 4px, var(--surface) 4px 8px); }
+.cell.pending {
+  background: repeating-linear-gradient(135deg, color-mix(in srgb, var(--store) 45%, var(--surface)) 0 4px,
+    var(--surface) 4px 8px); }
 .cell.lost { background: var(--down); box-shadow: inset 0 0 0 1.5px var(--hatch); color: var(--muted); }
 @container (max-width: 38px) { .range span, .cell span { display: none; } }
 #region { min-height: 3.2em; margin-top: 9px; color: var(--muted); overflow-wrap: anywhere; }
 #region strong { color: var(--text); }
-#region code { padding: 1px 5px; border-radius: 4px; background: var(--surface); color: var(--text); font: 14px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace; }
+#region code { padding: 1px 5px; border-radius: 4px; background: var(--surface); color: var(--text);
+  font: 14px ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace; }
 
 .columns { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); gap: 20px; }
 #rate { float: right; font-variant-numeric: tabular-nums; }
-#rates { position: relative; height: 250px; padding-bottom: 23px; border: 1px solid var(--line); border-radius: 8px; background: var(--surface); }
+#rates { position: relative; height: 250px; padding-bottom: 23px; border: 1px solid var(--line); border-radius: 8px;
+  background: var(--surface); }
 #rates svg { display: block; width: 100%; height: 100%; }
 #rates .area { fill: var(--accent-soft); stroke: none; }
 #rates .line { fill: none; stroke: var(--accent); stroke-width: 2; vector-effect: non-scaling-stroke; }
@@ -124,7 +147,8 @@ h2 { margin-bottom: 8px; font-size: 17px; font-weight: 650; }
 #rates .most { top: 0; left: 0; }
 #rates .from { bottom: 0; left: 0; }
 #rates .to { bottom: 0; right: 0; }
-#activities { height: 250px; padding: 6px 0; overflow: auto; list-style: none; border: 1px solid var(--line); border-radius: 8px; background: var(--surface); }
+#activities { height: 250px; padding: 6px 0; overflow: auto; list-style: none; border: 1px solid var(--line);
+  border-radius: 8px; background: var(--surface); }
 #activities li { display: flex; gap: 10px; padding: 3px 12px 3px 9px; border-left: 4px solid var(--line); }
 #activities time { color: var(--muted); font-variant-numeric: tabular-nums; }
 #activities .killed, #activities .ended, #activities .paused { border-left-color: var(--bad); }

@@ -3,7 +3,8 @@ import { KEYS } from './keys';
 /** The parts of the page that are always there. Its program fills them. */
 export const BODY = `<header>
   <div class="what">
-    <p class="verdict"><strong class="badge" id="verdict"></strong> <span class="property" id="property"></span> <span class="test" id="test"></span></p>
+    <p class="verdict"><strong class="badge" id="verdict"></strong> <span class="property" id="property"></span> \
+<span class="test" id="test"></span></p>
     <h1 id="title">The run is repeated …</h1>
     <details><summary id="why-line"></summary><pre id="why-all"></pre></details>
   </div>
@@ -16,7 +17,8 @@ export const BODY = `<header>
 <nav id="travel" aria-label="The steps of the run">
   <button type="button" id="back" title="Backspace">← Back</button>
   <button type="button" id="next" title="n: the next event of this branch">Next →</button>
-  <div class="slider"><canvas id="marks" height="10" aria-hidden="true"></canvas><input type="range" id="step" min="0" max="0" value="0" aria-label="Step"></div>
+  <div class="slider"><canvas id="marks" height="10" aria-hidden="true"></canvas>\
+<input type="range" id="step" min="0" max="0" value="0" aria-label="Step"></div>
   <output id="place" for="step"></output>
   <span id="until" role="group" aria-label="Continue until"></span>
 </nav>
@@ -26,7 +28,8 @@ export const BODY = `<header>
   </section>
   <aside>
     <div class="tabs" role="tablist" aria-label="Details">
-      ${tab('state', 'State', true)}${tab('log', 'Logs')}${tab('disk', 'Disks')}${tab('keys', 'Keys')}${tab('steps', 'Steps')}
+      ${tab('state', 'State', true)}${tab('log', 'Logs')}${tab('disk', 'Disks')}\
+${tab('keys', 'Keys')}${tab('steps', 'Steps')}
     </div>
     ${panel('state')}${panel('log')}${panel('disk')}${panel('keys')}${panel('steps')}
   </aside>

@@ -1,7 +1,9 @@
 /** What the help says. `page/keyboard.ts` has the actions. */
 export const KEYS = `<h2>You decide what happens next</h2>
-<p>Each row of the picture is a client or a store. To the left of the line is the past. To the right is what can happen next, in the row where it
-will happen. <strong>Click an event, and it happens now.</strong> Click ⋯ to lose, duplicate or delay it. Click the name of a store to crash it or to cut its
+<p>Each row of the picture is a client or a store. To the left of the line is the past. \
+To the right is what can happen next, in the row where it
+will happen. <strong>Click an event, and it happens now.</strong> Click ⋯ to lose, duplicate or delay it. \
+Click the name of a store to crash it or to cut its
 links. You can always go back and try something else: the run that you leave is kept as a branch.</p>
 <dl class="keys">
 <dt><kbd>↑</kbd> <kbd>↓</kbd></dt><dd>choose an event</dd>

@@ -44,9 +44,19 @@ function picture(
     snapshot === undefined
       ? ''
       : `<line class="snapshot" x1="${snapshot.x}" y1="20" x2="${snapshot.x}" y2="${snapshot.bottom}"/>`;
-  return `<svg class="${name}" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${text(title)}">
+  const shapes = [
+    ...grid,
+    seen,
+    ...keys.map(keyLane),
+    ...lanes.map(bar),
+    ...arrows.map((arrow) => line(arrow, name)),
+    ...lanes.map(texts),
+    ...arrows.map(({ label }) => placed(label, 'label')),
+  ];
+  return `<svg class="${name}" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" \
+role="img" aria-label="${text(title)}">
 <defs>${marker(name, 'normal')}${marker(name, 'closes')}</defs>
-${[...grid, seen, ...keys.map(keyLane), ...lanes.map(bar), ...arrows.map((arrow) => line(arrow, name)), ...lanes.map(texts), ...arrows.map(({ label }) => placed(label, 'label'))].join('\n')}
+${shapes.join('\n')}
 </svg>`;
 }
 

@@ -86,10 +86,12 @@ function main(report: FailureReport): string {
   </section>
   <aside>
     <div class="tabs" role="tablist" aria-label="Details">
-      ${tab('moment', 'Event', true)}${tab('history', historyTitle(report))}${regionsTab(report)}${tab('faults', 'Faults')}${tab('keys', 'Keys')}
+      ${tab('moment', 'Event', true)}${tab('history', historyTitle(report))}${regionsTab(report)}\
+${tab('faults', 'Faults')}${tab('keys', 'Keys')}
     </div>
     <div id="moment-panel" role="tabpanel" aria-labelledby="moment-tab"></div>
-    <div id="history-panel" role="tabpanel" aria-labelledby="history-tab" tabindex="0"><pre>${text(report.history || 'Nothing was recorded.')}</pre></div>
+    <div id="history-panel" role="tabpanel" aria-labelledby="history-tab" tabindex="0">\
+<pre>${text(report.history || 'Nothing was recorded.')}</pre></div>
     ${regionsPanel(report)}
     <div id="faults-panel" role="tabpanel" aria-labelledby="faults-tab" tabindex="0">${faultList(report.faults)}</div>
     <div id="keys-panel" role="tabpanel" aria-labelledby="keys-tab" tabindex="0">${KEYS}</div>
@@ -121,9 +123,16 @@ function regionsPanel({ events }: FailureReport): string {
   );
 }
 
+function debugLine(command: string): string {
+  return `<p class="references"><span class="caption">Debug</span> <code>${text(command)}</code></p>`;
+}
+
 function faultList(faults: readonly ReportFault[]): string {
   if (faults.length === 0) return '<p>This run had no faults.</p>';
-  return `<ol class="faults">${faults.map((fault) => `<li>${text(fault.label)}<br><span ` + `class="time">${text(stretch(fault))}</span></li>`).join('')}</ol>`;
+  const items = faults.map(
+    (fault) => `<li>${text(fault.label)}<br><span class="time">${text(stretch(fault))}</span></li>`,
+  );
+  return `<ol class="faults">${items.join('')}</ol>`;
 }
 
 function stretch({ fromMicros, toMicros }: ReportFault): string {
@@ -141,10 +150,13 @@ const KEYS = `<dl class="keys">
 <dt><kbd>e</kbd></dt><dd>the end of the run, where it failed</dd>
 <dt><kbd>Esc</kbd></dt><dd>clear the selection</dd>
 </dl>
-<p>Wheel: zoom. Drag, or wheel with Shift: move. Time goes from left to right, in virtual milliseconds. By step, an event and
+<p>Wheel: zoom. Drag, or wheel with Shift: move. \
+Time goes from left to right, in virtual milliseconds. By step, an event and
 its direct consequences are one step, all steps have the same distance, and idle time takes no space.</p>
-<p>An arrow is a message, from its sending to its arrival; × marks the place of a lost message. The band of a store shows its role (by
-colour) and its term; its commit index is below the band. A hatched band: the store is down or paused. A bar is an operation of a client; it
+<p>An arrow is a message, from its sending to its arrival; × marks the place of a lost message. \
+The band of a store shows its role (by
+colour) and its term; its commit index is below the band. \
+A hatched band: the store is down or paused. A bar is an operation of a client; it
 is red if no order of the operations explains its result.</p>`;
 
 /** The options with which esbuild bundles the script of a page: one file, for browsers of 2022 and later. */

@@ -25,7 +25,8 @@ export function standalonePage({ title, style, body, foreign, script, compilesCo
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'nonce-${nonce}'${workers}; style-src 'nonce-${nonce}'">
+<meta http-equiv="Content-Security-Policy" \
+content="default-src 'none'; script-src 'nonce-${nonce}'${workers}; style-src 'nonce-${nonce}'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <title>${text(title)}</title>

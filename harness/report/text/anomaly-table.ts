@@ -25,9 +25,10 @@ export function printAnomaly(anomaly: Anomaly, width: number): string {
   const row = (time: string, cells: readonly string[]): string[] => {
     const lines = cells.map((cell) => cell.split('\n').flatMap((text) => wrapCell(text, column, MAX_LINES)));
     const height = Math.max(...lines.map(({ length }) => length));
-    return Array.from({ length: height }, (_, i) =>
-      `  ${(i === 0 ? time : '').padEnd(TIME_WIDTH - 2)}${lines.map((cell) => (cell[i] ?? '').padEnd(column + 2)).join('')}`.trimEnd(),
-    );
+    return Array.from({ length: height }, (_, i) => {
+      const texts = lines.map((cell) => (cell[i] ?? '').padEnd(column + 2));
+      return `  ${(i === 0 ? time : '').padEnd(TIME_WIDTH - 2)}${texts.join('')}`.trimEnd();
+    });
   };
   const others = moments.some((moment) => otherVersions(anomaly, moment) !== '');
   const titles = [...transactions.map((transaction) => transaction.name), ...(others ? ['other transactions'] : [])];

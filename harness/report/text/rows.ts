@@ -108,7 +108,10 @@ function countByActor(folded: readonly { actor: string; what: Routine }[]): Cell
 }
 
 function printCounts(counts: readonly (readonly [Routine, number])[]): string {
-  return `… ${counts.map(([what, count]) => quantity(count, what === 'refused' ? 'refused request' : `${what} event`)).join(', ')}`;
+  const texts = counts.map(([what, count]) =>
+    quantity(count, what === 'refused' ? 'refused request' : `${what} event`),
+  );
+  return `… ${texts.join(', ')}`;
 }
 
 /** The start and the end of each fault, as rows across all columns. */

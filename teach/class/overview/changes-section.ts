@@ -7,7 +7,8 @@ import { nameMarkup } from './frame';
 export function changesSection(changes: readonly SubmissionChange[]): string {
   if (changes.length === 0) return '<p>Nothing has changed.</p>';
   return `<div class="wide"><table>
-<thead><tr><th scope="col">Student</th><th scope="col">Files</th><th scope="col">Points</th><th scope="col">Newly pass</th><th scope="col">Newly fail</th></tr></thead>
+<thead><tr><th scope="col">Student</th><th scope="col">Files</th><th scope="col">Points</th>\
+<th scope="col">Newly pass</th><th scope="col">Newly fail</th></tr></thead>
 <tbody>
 ${changes.map(row).join('\n')}
 </tbody>

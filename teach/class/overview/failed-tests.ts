@@ -60,7 +60,9 @@ function testItem({ test, failed }: FailedTest, count: number): string {
   const rest = more === 0 ? '' : `<li class="rest">${quantity(more, 'student')} with other reasons</li>`;
   return `<article id="${text(idOfTest(test.id))}">
 <h3>${text(test.name)}</h3>
-<p><progress max="${count}" value="${failed.length}" aria-hidden="true"></progress> ${failed.length} of ${quantity(count, 'student')} fail${failed.length === 1 ? 's' : ''} <code>${text(test.id)}</code></p>
+<p><progress max="${count}" value="${failed.length}" aria-hidden="true"></progress> \
+${failed.length} of ${quantity(count, 'student')} fail${failed.length === 1 ? 's' : ''} \
+<code>${text(test.id)}</code></p>
 <ul>${reasons.slice(0, REASONS_SHOWN).map(reasonItem).join('')}${rest}</ul>
 </article>`;
 }
@@ -81,7 +83,8 @@ function reasonItem(group: readonly Failed[]): string {
   const { rule, message } = first.failure;
   const shown = group.slice(0, STUDENTS_SHOWN).map(studentLink).join(', ');
   const more = group.slice(STUDENTS_SHOWN);
-  const others = `<details><summary>${quantity(more.length, 'more student')}</summary>${more.map(studentLink).join(', ')}</details>`;
+  const summary = `<summary>${quantity(more.length, 'more student')}</summary>`;
+  const others = `<details>${summary}${more.map(studentLink).join(', ')}</details>`;
   return `<li><p class="reason"><strong>${text(rule)}</strong> ${text(firstLine(message))}</p>
 <p class="who">${quantity(group.length, 'student')}: ${shown}</p>${more.length === 0 ? '' : others}</li>`;
 }

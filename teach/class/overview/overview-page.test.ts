@@ -49,7 +49,10 @@ test('text of students is never markup', () => {
 test('submissions without a grade come first, with their reasons', () => {
   const text = visible(page);
   expect(text).toMatch(
-    /Without a grade Cannot be read.* eva The archive is damaged\. eva\.zip No verdict.* finn The grade took .* Students Find/,
+    new RegExp(
+      /Without a grade Cannot be read.* eva The archive is damaged\. eva\.zip /.source +
+        /No verdict.* finn The grade took .* Students Find/.source,
+    ),
   );
 });
 
@@ -76,7 +79,10 @@ test('changes say whether the student handed in other files', () => {
 
 test('similar pairs are a hint, with the equal code side by side', () => {
   expect(visible(page)).toMatch(
-    /A hint to look, not a proof\..* 93 % Ada Çelik and &lt;i&gt;b&lt;\/i&gt; Compare 50 % =1\+1 and the reference solution/,
+    new RegExp(
+      /A hint to look, not a proof\..* 93 % Ada Çelik and &lt;i&gt;b&lt;\/i&gt; Compare /.source +
+        /50 % =1\+1 and the reference solution/.source,
+    ),
   );
   expect(visible(similarPage(similar, sampleClass))).toContain('lab1/raw-api.ts:3');
 });

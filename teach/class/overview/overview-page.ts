@@ -61,7 +61,8 @@ function summary({ submissions, possible, options }: ClassResults): string {
   const seeds = options.seeds === null ? '' : `, ${quantity(options.seeds, 'seed')} per test`;
   const firstSeed = options.seedBase === 1 ? '' : `, seeds from ${options.seedBase} on`;
   const assumed = options.assumed.length === 0 ? '' : `, with the reference of ${options.assumed.join(', ')}`;
-  return `${quantity(submissions.length, 'submission')}${median === undefined ? '' : `, median ${median} of ` + `${possible} points`}${seeds}${firstSeed}${assumed}`;
+  const middle = median === undefined ? '' : `, median ${median} of ${possible} points`;
+  return `${quantity(submissions.length, 'submission')}${middle}${seeds}${firstSeed}${assumed}`;
 }
 
 /** First on the page, because somebody must do something for them. */

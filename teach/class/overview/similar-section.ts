@@ -5,8 +5,10 @@ import type { SimilarPair } from '#teach/class/similarity/find-similar';
 
 import { frame, nameMarkup } from './frame';
 
-const HINT = `<p class="hint">A hint to look, not a proof. Names, values, comments and the order of functions are ignored. So is the code that
-students were given, and code that many of them have counts little. Two students can find the same solution, and a group may hand in the same files twice.</p>`;
+const HINT = `<p class="hint">A hint to look, not a proof. \
+Names, values, comments and the order of functions are ignored. So is the code that
+students were given, and code that many of them have counts little. \
+Two students can find the same solution, and a group may hand in the same files twice.</p>`;
 
 /** The pairs of submissions that are so similar that somebody should look at them. */
 export function similarSection(pairs: readonly SimilarPair[], results: ClassResults): string {

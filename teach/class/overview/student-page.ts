@@ -16,13 +16,19 @@ export function studentPage(submission: SubmissionResult, { tests, possible }: C
     const result = byId.get(test.id);
     return result === undefined ? [] : [testRow(test, result, submission.folder)];
   });
+  const table = `<table class="results">
+<thead><tr><th scope="col">Points</th><th scope="col">Test</th></tr></thead>
+<tbody>
+${rows.join('\n')}
+</tbody>
+</table>`;
   return frame({
     title: `${name}: ${points}`,
     body: `<header><h1>${text(name)}</h1><p>${points}</p></header>
 <main>
 ${[...(reason === null ? [] : [reason]), ...notes].map((note) => `<p class="note">${text(note)}</p>`).join('\n')}
 ${typeErrors.length === 0 ? '' : typeErrorsMarkup(typeErrors)}
-${rows.length === 0 ? '' : '<table class="results">\n' + '<thead><tr><th ' + 'scope="col">Points</th><th ' + 'scope="col">Test</th></tr></thead>\n' + '<tbody>\n' + `${rows.join('\n')}\n</tbody>\n</table>`}
+${rows.length === 0 ? '' : table}
 </main>`,
   });
 }

@@ -18,12 +18,17 @@ export function studentTable(results: ClassResults): string {
     tests: results.tests.filter((test) => test.part === part),
   }));
   const used = columns.filter(({ tests }) => tests.length > 0);
-  return `<p class="tools"><label id="finder" hidden>Find a student <input type="search" id="filter" autocomplete="off"></label>
-  <label><input type="checkbox" id="show-tests"${results.tests.length > TESTS_SHOWN ? '' : ' checked'}> show tests</label> <span id="found" role="status"></span></p>
-<p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report <span class="none">–</span> no result</p>
+  return `<p class="tools"><label id="finder" hidden>Find a student \
+<input type="search" id="filter" autocomplete="off"></label>
+  <label><input type="checkbox" id="show-tests"${results.tests.length > TESTS_SHOWN ? '' : ' checked'}> \
+show tests</label> <span id="found" role="status"></span></p>
+<p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report \
+<span class="none">–</span> no result</p>
 <div class="scroll" role="region" aria-label="Points by student and test" tabindex="0"><table id="student-table">
-<colgroup><col class="name"><col class="points"><col class="types">${used.map(({ tests }) => `<col class="part">${'<col class="test">'.repeat(tests.length)}`).join('')}</colgroup>
-<thead><tr>${sorted('Student', 'ascending')}${sorted('Points')}${sorted('Type errors')}${used.map(headerOfPart).join('')}</tr></thead>
+<colgroup><col class="name"><col class="points"><col class="types">\
+${used.map(({ tests }) => `<col class="part">${'<col class="test">'.repeat(tests.length)}`).join('')}</colgroup>
+<thead><tr>${sorted('Student', 'ascending')}${sorted('Points')}${sorted('Type errors')}\
+${used.map(headerOfPart).join('')}</tr></thead>
 <tbody>
 ${results.submissions.map((submission) => row(submission, results.possible, used)).join('\n')}
 </tbody>
@@ -64,7 +69,8 @@ function row(submission: SubmissionResult, possible: number, columns: readonly P
   const isComplete = isKnown && submission.earned === possible;
   return (
     `<tr><th scope="row">${name}</th><td ` +
-    `class="points${isComplete ? ' all' : ''}">${isKnown ? submission.earned : ''}</td><td>${submission.typeErrors?.length || ''}</td>${cells.join('')}</tr>`
+    `class="points${isComplete ? ' all' : ''}">${isKnown ? submission.earned : ''}</td>` +
+    `<td>${submission.typeErrors?.length || ''}</td>${cells.join('')}</tr>`
   );
 }
 

@@ -4,7 +4,8 @@ import { COLORS } from '#harness/report/html/style';
 export const STYLE = `${COLORS}
 * { box-sizing: border-box; }
 html { scroll-padding-top: 12px; }
-body { margin: 0; background: var(--page); color: var(--text); font: 15px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
+body { margin: 0; background: var(--page); color: var(--text);
+  font: 15px/1.45 system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif; }
 h1, h2, h3, p, ul, figure { margin: 0; }
 a { color: var(--accent); text-underline-offset: 0.15em; }
 button, input { font: inherit; color: inherit; }
@@ -12,15 +13,18 @@ button, input { font: inherit; color: inherit; }
 code, pre { font: 12.5px/1.45 ui-monospace, 'SF Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace; }
 code { overflow-wrap: anywhere; }
 
-header { position: relative; padding: 14px 64px 12px 20px; background: var(--surface); border-top: 4px solid var(--accent); border-bottom: 1px solid var(--line); }
+header { position: relative; padding: 14px 64px 12px 20px; background: var(--surface);
+  border-top: 4px solid var(--accent); border-bottom: 1px solid var(--line); }
 h1 { font-size: 22px; font-weight: 650; letter-spacing: -0.01em; overflow-wrap: anywhere; }
 header p { color: var(--muted); }
 nav { display: flex; flex-wrap: wrap; gap: 2px 18px; margin-top: 6px; }
-#theme { position: absolute; top: 14px; right: 20px; padding: 2px 9px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface); cursor: pointer; }
+#theme { position: absolute; top: 14px; right: 20px; padding: 2px 9px; border: 1px solid var(--line);
+  border-radius: 6px; background: var(--surface); cursor: pointer; }
 main { padding: 4px 20px 40px; }
 h2 { margin: 26px 0 8px; font-size: 18px; }
 h3 { font-size: 15px; }
-.note, .hint { max-width: 90ch; margin-bottom: 10px; padding: 7px 12px; border-left: 3px solid var(--accent); border-radius: 0 6px 6px 0; background: var(--accent-soft); }
+.note, .hint { max-width: 90ch; margin-bottom: 10px; padding: 7px 12px; border-left: 3px solid var(--accent);
+  border-radius: 0 6px 6px 0; background: var(--accent-soft); }
 
 table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
 th, td { padding: 5px 14px 5px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: baseline; }
@@ -36,12 +40,14 @@ tbody th { font-weight: 500; }
 .reasons code { color: var(--muted); }
 
 .tools { display: flex; flex-wrap: wrap; align-items: center; gap: 6px 18px; }
-.tools input[type='search'] { width: 220px; max-width: 60vw; padding: 3px 8px; border: 1px solid var(--line); border-radius: 6px; background: var(--surface); }
+.tools input[type='search'] { width: 220px; max-width: 60vw; padding: 3px 8px; border: 1px solid var(--line);
+  border-radius: 6px; background: var(--surface); }
 .tools span, .legend { color: var(--muted); }
 .legend { margin: 4px 0 6px; font-size: 13px; }
 .legend span { display: inline-block; width: 19px; margin-left: 10px; text-align: center; }
 .legend span:first-child { margin-left: 0; }
-.scroll { max-height: 82vh; overflow: auto; border: 1px solid var(--line); border-radius: 8px; background: var(--surface); }
+.scroll { max-height: 82vh; overflow: auto; border: 1px solid var(--line); border-radius: 8px;
+  background: var(--surface); }
 #student-table { table-layout: fixed; width: 1px; border-collapse: separate; border-spacing: 0; font-size: 13.5px; }
 col.name { width: 230px; }
 col.points, col.part { width: 76px; }
@@ -49,15 +55,18 @@ col.types { width: 112px; }
 col.test { width: 19px; }
 #student-table th, #student-table td { padding: 2px 8px; }
 #student-table thead th { position: sticky; top: 0; z-index: 1; background: var(--surface); vertical-align: bottom; }
-#student-table th:first-child { position: sticky; left: 0; z-index: 1; background: var(--surface); border-right: 1px solid var(--line); }
+#student-table th:first-child { position: sticky; left: 0; z-index: 1; background: var(--surface);
+  border-right: 1px solid var(--line); }
 #student-table thead th:first-child { z-index: 2; }
-#student-table tbody th a { display: block; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; color: var(--text); text-decoration: none; }
+#student-table tbody th a { display: block; overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
+  color: var(--text); text-decoration: none; }
 #student-table tbody th a:hover { text-decoration: underline; }
 #student-table td { text-align: right; }
 #student-table .part { border-left: 1px solid var(--line); }
 #student-table td.pass, #student-table td.fail, #student-table td.none { padding: 0; text-align: center; }
 #student-table thead .test { padding: 0 0 5px; text-align: center; }
-.test a { display: inline-block; max-height: 168px; overflow: hidden; color: var(--muted); font-size: 12px; line-height: 19px; text-decoration: none; text-overflow: ellipsis;
+.test a { display: inline-block; max-height: 168px; overflow: hidden; color: var(--muted); font-size: 12px;
+  line-height: 19px; text-decoration: none; text-overflow: ellipsis;
   white-space: nowrap; writing-mode: vertical-rl; transform: rotate(180deg); }
 .test a:hover { color: var(--accent); }
 .pass { color: var(--leader); }
@@ -84,7 +93,8 @@ summary { cursor: pointer; color: var(--muted); }
 
 .places { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); gap: 10px; margin-bottom: 10px; }
 figcaption { color: var(--muted); font-size: 13px; overflow-wrap: anywhere; }
-pre { margin: 2px 0 0; padding: 8px 10px; overflow: auto; border: 1px solid var(--line); border-radius: 6px; background: var(--surface); }
+pre { margin: 2px 0 0; padding: 8px 10px; overflow: auto; border: 1px solid var(--line); border-radius: 6px;
+  background: var(--surface); }
 .results td { vertical-align: top; }
 .results ul { margin: 6px 0; padding-left: 20px; }
 .results .reason { color: var(--bad); }

@@ -133,7 +133,8 @@ class ScriptDraw {
       const wasRemoved = drawn.slice(0, i).some((before) => before.kind === 'r' && before.id === id);
       return !wasRemoved && (!isLeaving || this.run.group.latestMembers.includes(id));
     });
-    return `${this.oneOf(['auto', 'auto', 'implicit', 'explicit'])}:${singles.map(({ kind, id }) => `${kind}${id}`).join('')}`;
+    const transition = this.oneOf(['auto', 'auto', 'implicit', 'explicit']);
+    return `${transition}:${singles.map(({ kind, id }) => `${kind}${id}`).join('')}`;
   }
 
   /** All faults end, and the nodes elect a leader. */

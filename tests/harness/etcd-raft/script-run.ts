@@ -7,7 +7,8 @@ import { Changes } from './describe-changes';
 /**
  * Runs the commands of the scripts on TypeKV's Raft. `recorder/main.go` runs them on etcd's raft.
  *
- *     group 3 4 3 5! 3       new nodes 1 to 4; nodes 1 to 3 vote. Their election timeouts are 4, 3, 5 and 3 ticks. Node 3 campaigns without pre-votes
+ *     group 3 4 3 5! 3       new nodes 1 to 4; nodes 1 to 3 vote. Their election timeouts are 4, 3, 5 and 3 ticks.
+ *                            Node 3 campaigns without pre-votes
  *     cut 12 21              messages from node 1 to node 2, and back, are lost; `double`: they arrive twice
  *     heal                   no message is lost or doubled any more
  *     tick 2 5               node 2 ticks five times, or until its election timeout elapses; a leader does not tick

@@ -15,8 +15,10 @@ type Command = (group: TranscriptGroup, line: CommandLine) => readonly string[];
  * The commands of the transcripts of Raft, one per line. Nothing happens by itself: messages stay in flight until a
  * command delivers them, and time passes by ticks. Each command returns its effects, in lines.
  *
- *     group 1 2 3                a new group; also election=10 heartbeat=1 inflight=64 bytes=1048576 quorum=1 (see RaftScript)
- *     given 2 term=3 log=1x2,3   node 2 starts from a disk with term 3 and entries of terms 1, 1 and 3; also vote=1 commit=2
+ *     group 1 2 3                a new group; also election=10 heartbeat=1 inflight=64 bytes=1048576 quorum=1
+ *                                (see RaftScript)
+ *     given 2 term=3 log=1x2,3   node 2 starts from a disk with term 3 and entries of terms 1, 1 and 3;
+ *                                also vote=1 commit=2
  *     campaign 1                 node 1 starts an election
  *     propose 1 x y              proposals to node 1
  *     elect 1, replicate 1 x y   the same, then all deliveries and one tick of node 1; prints only the outcome

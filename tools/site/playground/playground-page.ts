@@ -58,7 +58,8 @@ ${pagesMenu(sidebar, PLAYGROUND_PAGE)}
 <div id="editor"></div>
 </section>
 <div class="grade">
-<p id="outdated" role="status" hidden>These results are about older code. Press <strong>Run</strong> to grade the current code.</p>
+<p id="outdated" role="status" hidden>These results are about older code. \
+Press <strong>Run</strong> to grade the current code.</p>
 <section id="outcome" tabindex="-1" aria-label="Results"></section>
 <section id="report" aria-label="Report" hidden></section>
 </div>

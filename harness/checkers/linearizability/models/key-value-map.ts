@@ -70,7 +70,8 @@ function valueOf(value: string | undefined): string {
 }
 
 function describeEntries(output: KeyValueMapOutput): string {
-  return `[${(output.entries ?? []).map((entry) => `${printBytes(entry.key)}: ` + `${printBytes(entry.value)}`).join(', ')}]`;
+  const entries = (output.entries ?? []).map((entry) => `${printBytes(entry.key)}: ${printBytes(entry.value)}`);
+  return `[${entries.join(', ')}]`;
 }
 
 type MapOperation = Operation<KeyValueMapInput, KeyValueMapOutput>;

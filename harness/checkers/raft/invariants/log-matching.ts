@@ -38,10 +38,13 @@ function compare(first: Known, second: Known, entry: string): void {
       `${second.node}`
     : `that the entry before it has term ${first.previousTerm} on node ${first.node} and term ` +
       `${second.previousTerm} on node ${second.node}`;
+  const subject =
+    first.node === second.node
+      ? `Node ${first.node} now has another`
+      : `Node ${first.node} had, and node ${second.node} now has,`;
   throw violated(
     'log matching',
     'figure 3; section 5.3',
-    `${first.node === second.node ? `Node ${first.node} now has another` : `Node ${first.node} had, and node ` + `${second.node} now has,`} ` +
-      `entry ${entry}. Expected the logs up to an entry of one index and term to be the same, found ${found}.`,
+    `${subject} entry ${entry}. Expected the logs up to an entry of one index and term to be the same, found ${found}.`,
   );
 }

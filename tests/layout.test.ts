@@ -1,0 +1,40 @@
+/** The limits that keep the repository easy to read. Lint checks the direction of imports. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+
+/** Generated and released files, and solutions: the reference and the stubs have a width of their own. */
+const NOT_OURS_TO_FORMAT = /^(?:reference|labs|releases\/\w+|tests\/grader\/cheats)\/|\/gen\//;
+
+const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
+
+/** The files of code that git has, or would add. */
+const CODE = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.ts', '*.js'], {
+  cwd: PROJECT_ROOT,
+  encoding: 'utf8',
+})
+  .split('\0')
+  .filter((file) => file !== '' && existsSync(join(PROJECT_ROOT, file)));
+
+test('a folder has at most 25 source files, except for the graded suites', () => {
+  const folders = CODE.filter((file) => !/\.(?:test|bench)\.ts$|^grader\/suites\//.test(file)).map(posix.dirname);
+  const sizeOf = (folder: string): number => folders.filter((other) => other === folder).length;
+  expect(folders).toContain('kit');
+  expect([...new Set(folders)].filter((folder) => sizeOf(folder) > 25)).toEqual([]);
+});
+
+test('the list of the files of the package has at most five negations', () => {
+  const { files } = JSON.parse(read('package.json')) as { files: readonly string[] };
+  expect(files.filter((pattern) => pattern.startsWith('!')).length).toBeLessThanOrEqual(5);
+});
+
+test('a line of code has at most 120 columns', () => {
+  const longLines = CODE.filter((file) => !NOT_OURS_TO_FORMAT.test(file)).flatMap((file) =>
+    read(file)
+      .split('\n')
+      .flatMap((line, i) => (line.length > 120 ? [`${file}:${i + 1}`] : [])),
+  );
+  expect(longLines).toEqual([]);
+});
