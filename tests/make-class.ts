@@ -1,7 +1,7 @@
 /**
  * Makes the submissions of a class, to try `npx typekv class` as an instructor does:
  *
- * node -r ./harness/typescript/register.js teach/class/testing/make-class.ts FOLDER 200
+ * node -r ./harness/typescript/register.js tests/make-class.ts FOLDER 200
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 
 import { type Zippable, zipSync } from 'fflate';
 
-import { cheats, writeSolution } from '#tests/grader/cheat-solution';
+import { cheats, writeSolution } from './grader/cheat-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { findMutants } from '#grader/zoo/mutants';
