@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { equalBytes, printBytes } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, ROUND, ofType, preVote } from './pre-vote-group';
 
 const PROPERTY = 'answers to pre-votes';
@@ -40,6 +41,7 @@ export const answering = gradedTest('lab5a', 'answer-pre-votes', {
   docsAnchor: 'answering',
   async run(context) {
     for (const part of [eachQuestion, severalAgreements, timerContinues, candidateAnswers, keepsLeader]) await context.part(part);
+    await checkDrawnInputs(context, 'answering');
   },
 });
 

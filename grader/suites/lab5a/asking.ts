@@ -9,7 +9,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { PreVoteGroup, ofType, receivers, yesTo } from './pre-vote-group';
 
 const PROPERTY = 'asking before an election';
-const TIMEOUTS = 12;
+const TIMEOUTS = 20;
 
 export const asking = gradedTest('lab5a', 'ask-first', {
   title: 'A node asks before it campaigns: an election starts only when a majority agrees, and questions change neither term nor vote',
@@ -95,13 +95,21 @@ async function alone(context: ScenarioContext): Promise<void> {
 async function asksAgain(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   const contexts = new Set<string>();
+  const timeouts = new Set<number>();
   for (const timeout of repeated(0, TIMEOUTS).map((_, i) => i + 1)) {
     const [request] = ofType(group.tickUntilItSends(1), MessageType.MsgPreVote);
     const what = `Nobody has answered node 1 for ${timeout} election timeouts`;
     check(request !== undefined, PROPERTY, () => `${what}. Expected that it asks again, found no MsgPreVote.`);
     group.expect(1, { role: 'follower', term: 0 }, PROPERTY, what);
     contexts.add(String(request.context));
+    timeouts.add(group.driver(1).node.inspect().electionTimeout);
   }
+  check(
+    timeouts.size > 1,
+    PROPERTY,
+    () =>
+      `Node 1 asked ${TIMEOUTS} times. Expected a new random election timeout each time, found ${[...timeouts].join()} ticks each time.`,
+  );
   const { size } = contexts;
   check(size === TIMEOUTS, PROPERTY, () => `Node 1 asked ${TIMEOUTS} times. Expected a new context each time, found ${size} contexts.`);
 }

@@ -7,6 +7,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, noTo, ofType, withChange, yesTo } from './pre-vote-group';
 
 const PROPERTY = 'rounds of pre-votes';
@@ -20,6 +21,7 @@ export const counting = gradedTest('lab5a', 'count-answers', {
     const ofRounds = [oncePerMember, refusals, earlierRound, earlierTerm, earlierIncarnation, lateAnswers];
     const ofChanges = [unappliedChange, silentLeaderAndChange, removedMeanwhile, addedMeanwhile];
     for (const part of [...ofRounds, leaderHeard, silentLeader, ...ofChanges]) await context.part(part);
+    await checkDrawnInputs(context, 'counting');
   },
 });
 

@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { messageName } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, type PreVoteOptions, preVote } from './pre-vote-group';
 
 const PROPERTY = 'ignored vote requests';
@@ -20,6 +21,7 @@ export const ignoring = gradedTest('lab5a', 'ignore-requests', {
   docsAnchor: 'ignored-requests',
   async run(context) {
     for (const part of [whileThereIsALeader, leaderForALongTime, silentLeader, noLeader]) await context.part(part);
+    await checkDrawnInputs(context, 'ignoring');
   },
 });
 

@@ -8,6 +8,7 @@ import { TRANSFER_CONTEXT, hasContext } from '#kit/raft/context';
 import { makeMessage, messageName } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, ofType, preVote, receivers, withChange } from './pre-vote-group';
 
 const PROPERTY = 'transfers with PreVote';
@@ -19,6 +20,7 @@ export const transferring = gradedTest('lab5a', 'transfer-with-pre-vote', {
   docsAnchor: 'leader-transfer',
   async run(context) {
     for (const part of [transfers, marksRequests, marksNoOther, marksNoWaiting, mayNotCampaign, leaderStays]) await context.part(part);
+    await checkDrawnInputs(context, 'transferring');
   },
 });
 

@@ -1,0 +1,110 @@
+/** One node of the solution. The test plays all other nodes, so their number, their ids and their messages cost nothing. */
+import type { RaftNode } from '#cluster/raft-node';
+import { printDistinctly } from '#grader/scenarios/awkward-data';
+import { Draws } from '#grader/scenarios/draws';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Property } from '#harness/scenario/property';
+import { describeInput } from '#harness/scenario/raft/describe-ready';
+import type { Purpose } from '#harness/simulation/choices/choices';
+import { messageName } from '#kit/raft/message';
+import type { RaftState } from '#kit/raft/state';
+import type { MemoryRaftStorage } from '#kit/raft/storage';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+import { ScriptedGroup } from './scripted-group';
+import { type MemberConfig, ScriptedMember } from './scripted-member';
+
+/** Ids with gaps, and in another order if they are sorted as text. */
+export const NODE_IDS: readonly number[] = [1, 2, 3, 5, 9, 10, 11, 20, 33, 100];
+
+/** A node that is never a member. */
+export const STRANGER = 7;
+
+/** Runs a scenario several times. Each run is a part of the test and has its own draws, so it can be replayed alone. */
+export async function drawnRuns(
+  context: ScenarioContext,
+  purpose: Purpose,
+  runs: number,
+  run: (draws: Draws) => Promise<void> | void,
+): Promise<void> {
+  for (let number = 1; number <= runs; number++) await context.part(() => run(new Draws(context, purpose, number)));
+}
+
+/** What the node sends waits in it until the test calls `flush`, as with a host that is busy. */
+export class NodeAmongFakes extends ScriptedGroup {
+  private constructor(
+    context: ScenarioContext,
+    member: ScriptedMember,
+    readonly id: number,
+  ) {
+    super(context, [member]);
+    this.busy.add(id);
+  }
+
+  static async of(context: ScenarioContext, config: MemberConfig, storage?: MemoryRaftStorage): Promise<NodeAmongFakes> {
+    return new NodeAmongFakes(context, await ScriptedMember.start(context, { sendsSnapshots: false, ...config }, storage), config.id);
+  }
+
+  get state(): Readonly<RaftState> {
+    return this.driver(this.id).node.inspect();
+  }
+
+  /** The other members. */
+  get peers(): readonly number[] {
+    return this.state.members.filter((member) => member !== this.id);
+  }
+
+  /** The node handles one input, which must not change the messages that wait. @returns the messages that it adds */
+  handle(what: string, property: Property, action: (node: RaftNode) => unknown): readonly Message[] {
+    const { length } = this.state.messages;
+    const before = this.state.messages.filter(mustStay).map(describeEnvelope);
+    this.call(this.id, what, action);
+    const messages = this.state.messages.filter(mustStay);
+    for (const [i, expected] of before.entries()) {
+      const found = messages[i] === undefined ? 'no message' : describeEnvelope(messages[i]);
+      check(
+        found === expected,
+        property,
+        () =>
+          `Node ${this.id} handled an input (${what}) while a message waited to be sent. Expected it unchanged: ${expected}; found: ${found}.`,
+      );
+    }
+    return this.state.messages.slice(length);
+  }
+
+  /** The node receives a fake message. @returns the messages that it adds */
+  receive(message: Message, property: Property): readonly Message[] {
+    const what = `step with a fake message of node ${message.from}: ${describeInput(message)}, ${describeContext(message)}`;
+    return this.handle(what, property, (node) => node.step(message));
+  }
+
+  /** The host takes the messages that wait. They are lost. */
+  flush(): void {
+    this.together(this.id, () => undefined);
+    this.takeInFlight();
+    this.busy.add(this.id);
+  }
+
+  /** The host processes one ready, if there is one. @returns the messages that the node adds meanwhile */
+  processReady(): readonly Message[] {
+    this.flush();
+    const driver = this.driver(this.id);
+    if (driver.node.hasReady()) this.call(this.id, 'ready and advance', (node) => driver.finish(node.ready()));
+    return [...this.state.messages];
+  }
+}
+
+/** `context "7"`, or `no context`. */
+export function describeContext({ context }: Pick<Message, 'context'>): string {
+  return context === undefined ? 'no context' : `context ${printDistinctly(context)}`;
+}
+
+/** A heartbeat that waits may get the context of a new round: it leaves after the round has begun. Nobody reads the context of an append. */
+function mustStay({ msgType }: Message): boolean {
+  return msgType !== MessageType.MsgHeartbeat && msgType !== MessageType.MsgAppend;
+}
+
+function describeEnvelope(message: Message): string {
+  return `${messageName(message.msgType)} to node ${message.to} in term ${message.term} with ${describeContext(message)}`;
+}
