@@ -8,6 +8,7 @@ import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnReads } from './drawn-follower';
 import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of followers';
@@ -30,6 +31,7 @@ export const followers = gradedTest('lab5b', 'follower-reads', {
       lowerIndexLater,
     ])
       await context.part(part);
+    await checkDrawnReads(context, PROPERTY, { hasLeases: false });
   },
 });
 

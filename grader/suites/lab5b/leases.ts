@@ -6,6 +6,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnReads } from './drawn-follower';
+import { checkDrawnLeader } from './drawn-leader';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
 
 const PROPERTY = 'leases';
@@ -25,6 +27,8 @@ export const leases = gradedTest('lab5b', 'leases', {
   async run(context) {
     const ofLength = [withoutMessages, slowResponses, repeatedHeartbeats, readsDuringRound];
     for (const part of [...ofLength, presentCommitIndex, ofFollowers, followerIsBehind, minority, stranger]) await context.part(part);
+    await checkDrawnLeader(context, PROPERTY, { hasLeases: true, changesMembers: false });
+    await checkDrawnReads(context, PROPERTY, { hasLeases: true });
   },
 });
 

@@ -1,14 +1,11 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { heartbeat, heartbeatResponse, voteRequest } from '#grader/scenarios/raft/fake-messages';
-import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { contextOf } from '#kit/raft/context';
-import { makeMessage, messageName } from '#kit/raft/message';
-import type { RaftState } from '#kit/raft/state';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnPromises } from './drawn-follower';
 import { LeaseGroup, PROMISE_MS } from './lease-group';
 
 const PROPERTY = 'promises';
@@ -20,7 +17,8 @@ export const promises = gradedTest('lab5b', 'promises', {
   references: thesis('section 6.4.1'),
   docsAnchor: 'promises',
   async run(context) {
-    for (const part of [afterHeartbeat, latestHeartbeat, afterLaterTerm, afterRestart, againstPreVotes]) await context.part(part);
+    for (const part of [afterHeartbeat, latestHeartbeat, afterLaterTerm, afterRestart]) await context.part(part);
+    await checkDrawnPromises(context, PROPERTY);
   },
 });
 
@@ -75,41 +73,4 @@ async function afterRestart(context: ScenarioContext): Promise<void> {
   await group.extendLease('a');
   await group.restart(2);
   expectPromise(group, 'Node 2 has answered a heartbeat of node 1, and restarted at once');
-}
-
-interface LeaseCode {
-  ignoresForPromise(state: RaftState, message: Message): boolean;
-}
-
-/** Calls the function itself: nodes that handle pre-votes need part 5a. */
-async function againstPreVotes(context: ScenarioContext): Promise<void> {
-  const { ignoresForPromise } = (await loadCode(context)).load<LeaseCode>('#labs/lab5b/lease');
-  const group = await LeaseGroup.led(context, { size: 3 });
-  await group.extendLease('a');
-  const { term } = group.status(2);
-  for (const [ms, isPromised] of [
-    [0, true],
-    [PROMISE_MS - 1, true],
-    [1, false],
-  ] as const) {
-    group.wait(ms);
-    for (const [msgType, ignored] of [
-      [MessageType.MsgPreVote, isPromised],
-      [MessageType.MsgRequestVote, isPromised],
-      [MessageType.MsgAppend, false],
-      [MessageType.MsgHeartbeat, false],
-    ] as const) {
-      const found = ignoresForPromise(
-        group.driver(2).node.inspect(),
-        makeMessage(msgType, 2, { from: 3, term: term + 1, ...ofRound(msgType) }),
-      );
-      const what = `The promise of node 2 ${isPromised ? 'lasts' : 'has ended'}, and a ${messageName(msgType)} arrives`;
-      check(found === ignored, PROPERTY, () => `${what}. Expected ${ignored} from ignoresForPromise, found ${found}.`);
-    }
-  }
-}
-
-/** A pre-vote has a context, too: that of its round. */
-function ofRound(msgType: MessageType): Partial<Message> {
-  return msgType === MessageType.MsgPreVote ? { context: contextOf(7) } : {};
 }

@@ -49,6 +49,8 @@ async function doesNotKnowIt(context: ScenarioContext): Promise<void> {
 /** The heartbeats of the new term must not confirm the commit index of the old one. */
 async function electedAgain(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 5 });
+  group.read(1, 'first');
+  await group.settle();
   const index = await replace(group);
   // Node 1 gets the entry, and does not learn that it is committed.
   const { lastIndex, commit } = group.status(1);
@@ -58,9 +60,11 @@ async function electedAgain(context: ScenarioContext): Promise<void> {
   group.takeInFlight();
   group.isDropped = ({ from, msgType }) => from === 1 && msgType === MessageType.MsgAppend;
   await group.elect(1);
+  group.read(1, 'c');
   await group.run(2 * HEARTBEAT_TICKS, [1]);
   const what = `Node 1 began to read, and was replaced by node 2, which committed entry ${index}. Then node 1 was elected again`;
   for (const name of ['a', 'b']) group.expectSeesIfAnswered(name, index, PROPERTY, what);
+  group.expectWaiting(['c'], 'reads of a new leader', `${what}, and began another read. It has committed no entry of its new term`);
 }
 
 /** A read that only waits until its entry is applied has nothing to do with who leads. */

@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnLeader } from './drawn-leader';
 import { ReadGroup } from './read-group';
 
 const PROPERTY = 'rounds of reads';
@@ -30,6 +31,7 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
       waitingLonger,
     ])
       await context.part(part);
+    await checkDrawnLeader(context, PROPERTY, { hasLeases: false, changesMembers: true });
   },
 });
 

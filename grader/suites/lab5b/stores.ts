@@ -3,15 +3,18 @@ import { ALL_FAULTS } from '#grader/scenarios/store/faults';
 import { simulateCluster, startCluster, waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { thesis } from '#grader/suites/references';
-import { check } from '#harness/scenario/check';
+import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { StoreClient } from '#harness/scenario/store/store-client';
+import type { StoreGroup } from '#harness/scenario/store/store-group';
 import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf } from '#kit/bytes';
 
 import { describeReadMode } from './read-group';
 
 const LEASES = purpose('reads of stores: with leases');
+
+const REPLACED_WITHIN_MS = 60_000;
 
 const READ_INDEX = { readsWithoutLog: true } as const;
 /** The fault `clock` has the same maximum drift. */
@@ -33,16 +36,44 @@ export const linearizableReads = gradedTest('lab5b', 'linearizable-reads', {
   docsAnchor: 'linearizability',
   async run(context) {
     const config = drawConfig(context);
+    let stores: StoreGroup | undefined;
     await simulateCluster(context, {
       untilMs: 2_500,
       config,
       beside(_, group) {
+        stores = group;
         context.describe = () => `${describeReadMode(config === WITH_LEASES)}\n${group.describe()}`;
         return Promise.resolve();
       },
     });
+    await context.within(REPLACED_WITHIN_MS, 'The stores replace a paused leader', readAtReplacedLeader(context, stores!));
   },
 });
+
+/**
+ * Random faults seldom leave a leader that does not know of its successor: its quorum check ends its term first. A paused leader does not check.
+ * So after the random faults, the leader is paused and replaced. It resumes without a connection to the other stores, and a client reads there.
+ */
+async function readAtReplacedLeader(context: ScenarioContext, group: StoreGroup): Promise<void> {
+  const newClient = (): StoreClient => new StoreClient(context.simulation, context.client(), group);
+  const [reader, writer] = [newClient(), newClient()];
+  const key = bytesOf('paused');
+  // Now the reader knows the leader, and the leader has a lease if the run has leases.
+  await reader.get(key);
+  await waitUntil(context, 'The stores have a leader', () => group.leader() !== undefined);
+  const leader = group.leader()!;
+  for (const { id } of group.stores.filter((store) => store !== leader)) {
+    context.startFault({ kind: 'cut', from: id, to: leader.id });
+    context.startFault({ kind: 'cut', from: leader.id, to: id });
+  }
+  leader.pause();
+  while ((await writer.put(key, bytesOf('new'))).kind !== 'answered') continue;
+  leader.resume();
+  const result = await reader.get(key);
+  if (result.kind !== 'answered') return;
+  const what = `${leader.actor} led, and was paused. The next leader acknowledged a put. Then ${leader.actor} resumed, and a get of this key began`;
+  checkBytes(result.response ?? undefined, bytesOf('new'), 'linearizability', what);
+}
 
 const READS = 20;
 /** Enough for several heartbeats: all stores know what is committed. */

@@ -6,6 +6,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnLeader } from './drawn-leader';
 import { LeaseGroup, PROMISE_MS } from './lease-group';
 
 const PROPERTY = 'leases and transfers';
@@ -18,7 +19,9 @@ export const transferring = gradedTest('lab5b', 'leases-and-transfers', {
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases-and-transfers',
   async run(context) {
-    for (const part of [replacedAtOnce, roundsDuringTransfer, lateVoteRequests, leasesOfNextTerm]) await context.part(part);
+    for (const part of [replacedAtOnce, roundsDuringTransfer, lateVoteRequests, leasesOfNextTerm, leadsAgainAtOnce])
+      await context.part(part);
+    await checkDrawnLeader(context, PROPERTY, { hasLeases: true, changesMembers: true });
   },
 });
 
@@ -94,4 +97,20 @@ async function leasesOfNextTerm(context: ScenarioContext): Promise<void> {
   const what =
     'Node 1 transferred its leadership in an earlier term. Now it leads again, and a majority has answered a round. That gives a lease again';
   group.expectAnswered(['a'], PROPERTY, `${what}. Then it read, and no message was delivered`);
+}
+
+/** A node may keep its lease for a later term. It must still wait for an entry of that term. */
+async function leadsAgainAtOnce(context: ScenarioContext): Promise<void> {
+  const group = await LeaseGroup.led(context, GROUP);
+  await group.extendLease('first');
+  group.transfer(1, 2);
+  await group.settle();
+  group.isDropped = ({ from, msgType }) => from === 1 && msgType === MessageType.MsgAppend;
+  group.transfer(2, 1);
+  await group.settle();
+  const what = 'Node 1 had a lease, and transferred its leadership to node 2, and node 2 to node 1. No time has passed';
+  group.expect(1, { role: 'leader' }, PROPERTY, what);
+  group.read(1, 'a');
+  await group.settle();
+  group.expectWaiting(['a'], 'reads of a new leader', `${what}, and node 1 has committed no entry of its new term`);
 }

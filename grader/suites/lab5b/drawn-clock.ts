@@ -1,0 +1,40 @@
+import { awkwardKeys } from '#grader/scenarios/awkward-data';
+import type { Draws } from '#grader/scenarios/draws';
+import { EMPTY_BYTES } from '#kit/bytes';
+import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
+import type { LeaseClock } from '#kit/raft/reads';
+
+/** More than the rounding error of any formula for the length of a lease. */
+const MARGIN_MS = 0.01;
+
+/** The clock of one node, with drawn settings. The test moves it. */
+export class DrawnClock {
+  ms: number;
+  readonly electionTicks: number;
+  readonly lease: LeaseClock;
+  readonly promiseMs: number;
+  /** Every correct lease still lasts at this time after its round began. */
+  readonly leaseLastsMs: number;
+  /** Every correct lease is over at this time. Without drift it is exactly the end of the promises. */
+  readonly leaseOverMs: number;
+
+  constructor(draws: Draws) {
+    const [tickMs, maxDrift] = [draws.oneOf([8, 50, 100]), draws.oneOf([0, 0.01, 0.25])];
+    this.ms = draws.oneOf([0, 5_000, 1_700_000_000]);
+    this.electionTicks = draws.oneOf([4, 7, 30]);
+    this.lease = { now: () => this.ms, tickMs, maxDrift };
+    this.promiseMs = (this.electionTicks - 1) * tickMs;
+    const longestMs = (this.promiseMs / (1 + maxDrift)) * (1 - maxDrift);
+    this.leaseLastsMs = Math.ceil(longestMs - tickMs - MARGIN_MS) - 1;
+    this.leaseOverMs = maxDrift === 0 ? longestMs : longestMs + MARGIN_MS;
+  }
+
+  describe(): string {
+    return `electionTicks is ${this.electionTicks}, tickMs ${this.lease.tickMs}, and maxDrift ${this.lease.maxDrift}`;
+  }
+}
+
+/** A host may choose any bytes as the context of a read, also those of a round. */
+export function readContexts(): readonly Uint8Array[] {
+  return [EMPTY_BYTES, contextOf(1), contextOf(2), contextOf(10), TRANSFER_CONTEXT, ...awkwardKeys()];
+}

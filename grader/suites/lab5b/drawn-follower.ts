@@ -1,0 +1,211 @@
+/**
+ * Goal: a follower reads and keeps its promises in every state, whoever its leader is. Method: one node of a drawn group gets drawn inputs, and the
+ * test checks what it sends, which reads it returns, and which messages it ignores.
+ */
+import { printDistinctly } from '#grader/scenarios/awkward-data';
+import type { Draws } from '#grader/scenarios/draws';
+import { heartbeat, heartbeatResponse, repeated, storageWith, vote } from '#grader/scenarios/raft/fake-messages';
+import { NODE_IDS, NodeAmongFakes, STRANGER, describeContext, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
+import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Property } from '#harness/scenario/property';
+import { purpose } from '#harness/simulation/choices/choices';
+import { equalBytes } from '#kit/bytes';
+import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
+import { makeMessage, messageName } from '#kit/raft/message';
+import type { LeaseClock, ReadState } from '#kit/raft/reads';
+import type { RaftState } from '#kit/raft/state';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+import { DrawnClock, readContexts } from './drawn-clock';
+import { READ_CONFIG } from './read-group';
+
+const READS = purpose('reads: drawn inputs of a follower');
+const PROMISES = purpose('promises: drawn inputs');
+const RUNS = 12;
+const STEPS = 80;
+/** The length of the log. Its entries are of an earlier term than that of any leader, so only a heartbeat tells that they are committed. */
+const ENTRIES = 30;
+
+interface LeaseCode {
+  ignoresForPromise(state: RaftState, message: Message): boolean;
+}
+
+/** The inputs that both tests have. */
+class DrawnFollower {
+  constructor(
+    readonly node: NodeAmongFakes,
+    private readonly draws: Draws,
+    private readonly property: Property,
+  ) {}
+
+  static async start(context: ScenarioContext, draws: Draws, property: Property, settings: Settings): Promise<DrawnFollower> {
+    const members = draws.some(NODE_IDS, draws.between(2, 5));
+    const config = { ...READ_CONFIG, ...settings, heartbeatTicks: 1, id: members[0]!, members };
+    return new DrawnFollower(await NodeAmongFakes.of(context, config, storageWith(repeated(1, ENTRIES), { term: 2 })), draws, property);
+  }
+
+  /** The leader can be a new member, whose addition this node has not applied. */
+  anySender(): number {
+    return this.draws.oneIn(5) ? STRANGER : this.draws.oneOf(this.node.peers);
+  }
+
+  /** A heartbeat of the leader, or of a new one. The response must have its context. */
+  heartbeat(): void {
+    const { node, draws, property } = this;
+    const { role, leader, term, log } = node.state;
+    const isNew = role === 'leader' || draws.oneIn(5);
+    const envelope = { from: isNew || leader === 0 ? this.anySender() : leader, to: node.id, term: isNew ? term + 1 : term };
+    const commit = Math.min(ENTRIES, log.committed + draws.below(3));
+    const message = { ...heartbeat(envelope, commit), context: draws.oneIn(3) ? undefined : contextOf(draws.between(1, 12)) };
+    const responses = node.receive(message, property).filter(({ msgType }) => msgType === MessageType.MsgHeartbeatResponse);
+    const [expected, found] = [describeContext(message), responses.map(describeContext).join(', ') || 'no response'];
+    const what = `Node ${node.id}, a ${role} in term ${term}, receives a heartbeat of term ${envelope.term} from node ${envelope.from}`;
+    check(found === expected, property, () => `${what}. Expected one response with ${expected}, found: ${found}.`);
+    node.expect(node.id, { role: 'follower', leader: envelope.from, term: envelope.term }, property, what);
+  }
+
+  /** The node campaigns, or enters a later term. */
+  forgetLeader(): void {
+    const { node } = this;
+    if (this.draws.oneIn(2)) node.campaign(node.id);
+    else node.step(node.id, heartbeatResponse({ from: node.peers[0]!, to: node.id, term: node.state.term + 1 }));
+  }
+}
+
+interface Settings {
+  readonly electionTicks: number;
+  readonly lease: LeaseClock | null;
+}
+
+export function checkDrawnReads(
+  context: ScenarioContext,
+  property: Property,
+  { hasLeases }: { readonly hasLeases: boolean },
+): Promise<void> {
+  return drawnRuns(context, READS, RUNS, async (draws) => {
+    const { electionTicks, lease } = new DrawnClock(draws);
+    const follower = await DrawnFollower.start(context, draws, property, { electionTicks, lease: hasLeases ? lease : null });
+    const reads = new FollowerReads(follower.node, draws, property);
+    const ofReads = [() => reads.ask(), () => reads.receiveIndex(), () => reads.take()];
+    const inputs = [...ofReads, ...ofReads, () => follower.heartbeat(), () => follower.heartbeat(), () => follower.node.processReady()];
+    for (let step = 0; step < STEPS; step++) {
+      if (draws.oneIn(20)) follower.forgetLeader();
+      else draws.oneOf(inputs)();
+    }
+  });
+}
+
+class FollowerReads {
+  /** The contexts of the reads that have no index yet. */
+  private readonly asked: Uint8Array[] = [];
+  private confirmed: ReadState[] = [];
+
+  constructor(
+    private readonly node: NodeAmongFakes,
+    private readonly draws: Draws,
+    private readonly property: Property,
+  ) {}
+
+  /** A new read, or one whose question was lost. A context is used again after its read was answered. */
+  ask(): void {
+    const { node, asked, property } = this;
+    const free = readContexts().filter((context) => !this.confirmed.some((read) => equalBytes(read.context, context)));
+    if (free.length === 0) return;
+    const context = this.draws.oneOf(free);
+    const { role, leader } = node.state;
+    // A node need not repeat a question that still waits to be sent.
+    const isRepeated = asked.some((other) => equalBytes(other, context));
+    if (isRepeated) node.flush();
+    const sent = node.handle(`readIndex ${printDistinctly(context)}`, property, (raft) => raft.readIndex(context));
+    const describe = (message: Message): string => `${MessageType[message.msgType]} to node ${message.to} with ${describeContext(message)}`;
+    const expected = leader === 0 ? 'no message' : describe(makeMessage(MessageType.MsgReadIndex, leader, { context }));
+    const found = sent.map(describe).join('; ') || 'no message';
+    const what = `Node ${node.id}, a ${role} ${leader === 0 ? 'without a leader' : `of node ${leader}`}, wants to read`;
+    check(found === expected, property, () => `${what}. Expected: ${expected}; found: ${found}.`);
+    if (leader !== 0 && !isRepeated) asked.push(context);
+  }
+
+  /** The index can be below the applied one, above the commit index, and after the end of the log. */
+  receiveIndex(): void {
+    const { node, draws, asked } = this;
+    const { leader, term, log } = node.state;
+    if (leader === 0 || asked.length === 0) return;
+    const [context] = asked.splice(draws.below(asked.length), 1) as [Uint8Array];
+    const index = draws.oneIn(10) ? ENTRIES + 1 : Math.max(1, log.applied + draws.between(-2, 4));
+    const commit = log.committed;
+    node.receive(makeMessage(MessageType.MsgReadIndexResp, node.id, { from: leader, term, index, context }), this.property);
+    const what = `Node ${node.id} receives ${index} as the index of a read. That does not tell whether its own entries match those of the leader`;
+    node.expect(node.id, { commit }, this.property, what);
+    this.confirmed.push({ index, context });
+  }
+
+  take(): void {
+    const { node, confirmed } = this;
+    const { applied } = node.state.log;
+    let contexts: readonly Uint8Array[] = [];
+    node.handle('takeReadable', this.property, (raft) => (contexts = raft.takeReadable()));
+    const readable = confirmed.filter(({ index }) => index <= applied).map(({ context }) => context);
+    const [expected, found] = [readable, contexts].map((each) => each.map(printDistinctly).join(', ') || 'none');
+    const known = confirmed.map(({ index, context }) => `${printDistinctly(context)} at ${index}`).join(', ') || 'none';
+    const what = `Node ${node.id} has applied entry ${applied}. Its reads with an index, in the order of their arrival: ${known}`;
+    check(found === expected, this.property, () => `${what}. Expected from takeReadable: ${expected}; found: ${found}.`);
+    this.confirmed = confirmed.filter(({ index }) => index > applied);
+  }
+}
+
+const REQUESTS = [MessageType.MsgRequestVote, MessageType.MsgPreVote];
+const OTHER_MESSAGES = [
+  MessageType.MsgRequestVoteResponse,
+  MessageType.MsgPreVoteResp,
+  MessageType.MsgAppend,
+  MessageType.MsgHeartbeat,
+  MessageType.MsgSnapshot,
+  MessageType.MsgTimeoutNow,
+  MessageType.MsgReadIndexResp,
+];
+
+/** Calls `ignoresForPromise` itself: nodes that handle pre-votes need part 5a. */
+export function checkDrawnPromises(context: ScenarioContext, property: Property): Promise<void> {
+  return drawnRuns(context, PROMISES, RUNS, async (draws) => {
+    const { ignoresForPromise } = (await loadCode(context)).load<LeaseCode>('#labs/lab5b/lease');
+    const clock = new DrawnClock(draws);
+    const follower = await DrawnFollower.start(context, draws, property, { electionTicks: clock.electionTicks, lease: clock.lease });
+    const { node } = follower;
+    let promisedAt = clock.ms;
+    const answerHeartbeat = (): void => {
+      follower.heartbeat();
+      promisedAt = clock.ms;
+    };
+    const wait = (): void => {
+      const end = promisedAt + clock.promiseMs;
+      clock.ms = Math.max(clock.ms, draws.oneOf([clock.ms + 1, clock.ms + 3, end - 0.5, end]));
+    };
+    const win = (): void => node.peers.forEach((from) => node.step(node.id, vote({ from, to: node.id, term: node.state.term })));
+    const inputs = [answerHeartbeat, wait, wait, win, () => follower.forgetLeader(), () => node.tick(node.id)];
+    for (let step = 0; step < STEPS; step++) {
+      const message = drawMessage(follower, draws);
+      const isRequest = REQUESTS.includes(message.msgType) && message.context !== TRANSFER_CONTEXT;
+      const expected = isRequest && clock.ms < promisedAt + clock.promiseMs;
+      const found = ignoresForPromise(node.state, message);
+      check(found === expected, property, () => {
+        const { role, term, members } = node.state;
+        const promise = `Node ${node.id} started or answered a heartbeat ${clock.ms - promisedAt} ms ago. ${clock.describe()}`;
+        const arrival = `Node ${message.from} sends it a ${messageName(message.msgType)} message of term ${message.term} with ${describeContext(message)}`;
+        return `${promise}. It is a ${role} in term ${term}, and the members are ${members.join(', ')}. ${arrival}. Expected ${expected} from ignoresForPromise, found ${found}.`;
+      });
+      draws.oneOf(inputs)();
+      node.flush();
+    }
+  });
+}
+
+/** A request of the node's own term matters, too: the node may have entered this term after its promise. */
+function drawMessage(follower: DrawnFollower, draws: Draws): Message {
+  const { id, state } = follower.node;
+  const msgType = draws.oneOf(draws.oneIn(4) ? OTHER_MESSAGES : REQUESTS);
+  const ofVotes = [undefined, undefined, undefined, TRANSFER_CONTEXT, TRANSFER_CONTEXT.slice(0, -1)];
+  const context = msgType === MessageType.MsgRequestVote ? draws.oneOf(ofVotes) : contextOf(7);
+  return makeMessage(msgType, id, { from: follower.anySender(), term: state.term + draws.below(3), context });
+}
