@@ -1,17 +1,22 @@
-/** Goal: a change leads to the right next configuration. Method: sequences of changes, each with the configuration that must follow. */
+/** Goal: a change leads to the right next configuration. Method: sequences of changes, each with the configuration that must follow, and drawn changes that are compared with a model. */
 import { gradedTest } from '#grader/catalogue/define-test';
+import { Draws } from '#grader/scenarios/draws';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
 import { check, checkAccepted, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { purpose } from '#harness/simulation/choices/choices';
 import { describeConfState, newConfState } from '#kit/raft/conf-state';
 import { describeConfChangeV2 } from '#kit/raft/message';
-import { ConfChangeTransition, type ConfChangeV2, type ConfStateV2 } from '#kit/wire/raft';
+import { ConfChangeTransition, ConfChangeV2, type ConfStateV2 } from '#kit/wire/raft';
 
+import { configurationAfter, drawChange, drawConfiguration } from './drawn-configurations';
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
 import { confStateOf } from './joint-group';
 
 const PROPERTY = 'changes of configurations';
+const CHANGES = purpose('joint: drawn changes of configurations');
+const DRAWN_CHANGES = 400;
 const { Implicit, Explicit } = ConfChangeTransition;
 
 /** The functions of `configuration.ts` that tests call. */
@@ -131,24 +136,47 @@ export const changingConfigurations = gradedTest('lab5c', 'change-configurations
   async run(context) {
     for (const sequence of [SIMPLE, WITHOUT_EFFECT, JOINT, TRANSITIONS, LEARNERS_NEXT, SAME_NODE_TWICE, REFUSED])
       await context.part(() => follow(context, sequence));
+    await context.part(drawnChanges);
   },
 });
 
 async function follow(context: ScenarioContext, { voters, steps }: Sequence): Promise<void> {
-  const { changeConfiguration } = configurationOf(await loadCode(context));
+  const code = configurationOf(await loadCode(context));
   let confState = newConfState(voters);
-  for (const [change, next] of steps) {
-    const before = describeConfState(confState);
-    const what = `The configuration is: ${before}. The change: ${describeConfChangeV2(change)}`;
-    if (next === 'refused') {
-      await checkRefused('ConfChangeRefused', PROPERTY, what, () => changeConfiguration(confState, change));
-      continue;
-    }
-    const changed = checkAccepted(PROPERTY, what, () => changeConfiguration(confState, change));
-    const [expected, found] = [confStateOf(next), changed].map(describeConfState);
-    check(found === expected, PROPERTY, () => `${what}. Expected: ${expected}; found: ${found}.`);
-    const after = describeConfState(confState);
-    check(after === before, PROPERTY, () => `${what}. Expected a new object, found that the old configuration is now: ${after}.`);
-    confState = changed;
+  for (const [change, next] of steps)
+    confState = await expectChange(code, confState, change, next === 'refused' ? undefined : confStateOf(next));
+}
+
+async function drawnChanges(context: ScenarioContext): Promise<void> {
+  const code = configurationOf(await loadCode(context));
+  const draws = new Draws(context, CHANGES);
+  for (let i = 0; i < DRAWN_CHANGES; i++) {
+    const confState = drawConfiguration(draws);
+    const change = drawChange(draws, confState);
+    await expectChange(code, confState, change, configurationAfter(confState, change));
   }
+}
+
+/** @param next `undefined` if the change must be refused @returns the configuration afterwards */
+async function expectChange(
+  code: ConfigurationCode,
+  confState: ConfStateV2,
+  original: ConfChangeV2,
+  next: ConfStateV2 | undefined,
+): Promise<ConfStateV2> {
+  const change = ConfChangeV2.fromPartial(original);
+  const describeArguments = (): string =>
+    `The configuration is: ${describeConfState(confState)}. The change: ${describeConfChangeV2(change)}`;
+  const what = describeArguments();
+  const call = (): ConfStateV2 => code.changeConfiguration(confState, change);
+  let changed = confState;
+  if (next === undefined) await checkRefused('ConfChangeRefused', PROPERTY, what, call);
+  else {
+    changed = checkAccepted(PROPERTY, what, call);
+    const [expected, found] = [next, changed].map(describeConfState);
+    check(found === expected, PROPERTY, () => `${what}. Expected: ${expected}; found: ${found}.`);
+  }
+  const after = describeArguments();
+  check(after === what, PROPERTY, () => `${what}. Expected that the function does not modify its arguments, found afterwards: ${after}.`);
+  return changed;
 }

@@ -7,6 +7,7 @@ import { bytesOf } from '#kit/bytes';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import { ConfChangeTransition, ConfChangeV2, EntryType, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnChanges } from './drawn-leader';
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
 import { JointGroup, REPLACING, confStateOf } from './joint-group';
 
@@ -25,6 +26,7 @@ export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
     const ofTransfers = [duringTransfer, endsTransfer, keepsTransfer];
     for (const part of [entry, oneAfterTheOther, leavesOnce, forgetsRemoved, explicit, ...ofTransfers, newVotersAreActive, onFollowers])
       await context.part(part);
+    await checkDrawnChanges(context);
   },
 });
 

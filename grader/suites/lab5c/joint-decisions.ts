@@ -9,6 +9,7 @@ import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 
+import { checkDrawnDecisions } from './drawn-leader';
 import { JointGroup, confStateOf } from './joint-group';
 
 const PROPERTY = 'joint majorities';
@@ -32,6 +33,7 @@ export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
   docsAnchor: 'majorities',
   async run(context) {
     for (const part of [commits, slowOldVoters, earlierTerms, elections, lostElections, quorumChecks]) await context.part(part);
+    await checkDrawnDecisions(context);
   },
 });
 

@@ -38,10 +38,15 @@ export interface JointGroupOptions extends Partial<Omit<MemberConfig, 'id' | 'me
 }
 
 /** All nodes of a configuration. */
-function nodesOf({ voters, votersOutgoing, learners }: ConfStateV2): number[] {
+export function nodesOf({ voters, votersOutgoing, learners }: ConfStateV2): number[] {
   // A node can be in two of them.
   const nodes = [voters, votersOutgoing, learners].flat();
   return ascending(new Set(nodes));
+}
+
+/** `voters 1 2, learners 3; members 1 2 3` */
+export function describeWithMembers(confState: ConfStateV2, members: readonly number[]): string {
+  return `${describeConfState(confState)}; members ${members.join(' ')}`;
 }
 
 /** The initial storage of a node that has applied a configuration. */

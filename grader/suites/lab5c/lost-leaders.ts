@@ -92,6 +92,11 @@ const UNAPPLIED = [
   [[EntryType.EntryNormal, EntryType.EntryConfChangeV2], 1, true],
   [[EntryType.EntryNormal, EntryType.EntryConfChangeV2, EntryType.EntryNormal], 3, false],
   [[EntryType.EntryConfChange], 1, false],
+  [[EntryType.EntryNormal, EntryType.EntryConfChange], 2, false],
+  [[EntryType.EntryConfChange], 0, true],
+  [[EntryType.EntryConfChangeV2], 0, true],
+  [[EntryType.EntryConfChangeV2, EntryType.EntryNormal], 2, false],
+  [[EntryType.EntryConfChangeV2, EntryType.EntryConfChangeV2], 1, false],
 ] as const;
 
 async function waitsOnlyForChanges(context: ScenarioContext): Promise<void> {

@@ -1,15 +1,22 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { Draws } from '#grader/scenarios/draws';
+import { NODE_IDS } from '#grader/scenarios/raft/node-among-fakes';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
+import { purpose } from '#harness/simulation/choices/choices';
 import { describeConfState } from '#kit/raft/conf-state';
+import type { ConfStateV2 } from '#kit/wire/raft';
 
-import { configurationOf } from './changing-configurations';
-import { confStateOf } from './joint-group';
+import { type ConfigurationCode, configurationOf } from './changing-configurations';
+import { drawConfiguration, isJointMajority, votersOf } from './drawn-configurations';
+import { confStateOf, nodesOf } from './joint-group';
 import { subsetsOf } from './subsets';
 
 const PROPERTY = 'joint majorities';
 const NODES = [1, 2, 3, 4] as const;
+const CONFIGURATIONS = purpose('joint: drawn configurations');
+const DRAWN_CONFIGURATIONS = 100;
 
 export const majorities = gradedTest('lab5c', 'majorities', {
   title: 'A majority is more than half of the voters, in a joint configuration of both groups; learners do not count',
@@ -17,39 +24,43 @@ export const majorities = gradedTest('lab5c', 'majorities', {
   references: paper('section 6'),
   docsAnchor: 'majorities',
   async run(context) {
-    const { hasMajority, isVoter, membersOf } = configurationOf(await loadCode(context));
+    const code = configurationOf(await loadCode(context));
     for (const voters of subsetsOf(NODES).filter(({ length }) => length > 0)) {
       for (const votersOutgoing of subsetsOf(NODES)) {
         const learners = NODES.filter((node) => !voters.includes(node) && !votersOutgoing.includes(node));
-        const confState = confStateOf({ voters, votersOutgoing, learners });
-        const what = `The configuration is: ${describeConfState(confState)}`;
-        const members = membersOf(confState);
-        check(
-          members.join() === NODES.join(),
-          'learners',
-          () => `${what}. Expected the members ${NODES.join(', ')}, found ${members.join(', ')}.`,
-        );
-        for (const node of [...NODES, 5]) {
-          const votes = voters.includes(node) || votersOutgoing.includes(node);
-          check(
-            isVoter(confState, node) === votes,
-            PROPERTY,
-            () => `${what}. Expected that node ${node} ${votes ? 'votes' : 'does not vote'}.`,
-          );
-        }
-        for (const agreeing of subsetsOf(NODES)) {
-          const isMajority = [voters, votersOutgoing].every((group) => group.length === 0 || isMoreThanHalf(group, agreeing));
-          check(
-            hasMajority(confState, (node) => agreeing.includes(node)) === isMajority,
-            PROPERTY,
-            () => `${what}. The nodes ${agreeing.join(', ') || 'none'} agree. Expected that they are ${isMajority ? 'a' : 'no'} majority.`,
-          );
-        }
+        expectAnswers(code, confStateOf({ voters, votersOutgoing, learners }), subsetsOf(NODES));
       }
+    }
+    const draws = new Draws(context, CONFIGURATIONS);
+    for (let i = 0; i < DRAWN_CONFIGURATIONS; i++) {
+      const sides = Array.from({ length: 8 }, () => NODE_IDS.filter(() => draws.oneIn(2)));
+      expectAnswers(code, drawConfiguration(draws), sides);
     }
   },
 });
 
-function isMoreThanHalf(group: readonly number[], agreeing: readonly number[]): boolean {
-  return group.filter((node) => agreeing.includes(node)).length > group.length / 2;
+/** @param sides each has the nodes that agree */
+function expectAnswers(
+  { hasMajority, isVoter, membersOf }: ConfigurationCode,
+  confState: ConfStateV2,
+  sides: readonly (readonly number[])[],
+): void {
+  const before = describeConfState(confState);
+  const what = `The configuration is: ${before}`;
+  const [expected, found] = [nodesOf(confState).join(', '), membersOf(confState).join(', ')];
+  check(found === expected, 'learners', () => `${what}. Expected the members ${expected}, found ${found}.`);
+  const after = describeConfState(confState);
+  check(after === before, 'learners', () => `${what}. Expected that membersOf does not modify it, found afterwards: ${after}.`);
+  for (const node of [...NODES, ...NODE_IDS]) {
+    const votes = votersOf(confState).includes(node);
+    check(isVoter(confState, node) === votes, PROPERTY, () => `${what}. Expected that node ${node} ${votes ? 'votes' : 'does not vote'}.`);
+  }
+  for (const agreeing of sides) {
+    const isMajority = isJointMajority(confState, agreeing);
+    check(
+      hasMajority(confState, (node) => agreeing.includes(node)) === isMajority,
+      PROPERTY,
+      () => `${what}. The nodes ${agreeing.join(', ') || 'none'} agree. Expected that they are ${isMajority ? 'a' : 'no'} majority.`,
+    );
+  }
 }

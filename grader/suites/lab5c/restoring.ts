@@ -1,16 +1,24 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import type { Draws } from '#grader/scenarios/draws';
+import { NodeAmongFakes, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';
+import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf } from '#kit/bytes';
+import { ascending, newConfState } from '#kit/raft/conf-state';
 import { makeMessage } from '#kit/raft/message';
-import { ConfChangeTransition, type ConfStateV2, MessageType } from '#kit/wire/raft';
+import type { RaftState } from '#kit/raft/state';
+import { ConfChangeTransition, ConfState, type ConfStateV2, MessageType } from '#kit/wire/raft';
 
+import { drawConfiguration } from './drawn-configurations';
 import { add, changeOf, learn } from './joint-changes';
-import { JointGroup, confStateOf } from './joint-group';
+import { JOINT_CONFIG, JointGroup, confStateOf, describeWithMembers, nodesOf } from './joint-group';
 
 const PROPERTY = 'restored configurations';
+const SNAPSHOTS = purpose('joint: drawn snapshots');
 
 /** Has all kinds of nodes. */
 const CONFIGURATION = confStateOf({ voters: [1, 2, 4], votersOutgoing: [1, 2, 3], learners: [5], learnersNext: [3] });
@@ -22,6 +30,7 @@ export const restoring = gradedTest('lab5c', 'restore-configuration', {
   docsAnchor: 'snapshots-and-restarts',
   async run(context) {
     for (const part of [bySnapshot, byRestart, withoutVoters]) await context.part(part);
+    await drawnRuns(context, SNAPSHOTS, 12, (draws) => drawnSnapshots(context, draws));
   },
 });
 
@@ -75,5 +84,36 @@ async function withoutVoters(context: ScenarioContext): Promise<void> {
     group.step(3, makeMessage(MessageType.MsgSnapshot, 3, { from: 1, term: 1, snapshot: { data: bytesOf(''), metadata } }));
     const what = 'Node 3 received a snapshot with the members 1, 2 and 3, and without voters';
     group.expectConfiguration([3], confStateOf({ voters: [1, 2, 3] }), PROPERTY, what);
+  }
+}
+
+interface SnapshotCode {
+  saveConfState(state: RaftState): ConfState;
+}
+
+/** A node receives one snapshot after the other. Their `nodes` have any order. */
+async function drawnSnapshots(context: ScenarioContext, draws: Draws): Promise<void> {
+  const { saveConfState } = (await loadCode(context)).load<SnapshotCode>('#labs/lab5c/joint-consensus');
+  const node = await NodeAmongFakes.of(context, {
+    ...JOINT_CONFIG,
+    id: 3,
+    members: [],
+    electionTicks: ELECTION_TICKS,
+    heartbeatTicks: HEARTBEAT_TICKS,
+  });
+  for (let index = 10; index <= 50; index += 10) {
+    const some = drawConfiguration(draws);
+    const drawn = nodesOf(some).includes(3) ? some : { ...some, learners: ascending([...some.learners, 3]) };
+    const confState = { nodes: draws.shuffled(nodesOf(drawn)), v2: draws.oneIn(3) ? undefined : drawn };
+    const expected = describeWithMembers(confState.v2 ?? newConfState(confState.nodes), nodesOf(drawn));
+    const what = `Node 3 received a snapshot with the nodes ${confState.nodes.join(', ')}, ${confState.v2 === undefined ? 'without' : 'and with'} v2`;
+    const metadata = { index, term: 1, confState: ConfState.fromPartial(confState) };
+    node.step(3, makeMessage(MessageType.MsgSnapshot, 3, { from: 1, term: 1, snapshot: { data: bytesOf(''), metadata } }));
+    const restored = describeWithMembers(node.state.confState, node.state.members);
+    check(restored === expected, PROPERTY, () => `${what}. Expected: ${expected}; found: ${restored}.`);
+    node.processReady();
+    const { nodes, v2 } = saveConfState(node.state);
+    const saved = describeWithMembers(v2 ?? newConfState(nodes), ascending(nodes));
+    check(saved === expected, PROPERTY, () => `${what}. Expected from saveConfState: ${expected}; found: ${saved}.`);
   }
 }

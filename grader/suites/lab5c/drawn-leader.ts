@@ -1,0 +1,281 @@
+/**
+ * Goal: elections, commits and changes follow the page in any configuration and in any order of events. Method: one voter of a drawn configuration
+ * campaigns and leads. It gets drawn inputs, and after each of them it is compared with a model. Its host is slow: an entry can be committed for
+ * some time before it is applied.
+ */
+import { drawValue, printDistinctly } from '#grader/scenarios/awkward-data';
+import type { Draws } from '#grader/scenarios/draws';
+import { START } from '#grader/scenarios/raft/changes';
+import { appendResponse, entriesOf, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
+import { NodeAmongFakes, STRANGER, drawnRuns } from '#grader/scenarios/raft/node-among-fakes';
+import { check, checkAccepted, checkRefused } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Property } from '#harness/scenario/property';
+import { purpose } from '#harness/simulation/choices/choices';
+import { bytesOf } from '#kit/bytes';
+import { describeConfState } from '#kit/raft/conf-state';
+import { describeConfChangeV2 } from '#kit/raft/message';
+import type { Progress } from '#kit/raft/state';
+import { ConfChangeV2, ConfStateV2, EntryType, type Message, MessageType } from '#kit/wire/raft';
+
+import { configurationAfter, drawChange, drawConfiguration, isJointMajority, votersOf } from './drawn-configurations';
+import { LEAVE } from './joint-changes';
+import { JOINT_CONFIG, describeWithMembers, nodesOf, storageWithConfiguration } from './joint-group';
+
+const DECISIONS = purpose('joint: drawn decisions');
+const CHANGES = purpose('joint: drawn changes');
+const RUNS = 30;
+const STEPS = 60;
+
+const MAJORITIES: Property = 'joint majorities';
+const JOINT_CHANGES: Property = 'joint changes';
+const LEAVING: Property = 'leaders that leave';
+
+/** Elections and commits. The configuration stays the same, so `maybeLeaveJoint` may still do nothing. */
+export function checkDrawnDecisions(context: ScenarioContext): Promise<void> {
+  return drawnRuns(context, DECISIONS, RUNS, async (draws) => {
+    const leader = await DrawnLeader.start(context, draws, { ...drawConfiguration(draws), autoLeave: false });
+    for (let attempt = 0; attempt < 3 && !leader.leads(); attempt++) leader.campaign(() => draws.oneIn(2));
+    for (let step = 0; step < STEPS / 2 && leader.leads(); step++) {
+      if (draws.oneIn(3)) leader.write();
+      else leader.acknowledge();
+    }
+  });
+}
+
+export function checkDrawnChanges(context: ScenarioContext): Promise<void> {
+  return drawnRuns(context, CHANGES, RUNS, async (draws) => {
+    const leader = await DrawnLeader.start(context, draws, drawConfiguration(draws));
+    leader.campaign(() => true);
+    for (let step = 0; step < STEPS && leader.leads(); step++) {
+      const input = draws.oneOf(['write', 'acknowledge', 'replicate', 'replicate', 'change', 'change', 'apply', 'apply', 'tick'] as const);
+      if (draws.oneIn(12)) leader.transfer();
+      else await leader[input]();
+    }
+  });
+}
+
+class DrawnLeader {
+  /** What the other members have acknowledged. */
+  private readonly matches = new Map<number, number>();
+  private commit: number = START.index;
+  /** The index of the last entry that the test has seen. */
+  private lastIndex = 0;
+  /** The last entry that may be a change. */
+  private pending: { readonly index: number; readonly change?: ConfChangeV2 } = { index: 0 };
+
+  private constructor(
+    private readonly node: NodeAmongFakes,
+    private readonly draws: Draws,
+    private confState: ConfStateV2,
+  ) {}
+
+  /** The log ends with two entries of an earlier term that are not committed. */
+  static async start(context: ScenarioContext, draws: Draws, confState: ConfStateV2): Promise<DrawnLeader> {
+    const storage = storageWithConfiguration(ConfStateV2.fromPartial(confState));
+    storage.append(entriesOf([START.term, START.term], START.index + 1));
+    const config = { ...JOINT_CONFIG, id: draws.oneOf(votersOf(confState)), members: [], electionTicks: 3, heartbeatTicks: 1 };
+    return new DrawnLeader(await NodeAmongFakes.of(context, config, storage), draws, confState);
+  }
+
+  leads(): boolean {
+    return this.node.state.role === 'leader';
+  }
+
+  /** The members answer in a drawn order, until the election is decided. */
+  campaign(grants: () => boolean): void {
+    const { node, confState } = this;
+    const term = node.state.term + 1;
+    const [granted, refused]: [number[], number[]] = [[node.id], []];
+    const silent = this.draws.shuffled([...node.peers, STRANGER]);
+    node.campaign(node.id);
+    for (;;) {
+      const role = isJointMajority(confState, granted)
+        ? 'leader'
+        : isJointMajority(confState, [...granted, ...silent])
+          ? 'candidate'
+          : 'follower';
+      const what = `${this.describe()} campaigns. It has the votes of the nodes ${granted.join(', ')}. These have refused: ${refused.join(', ') || 'none'}`;
+      node.expect(node.id, { role, term, vote: node.id, leader: role === 'leader' ? node.id : 0 }, MAJORITIES, what);
+      if (role !== 'candidate') break;
+      const [from, isGranted] = [silent.pop()!, grants()];
+      (isGranted ? granted : refused).push(from);
+      node.step(node.id, vote({ from, to: node.id, term }, !isGranted));
+    }
+    if (!this.leads()) return;
+    // The last entry before the term, or the first one of it: lab3a allows both.
+    this.pending = { index: node.state.pendingConfIndex };
+    this.lastIndex = node.status(node.id).lastIndex;
+    this.compare('was elected');
+  }
+
+  write(): void {
+    if (this.node.state.transferTarget !== 0) return;
+    this.lastIndex = this.node.propose(this.node.id, bytesOf('x')).index;
+    this.compare(`proposed entry ${this.lastIndex}`);
+  }
+
+  acknowledge(from = this.draws.oneOf([...this.node.peers, STRANGER]), index = this.draws.between(this.commit, this.lastIndex)): void {
+    const { node, matches } = this;
+    if (from !== STRANGER) matches.set(from, Math.max(index, matches.get(from) ?? 0));
+    node.step(node.id, appendResponse({ from, to: node.id, term: node.state.term }, index));
+    this.compare(`learned that node ${from} has the entries up to ${index}`);
+  }
+
+  /** Most members get the whole log. */
+  replicate(): void {
+    for (const from of this.node.peers) if (!this.draws.oneIn(5)) this.acknowledge(from, this.lastIndex);
+  }
+
+  /** All members respond first, so that the leader passes its quorum check. */
+  tick(): void {
+    const { node } = this;
+    for (const from of node.peers) node.step(node.id, heartbeatResponse({ from, to: node.id, term: node.state.term }));
+    node.tick(node.id);
+    this.compare('ticked');
+  }
+
+  transfer(): void {
+    const target = this.draws.oneOf(this.node.state.members);
+    this.node.handle(`transferLeader to node ${target}`, JOINT_CHANGES, (raft) => raft.transferLeader(target));
+    this.compare(`was asked to transfer its leadership to node ${target}`);
+  }
+
+  async change(): Promise<void> {
+    const { node, draws, confState, pending } = this;
+    const { transferTarget, log, term } = node.state;
+    const change = { ...drawChange(draws, confState), context: drawValue(draws).slice(0, 3) };
+    const call = `proposeConfChangeV2: ${describeConfChangeV2(change)}`;
+    const transfers = transferTarget === 0 ? '' : `transfers to node ${transferTarget}, `;
+    const what = `${this.describe()} ${transfers}has applied entry ${log.applied}, and entry ${pending.index} is the last one that may be a change. ${call}`;
+    let entry = { index: 0, term: 0 };
+    const propose = (): unknown =>
+      node.handle(call, JOINT_CHANGES, (raft) => (entry = raft.proposeConfChangeV2(ConfChangeV2.fromPartial(change))));
+    if (transferTarget !== 0) await checkRefused('NotLeader', JOINT_CHANGES, what, propose);
+    else if (pending.index > log.applied || configurationAfter(confState, change) === undefined)
+      await checkRefused('ConfChangeRefused', JOINT_CHANGES, what, propose);
+    else {
+      checkAccepted(JOINT_CHANGES, what, propose);
+      this.expectChange(change, what, (each) => `${describeConfChangeV2(each)}, context ${printDistinctly(each.context)}`);
+      const [expected, found] = [`${this.lastIndex}@${term}`, `${entry.index}@${entry.term}`];
+      check(found === expected, JOINT_CHANGES, () => `${what}. Expected the index and term of its entry, ${expected}, found ${found}.`);
+    }
+    this.compare(`handled ${call}`);
+  }
+
+  /** The next entry of the log is this change. */
+  private expectChange(change: ConfChangeV2, what: string, describe = describeConfChangeV2): void {
+    const index = ++this.lastIndex;
+    const entry = this.node.state.log.entries.find((each) => each.index === index);
+    const isChange = entry?.entryType === EntryType.EntryConfChangeV2;
+    const [expected, found] = [
+      describe(change),
+      isChange ? describe(ConfChangeV2.decode(entry.data)) : 'no entry of type EntryConfChangeV2',
+    ];
+    check(found === expected, JOINT_CHANGES, () => `${what}. Expected in entry ${index}: ${expected}; found: ${found}.`);
+    this.pending = { index, change };
+  }
+
+  /** The host applies the committed entries of one ready. */
+  apply(): void {
+    const { node, pending } = this;
+    const { log, transferTarget, term, progress } = node.state;
+    const wasPending = log.applied < pending.index;
+    const before = new Map([...progress].map(([id, each]) => [id, describeProgress(each)]));
+    const sent = node.processReady();
+    const { applied } = node.state.log;
+    const change = wasPending && pending.index <= applied ? pending.change : undefined;
+    if (change === undefined) return this.compare(`applied the entries up to ${applied}`);
+    this.confState = configurationAfter(this.confState, change)!;
+    const event = `has just applied entry ${pending.index}: ${describeConfChangeV2(change)}`;
+    const what = `${this.describe()} ${event}`;
+    const expected = describeWithMembers(this.confState, nodesOf(this.confState));
+    const found = describeWithMembers(node.state.confState, node.state.members);
+    check(
+      found === expected,
+      JOINT_CHANGES,
+      () => `Node ${node.id} applied a change: ${describeConfChangeV2(change)}. Expected: ${expected}; found: ${found}.`,
+    );
+    const voters = votersOf(this.confState);
+    if (!voters.includes(node.id)) return this.expectLeft(sent, term, what);
+    node.expect(node.id, { role: 'leader', term }, LEAVING, `${what}. It still votes`);
+    const [target, foundTarget] = [voters.includes(transferTarget) ? transferTarget : 0, node.state.transferTarget];
+    check(
+      foundTarget === target,
+      JOINT_CHANGES,
+      () => `${what}. Its transferTarget was ${transferTarget}. Expected ${target} now, found ${foundTarget}.`,
+    );
+    this.expectProgress(before, what);
+    this.compare(event);
+  }
+
+  /** What a leader knows of a member stays, also if a learner becomes a voter. */
+  private expectProgress(before: ReadonlyMap<number, string>, what: string): void {
+    const { node, matches } = this;
+    for (const id of new Set([...before.keys(), ...node.peers])) {
+      if (id === node.id) continue;
+      const isMember = node.peers.includes(id);
+      if (!isMember) matches.delete(id);
+      const expected = isMember ? (before.get(id) ?? describeProgress({ match: 0, probing: true, active: true })) : 'none';
+      const progress = node.state.progress.get(id);
+      const found = progress === undefined ? 'none' : describeProgress(progress);
+      const who = !isMember ? 'is no member any more' : before.has(id) ? 'was a member before' : 'is a new member';
+      check(found === expected, JOINT_CHANGES, () => `${what}. Node ${id} ${who}. Expected its progress: ${expected}; found: ${found}.`);
+    }
+  }
+
+  private expectLeft(sent: readonly Message[], term: number, what: string): void {
+    const { node, matches, commit } = this;
+    node.expect(node.id, { role: 'follower', term, vote: node.id, leader: 0 }, LEAVING, `${what}. It does not vote any more`);
+    for (const to of node.peers) {
+      // A heartbeat tells a member only of entries that it has.
+      const expected = Math.min(commit, matches.get(to) ?? 0);
+      const found = sent.findLast((message) => message.to === to && message.msgType === MessageType.MsgHeartbeat)?.commit;
+      const has = `It steps down. Node ${to} has the entries up to ${matches.get(to) ?? 0}`;
+      check(
+        found !== undefined && found >= expected && found <= (matches.get(to) ?? 0),
+        LEAVING,
+        () => `${what}. ${has}. Expected a last heartbeat to it with commit index ${expected}, found ${found ?? 'none'}.`,
+      );
+    }
+  }
+
+  /** After each event: whether the leader has proposed to leave, and what it has committed. */
+  private compare(event: string): void {
+    const { node, confState } = this;
+    const { transferTarget, log } = node.state;
+    const what = `${this.describe()} ${event}`;
+    if (confState.autoLeave && transferTarget === 0 && this.pending.index <= log.applied)
+      this.expectChange(LEAVE, `${what}. It has applied every change, and transfers nothing, so it must propose to leave`);
+    node.expect(node.id, { role: 'leader', lastIndex: this.lastIndex }, JOINT_CHANGES, what);
+    const matchOf = (id: number): number => (id === node.id ? this.lastIndex : (this.matches.get(id) ?? 0));
+    const voters = votersOf(confState);
+    for (let index = this.commit + 1; index <= this.lastIndex; index++) {
+      const isOwn = node.driver(node.id).node.termAt(index) === node.state.term;
+      if (
+        isOwn &&
+        isJointMajority(
+          confState,
+          voters.filter((id) => matchOf(id) >= index),
+        )
+      )
+        this.commit = index;
+    }
+    const matches = node.state.members.map((id) => `node ${id} up to ${matchOf(id)}`).join(', ');
+    node.expect(
+      node.id,
+      { commit: this.commit },
+      MAJORITIES,
+      `${what}. Its term begins with entry ${START.index + 3}. The logs match: ${matches}`,
+    );
+    node.flush();
+  }
+
+  private describe(): string {
+    return `The configuration is: ${describeConfState(this.confState)}. Node ${this.node.id}`;
+  }
+}
+
+function describeProgress({ match, probing, active }: Pick<Progress, 'match' | 'probing' | 'active'>): string {
+  return `match ${match}, ${probing ? 'probing' : 'not probing'}, ${active ? 'active' : 'not active'}`;
+}
