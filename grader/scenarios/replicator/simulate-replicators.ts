@@ -11,6 +11,7 @@ import type { StoreSpeed } from '#harness/scenario/replicator/replicator-store';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { RaftConfig } from '#kit/raft/config';
 
+import { replaceLeaders } from './replace-leaders';
 import { ReplicatorClient } from './replicator-client';
 
 const STORES = purpose('replicators: how many stores');
@@ -32,6 +33,8 @@ export interface ReplicatorSimulation {
   readonly untilMs: number;
   /** The maximum duration of a fault, in virtual milliseconds. Default: a third of `untilMs`. */
   readonly longestFaultMs?: number;
+  /** Whether `replaceLeaders` follows the random faults. Default: false. */
+  readonly replacesLeaders?: boolean;
 }
 
 export async function simulateReplicators(context: ScenarioContext, run: ReplicatorSimulation): Promise<void> {
@@ -48,6 +51,7 @@ export async function simulateReplicators(context: ScenarioContext, run: Replica
   await context.within(HEALED_WITHIN_MS, 'Each client gets an answer after all faults have ended', workload.untilAnswered());
   await waitUntil(context, 'Every store has applied all entries and answered all commands', () => group.isIdle(), HEALED_WITHIN_MS);
   workload.checkLinearizable();
+  if (run.replacesLeaders === true) await replaceLeaders(context, group);
 }
 
 /** Starts stores and waits until they have elected a leader. */

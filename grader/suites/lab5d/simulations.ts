@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { simulateReplicators } from '#grader/scenarios/replicator/simulate-replicators';
+import { type ReplicatorSimulation, simulateReplicators } from '#grader/scenarios/replicator/simulate-replicators';
 import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
@@ -11,13 +11,13 @@ const FAST_NETWORK = { latencyMin: 50, latencyMax: 500 } as const;
 
 type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints' | 'docsAnchor' | 'network'>;
 
-function simulation(name: string, definition: Definition, longestFaultMs?: number): SimulatedTest {
+function simulation(name: string, definition: Definition, options: Omit<ReplicatorSimulation, 'untilMs'> = {}): SimulatedTest {
   return gradedTest('lab5d', name, {
     ...STORE_DEFAULTS,
     method: 'simulation',
     references: LINEARIZABILITY,
     ...definition,
-    run: (context) => simulateReplicators(context, { untilMs: UNTIL_MS, longestFaultMs }),
+    run: (context) => simulateReplicators(context, { untilMs: UNTIL_MS, ...options }),
   });
 }
 
@@ -41,7 +41,7 @@ export const simulations: readonly SimulatedTest[] = [
       coveragePoints: ['an outcome was unknown'],
       docsAnchor: 'linearizability',
     },
-    UNTIL_MS,
+    { longestFaultMs: UNTIL_MS },
   ),
   simulation('partitions', {
     title: 'Commands are linearizable while stores and clients are partitioned, also in one direction only',
@@ -60,12 +60,16 @@ export const simulations: readonly SimulatedTest[] = [
     coveragePoints: ['a store crashed', 'a node restarted'],
     docsAnchor: 'linearizability',
   }),
-  simulation('everything', {
-    title: 'Commands are linearizable under all faults of lab2b together, and every client gets an answer when they end',
-    points: 16,
-    seeds: 40,
-    faults: ALL_FAULTS,
-    coveragePoints: ['a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
-    docsAnchor: 'linearizability',
-  }),
+  simulation(
+    'everything',
+    {
+      title: 'Commands are linearizable under all faults of lab2b together, and every client gets an answer when they end',
+      points: 16,
+      seeds: 40,
+      faults: ALL_FAULTS,
+      coveragePoints: ['a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
+      docsAnchor: 'linearizability',
+    },
+    { replacesLeaders: true },
+  ),
 ];

@@ -32,6 +32,8 @@ export class ReplicatorGroup {
   readonly stores: readonly ReplicatorNode[];
   /** What the stores have done since the last `count`. */
   figures = new Figures();
+  /** The ids of the stores whose disks begin no write for now. */
+  readonly stalledDisks = new Set<number>();
   private readonly home: ReplicatorHome;
   private readonly incarnations: number[];
 
@@ -45,7 +47,7 @@ export class ReplicatorGroup {
     this.incarnations = this.stores.map(() => 0);
     const checks = new ReplicatorChecks(this.stores.map(({ disk }) => new DurableDisk(disk, region.id)));
     const watcher = new GroupWatcher((node) => checks.durable(node), options.invariants);
-    this.home = { simulation, watcher, checks, figures: () => this.figures, speed: options.speed };
+    this.home = { simulation, watcher, checks, figures: () => this.figures, speed: options.speed, stalledDisks: this.stalledDisks };
     for (const store of this.stores) simulation.note(store.actor, 'subject', () => ({ name: store.actor, kind: 'store' }));
     simulation.invariant(() => watcher.checkTouched());
   }

@@ -21,6 +21,9 @@ import type { ReplicatorHost } from '#kit/store/replicator-host';
 import type { Entry, Message } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
 
+/** How often a write looks whether its disk still stalls, in milliseconds. */
+const STALL_POLL_MS = 20;
+
 /** How fast the parts of a store are, and how much memory it has. */
 export interface StoreSpeed {
   /** The time of each sync in milliseconds, at least the longest one of the simulated disk. Default: the simulated disk decides. */
@@ -40,6 +43,7 @@ export interface ReplicatorHome {
   readonly checks: ReplicatorChecks;
   readonly figures: () => Figures;
   readonly speed: StoreSpeed;
+  readonly stalledDisks: ReadonlySet<number>;
 }
 
 /** What one incarnation begins with. */
@@ -210,6 +214,7 @@ export class ReplicatorStore {
   private async write(batch: Parameters<NodeInterfaces['engine']['write']>[0]): Promise<void> {
     const { engine, runtime } = this.interfaces;
     const { syncMs } = this.home.speed;
+    while (this.home.stalledDisks.has(this.interfaces.address)) await runtime.sleep(STALL_POLL_MS);
     const least = syncMs === undefined ? undefined : runtime.sleep(syncMs);
     try {
       await engine.write(batch, { sync: true });
@@ -230,10 +235,20 @@ export class ReplicatorStore {
 
   private checkSending(message: Message): void {
     const { checks, figures } = this.home;
-    checkPersisted(message, this.bases.get(message) ?? basisOf(message, this.node.inspect()), checks.durable(this.interfaces.address));
+    checkPersisted(message, this.basisOf(message), checks.durable(this.interfaces.address));
     checks.commitIndex(message, this.node);
     this.watchBeforeSending();
     figures().message(message);
+  }
+
+  /**
+   * A response can wait for a write that joins several readies, in which a later leader has replaced the entries that it acknowledges. They never
+   * reach the disk. That is safe: a majority has elected the later leader without them, so the earlier leader cannot commit them.
+   */
+  private basisOf(message: Message): Basis {
+    const present = basisOf(message, this.node.inspect());
+    const basis = this.bases.get(message) ?? present;
+    return basis.matchTerm === present.matchTerm ? basis : { ...basis, matchTerm: undefined };
   }
 
   private apply(entries: readonly Entry[]): Promise<void> {
