@@ -22,13 +22,16 @@ export class CheckedMerger {
   private constructor(private readonly merger: ChangeMerger) {}
 
   static async start(context: ScenarioContext, range: KeyRange = {}, from = 0n): Promise<CheckedMerger> {
-    const { ChangeMerger: Merger } = (await loadCode(context)).load<{ ChangeMerger: typeof ChangeMerger }>('#labs/lab6c/change-merger');
+    const { ChangeMerger: Merger } = (await loadCode(context)).load<{ ChangeMerger: typeof ChangeMerger }>(
+      '#labs/lab6c/change-merger',
+    );
     const notes = new SubjectNotes(context.simulation, 'merger', 'merger');
     const texts = {
       resolvedIn: { call: (asked: KeyRange) => `resolvedIn(${printKeys(asked)})`, result: printTimestamp },
       add: {
         call: (asked: KeyRange, found: { changes: readonly Change[]; resolved: bigint }) =>
-          `add(${printKeys(asked)}): ${found.changes.map(describeChangeAt).join(', ') || 'no changes'}; resolved ${printTimestamp(found.resolved)}`,
+          `add(${printKeys(asked)}): ${found.changes.map(describeChangeAt).join(', ') || 'no changes'}; ` +
+          `resolved ${printTimestamp(found.resolved)}`,
       },
       take: { call: () => 'take()', result: describeTaken },
     };
@@ -48,7 +51,9 @@ export class CheckedMerger {
     check(
       found === expected,
       'ranges of regions',
-      () => `${why} Expected resolvedIn(${printKeys(range)}) = ${printTimestamp(expected)}, found ${printTimestamp(found)}.`,
+      () =>
+        `${why} Expected resolvedIn(${printKeys(range)}) = ${printTimestamp(expected)}, found ` +
+        `${printTimestamp(found)}.`,
     );
   }
 
@@ -59,14 +64,19 @@ export class CheckedMerger {
       // A long sequence is shown from just before the first difference.
       const skipped = expected.length > LINES_MAX ? Math.max(0, different - 1) : 0;
       const print = (lines: readonly string[]): string =>
-        [...(skipped > 0 ? [`  … ${skipped} transactions`] : []), ...lines.slice(skipped, skipped + LINES_MAX).map(shortened)].join('\n');
+        [
+          ...(skipped > 0 ? [`  … ${skipped} transactions`] : []),
+          ...lines.slice(skipped, skipped + LINES_MAX).map(shortened),
+        ].join('\n');
       return `${why}\nExpected from take():\n${print(expected)}\nFound:\n${print(found)}`;
     });
   }
 }
 
 function shortened(line: string): string {
-  return line.length > CHARACTERS_MAX ? `${line.slice(0, CHARACTERS_MAX / 2)} … ${line.slice(-CHARACTERS_MAX / 2)}` : line;
+  return line.length > CHARACTERS_MAX
+    ? `${line.slice(0, CHARACTERS_MAX / 2)} … ${line.slice(-CHARACTERS_MAX / 2)}`
+    : line;
 }
 
 function describeTaken(taken: ResolvedChanges): string {
@@ -83,5 +93,8 @@ export function keys(start: string, end: string): KeyRange {
 }
 
 export function printKeys({ start, end }: KeyRange): string {
-  return `${start === undefined ? 'the first key' : printDistinctly(start)} to ${end === undefined ? 'the last key' : printDistinctly(end)}`;
+  return (
+    `${start === undefined ? 'the first key' : printDistinctly(start)} to ` +
+    `${end === undefined ? 'the last key' : printDistinctly(end)}`
+  );
 }

@@ -7,7 +7,10 @@ import { decodeVersionKey, versionKey } from '#kit/mvcc/keys';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { printTimestamp } from '#kit/timestamp';
 
-/** Every transaction that has changed something, in the order of the commit timestamps: read from the records on the disks. */
+/**
+ * Every transaction that has changed something, in the order of the commit timestamps: read from the records on the
+ * disks.
+ */
 export function committedTransactions(group: StoreGroup): readonly ChangedTransaction[] {
   const changes = new Map<string, Change>();
   for (const { disk } of group.stores)
@@ -28,7 +31,8 @@ export function* changesOn(tree: MemTree): Generator<Change> {
 
 export function transactionsOf(changes: readonly Change[]): readonly ChangedTransaction[] {
   const transactions = new Map<bigint, Change[]>();
-  for (const change of changes) transactions.set(change.commitTimestamp, [...(transactions.get(change.commitTimestamp) ?? []), change]);
+  for (const change of changes)
+    transactions.set(change.commitTimestamp, [...(transactions.get(change.commitTimestamp) ?? []), change]);
   const ordered = [...transactions].sort(([left], [right]) => (left < right ? -1 : 1));
   return ordered.map(([commitTimestamp, own]) => ({
     startTimestamp: own[0]!.startTimestamp,
@@ -40,7 +44,10 @@ export function transactionsOf(changes: readonly Change[]): readonly ChangedTran
 /** For messages: `transaction 5, committed at 8: "a"="1", "b" deleted`. */
 export function describeTransaction({ startTimestamp, commitTimestamp, changes }: ChangedTransaction): string {
   const texts = changes.map((change) => describeChange(change));
-  return `transaction ${printTimestamp(startTimestamp)}, committed at ${printTimestamp(commitTimestamp)}: ${texts.join(', ') || 'no changes'}`;
+  return (
+    `transaction ${printTimestamp(startTimestamp)}, committed at ${printTimestamp(commitTimestamp)}: ` +
+    `${texts.join(', ') || 'no changes'}`
+  );
 }
 
 export function describeChange({ key, value }: Pick<Change, 'key' | 'value'>): string {

@@ -12,9 +12,18 @@ export function describeChangeAt(change: Change): string {
 }
 
 /** Compares changes in any order. @param why why the contract requires them: a sentence */
-export function compareChanges(expected: readonly string[], found: readonly string[], property: Property, why: string): void {
-  const missing = expected.filter((change) => !found.includes(change)).map((change) => `expected, and missing: ${change}`);
-  const unexpected = found.filter((change) => !expected.includes(change)).map((change) => `found, and not expected: ${change}`);
+export function compareChanges(
+  expected: readonly string[],
+  found: readonly string[],
+  property: Property,
+  why: string,
+): void {
+  const missing = expected
+    .filter((change) => !found.includes(change))
+    .map((change) => `expected, and missing: ${change}`);
+  const unexpected = found
+    .filter((change) => !expected.includes(change))
+    .map((change) => `found, and not expected: ${change}`);
   const differences = [...missing, ...unexpected];
   check(differences.length === 0, property, () => `${why}\n${indentedSome(differences)}`);
 }

@@ -9,7 +9,9 @@ export class CountedReader implements EngineSnapshot {
   accesses = 0;
   isClosed = false;
 
-  /** @param failingAccess the disk fails at this access, and works again afterwards: 1 for the first. 0: it never fails */
+  /**
+   * @param failingAccess the disk fails at this access, and works again afterwards: 1 for the first. 0: it never fails
+   */
   constructor(
     private readonly reader: EngineSnapshot,
     private readonly failingAccess = 0,

@@ -25,7 +25,8 @@ export class DeliveredChanges {
       resolved >= position,
       PROPERTY,
       () =>
-        `The feed was complete up to ${printTimestamp(position)}. Expected that this timestamp never decreases, found ${printTimestamp(resolved)}.`,
+        `The feed was complete up to ${printTimestamp(position)}. ` +
+        `Expected that this timestamp never decreases, found ${printTimestamp(resolved)}.`,
     );
     this.transactions.push(...transactions);
     this.marks.push({ count: this.transactions.length, resolved });
@@ -45,7 +46,9 @@ export class DeliveredChanges {
         check(
           textOf(expected) === textOf(found),
           PROPERTY,
-          () => `The feed said that it was complete up to ${printTimestamp(resolved)}. ${explain(expected, found, answers)}`,
+          () =>
+            `The feed said that it was complete up to ${printTimestamp(resolved)}. ` +
+            `${explain(expected, found, answers)}`,
         );
       }
     }
@@ -56,17 +59,29 @@ function textOf(transaction: ChangedTransaction | undefined): string {
   return transaction === undefined ? 'no other transaction' : describeTransaction(transaction);
 }
 
-function explain(expected: ChangedTransaction | undefined, found: ChangedTransaction | undefined, answers: RegionAnswers): string {
+function explain(
+  expected: ChangedTransaction | undefined,
+  found: ChangedTransaction | undefined,
+  answers: RegionAnswers,
+): string {
   const missing = expected && missingChanges(expected, found);
-  if (missing?.[0] === undefined) return `The next transaction is wrong.\n  expected ${textOf(expected)}\n  found    ${textOf(found)}`;
+  if (missing?.[0] === undefined)
+    return `The next transaction is wrong.\n  expected ${textOf(expected)}\n  found    ${textOf(found)}`;
   const { startTimestamp, commitTimestamp, changes } = expected!;
   const delivered = missing.length === changes.length ? 'had not delivered' : 'had delivered only a part of';
-  const transaction = `transaction ${printTimestamp(startTimestamp)}, which committed at ${printTimestamp(commitTimestamp)}`;
-  return `But it ${delivered} ${transaction}.\n  missing: ${missing.map(describeChange).join(', ')}\n${answers.explainMissing(missing[0])}`;
+  const transaction =
+    `transaction ${printTimestamp(startTimestamp)}, which committed at ` + `${printTimestamp(commitTimestamp)}`;
+  return (
+    `But it ${delivered} ${transaction}.\n  missing: ${missing.map(describeChange).join(', ')}\n` +
+    `${answers.explainMissing(missing[0])}`
+  );
 }
 
 /** The changes that the feed has left out, if it has delivered `found` at the place of `expected`. */
-function missingChanges({ commitTimestamp, changes }: ChangedTransaction, found: ChangedTransaction | undefined): readonly Change[] {
+function missingChanges(
+  { commitTimestamp, changes }: ChangedTransaction,
+  found: ChangedTransaction | undefined,
+): readonly Change[] {
   if (found === undefined || found.commitTimestamp > commitTimestamp) return changes;
   if (found.commitTimestamp < commitTimestamp) return [];
   return changes.filter(({ key }) => !found.changes.some((change) => equalBytes(change.key, key)));

@@ -31,7 +31,10 @@ export interface Expected {
   readonly why: string;
 }
 
-/** `read()` first takes the batches, and then opens a reader. What is applied in between comes with the next call, but the reader sees it. */
+/**
+ * `read()` first takes the batches, and then opens a reader. What is applied in between comes with the next call, but
+ * the reader sees it.
+ */
 const BEFORE_READER = 'after read() has taken its batches, and before it has opened the reader';
 
 const ANSWERS = [
@@ -48,7 +51,10 @@ export type HostFault = { readonly call: HostCall; readonly error: Error } | num
 
 type HostCall = 'timestamp()' | 'read()';
 
-/** A region without Raft. The test decides what it applies, and when. Timestamps are small numbers, unless the test sets `lastTimestamp`. */
+/**
+ * A region without Raft. The test decides what it applies, and when. Timestamps are small numbers, unless the test sets
+ * `lastTimestamp`.
+ */
 export class FeedRegion {
   lastTimestamp = 100n;
   /** Happens once, in the next call of a feed. */
@@ -83,7 +89,9 @@ export class FeedRegion {
 
   /** The region applies a batch. */
   async apply(...batch: WriteBatch): Promise<void> {
-    this.context.simulation.note(this.store.actor, 'call', () => ({ what: `the region applies: ${describeBatch(batch)}` }));
+    this.context.simulation.note(this.store.actor, 'call', () => ({
+      what: `the region applies: ${describeBatch(batch)}`,
+    }));
     await this.store.service!.engine.write(batch, { sync: true });
     this.log.push(batch);
   }
@@ -179,13 +187,16 @@ export class CheckedFeed {
       late === undefined,
       'resolved timestamp',
       () =>
-        `${why === undefined ? '' : `${why}\n`}An earlier call returned the resolved timestamp ${printTimestamp(before)}: it promised that no other change up to this timestamp follows. Now next() returned ${describeChangeAt(late!)}.`,
+        `${why === undefined ? '' : `${why}\n`}An earlier call returned the resolved timestamp ` +
+        `${printTimestamp(before)}: it promised that no other change up to this timestamp follows. ` +
+        `Now next() returned ${describeChangeAt(late!)}.`,
     );
     check(
       found.resolved >= before,
       'resolved timestamp',
       () =>
-        `The resolved timestamp was ${printTimestamp(before)}. Expected that it never decreases, found ${printTimestamp(found.resolved)}.`,
+        `The resolved timestamp was ${printTimestamp(before)}. ` +
+        `Expected that it never decreases, found ${printTimestamp(found.resolved)}.`,
     );
     for (const change of changes) this.known.add(describeChangeAt(change));
     this.resolved = found.resolved;
@@ -207,7 +218,9 @@ export class CheckedFeed {
 
   /** Something fails during the next call. @param why what fails: a sentence */
   async expectError(why: string): Promise<void> {
-    await checkRefused('DiskError', 'errors of the host', `${why} The feed must pass the error on. next()`, () => this.call());
+    await checkRefused('DiskError', 'errors of the host', `${why} The feed must pass the error on. next()`, () =>
+      this.call(),
+    );
     this.checkClosed(`${why} The call next() has ended with this error.`);
   }
 
@@ -222,7 +235,8 @@ export class CheckedFeed {
       found === error,
       'errors of the host',
       () =>
-        `${why} Expected that next() rejects with this error, found ${found === undefined ? 'no error' : `another one: ${String(found)}`}.`,
+        `${why} Expected that next() rejects with this error, found ` +
+        `${found === undefined ? 'no error' : `another one: ${String(found)}`}.`,
     );
     expectedRefusal(error);
     this.checkClosed(`${why} The call next() has ended with this error.`);
@@ -245,6 +259,12 @@ export class CheckedFeed {
   }
 }
 
-function describeFound({ changes, resolved }: { readonly changes: readonly Change[]; readonly resolved: bigint }): string {
+function describeFound({
+  changes,
+  resolved,
+}: {
+  readonly changes: readonly Change[];
+  readonly resolved: bigint;
+}): string {
   return `${changes.map(describeChangeAt).join(', ') || 'no changes'}; resolved ${printTimestamp(resolved)}`;
 }

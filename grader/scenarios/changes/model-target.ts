@@ -7,11 +7,16 @@ import { Unavailable } from '#kit/unavailable';
 import { printTimestamp } from '#kit/timestamp';
 
 /**
- * What happens to a transaction of the target: others conflict with it twice, another copier is faster with the next transactions of the source, the copier
- * never learns whether it has committed, or the position cannot be read.
+ * What happens to a transaction of the target: others conflict with it twice, another copier is faster with the next
+ * transactions of the source, the copier never learns whether it has committed, or the position cannot be read.
  */
 export type TargetFault =
-  'conflict' | 'another copier' | 'lost before the commit' | 'lost after the commit' | 'position not read' | undefined;
+  | 'conflict'
+  | 'another copier'
+  | 'lost before the commit'
+  | 'lost after the commit'
+  | 'position not read'
+  | undefined;
 
 /** A target in memory. After each commit it must equal the source at its position. */
 export class ModelTarget implements CopyTarget {
@@ -59,7 +64,10 @@ export class ModelTarget implements CopyTarget {
   }
 
   /** @returns a function that commits */
-  private async attempt(work: (transaction: CopyTransaction) => Promise<void>, failsToRead = false): Promise<() => void> {
+  private async attempt(
+    work: (transaction: CopyTransaction) => Promise<void>,
+    failsToRead = false,
+  ): Promise<() => void> {
     let data: Map<string, string> | undefined;
     const written = (): Map<string, string> => (data ??= new Map(this.data));
     let { position } = this;
@@ -74,7 +82,8 @@ export class ModelTarget implements CopyTarget {
         data === undefined || position !== this.position,
         'copied once',
         () =>
-          `A transaction of the target writes keys, and the position stays ${printTimestamp(position)}. Expected a later position with each write: the target already has all changes up to there.`,
+          `A transaction of the target writes keys, and the position stays ${printTimestamp(position)}. ` +
+          'Expected a later position with each write: the target already has all changes up to there.',
       );
       this.data = data ?? this.data;
       this.position = position;
@@ -87,14 +96,16 @@ export class ModelTarget implements CopyTarget {
       this.position >= before,
       'copied once',
       () =>
-        `The target had the position ${printTimestamp(before)}${who}. Expected that it never goes back, found ${printTimestamp(this.position)} after a commit.`,
+        `The target had the position ${printTimestamp(before)}${who}. ` +
+        `Expected that it never goes back, found ${printTimestamp(this.position)} after a commit.`,
     );
     const differences = differencesOf(dataAt(this.history, this.position), this.data);
     check(
       differences.length === 0,
       'copied once',
       () =>
-        `A transaction of the target has committed, with the position ${printTimestamp(this.position)}. Expected the data of the source at this timestamp. These keys differ:\n${indentedSome(differences)}`,
+        `A transaction of the target has committed, with the position ${printTimestamp(this.position)}. ` +
+        `Expected the data of the source at this timestamp. These keys differ:\n${indentedSome(differences)}`,
     );
   }
 }
@@ -125,6 +136,10 @@ function dataAt(history: readonly PrintedTransaction[], timestamp: bigint): Map<
 }
 
 function differencesOf(expected: ReadonlyMap<string, string>, found: ReadonlyMap<string, string>): readonly string[] {
-  const keys = [...new Set([...expected.keys(), ...found.keys()])].filter((key) => expected.get(key) !== found.get(key));
-  return keys.sort().map((key) => `${key}: expected ${expected.get(key) ?? 'no value'}, found ${found.get(key) ?? 'no value'}`);
+  const keys = [...new Set([...expected.keys(), ...found.keys()])].filter(
+    (key) => expected.get(key) !== found.get(key),
+  );
+  return keys
+    .sort()
+    .map((key) => `${key}: expected ${expected.get(key) ?? 'no value'}, found ${found.get(key) ?? 'no value'}`);
 }

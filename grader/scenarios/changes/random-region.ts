@@ -72,7 +72,19 @@ class RandomRegion {
   async run(): Promise<void> {
     const { draws, region } = this;
     const [write, unlock, call] = [() => this.write(), () => this.unlock(), () => this.callOne()];
-    const steps = [write, write, unlock, unlock, unlock, unlock, call, call, call, () => this.disturbLocks(), async () => this.beginFeed()];
+    const steps = [
+      write,
+      write,
+      unlock,
+      unlock,
+      unlock,
+      unlock,
+      call,
+      call,
+      call,
+      () => this.disturbLocks(),
+      async () => this.beginFeed(),
+    ];
     for (let step = 0; step < STEP_COUNT; step++) {
       if (draws.oneIn(15)) region.lastTimestamp += LONGER_THAN_TTL;
       if (draws.oneIn(8)) this.begun.push(region.allocate());
@@ -87,7 +99,9 @@ class RandomRegion {
     const free = this.keys.filter((key) => this.locked.every((mutation) => mutation.key !== key));
     const mutations = this.drawMutations(this.draws.some(free, Math.min(free.length, this.draws.between(1, 3))));
     if (mutations.length === 0) return;
-    const values = mutations.flatMap(({ key, value, lock }) => (value === undefined ? [] : storedValue(key, value, lock.startTimestamp)));
+    const values = mutations.flatMap(({ key, value, lock }) =>
+      value === undefined ? [] : storedValue(key, value, lock.startTimestamp),
+    );
     if (this.draws.oneIn(4)) {
       const commit = this.region.allocate();
       const batch = [...values, ...mutations.map((mutation) => this.commit(mutation, commit))];
@@ -111,7 +125,8 @@ class RandomRegion {
     return keys.map((key) => {
       const kind = draws.oneOf([WriteKind.Put, WriteKind.Put, WriteKind.Delete, WriteKind.Lock]);
       // A transaction can write the value that the key has already.
-      const value = kind !== WriteKind.Put ? undefined : draws.oneIn(8) ? drawValue(draws) : bytesOf(`v${draws.below(4)}`);
+      const value =
+        kind !== WriteKind.Put ? undefined : draws.oneIn(8) ? drawValue(draws) : bytesOf(`v${draws.below(4)}`);
       return { key, value, lock: { ...shared, kind }, outcome };
     });
   }
@@ -129,8 +144,12 @@ class RandomRegion {
     await this.region.apply(...this.draws.shuffled([...records, unlocked(key)]));
   }
 
-  private commit({ key, value, lock: { kind, startTimestamp, origin } }: Mutation, commitTimestamp: bigint): WriteOperation {
-    if (kind !== WriteKind.Lock) this.committed.push({ key, value, startTimestamp, commitTimestamp, isCopy: origin !== undefined });
+  private commit(
+    { key, value, lock: { kind, startTimestamp, origin } }: Mutation,
+    commitTimestamp: bigint,
+  ): WriteOperation {
+    if (kind !== WriteKind.Lock)
+      this.committed.push({ key, value, startTimestamp, commitTimestamp, isCopy: origin !== undefined });
     const record = encodeWrite({ kind, startTimestamp, ...(origin !== undefined && { origin }) });
     return { type: 'put', cf: 'write', key: versionKey(key, commitTimestamp), value: record };
   }
@@ -140,7 +159,8 @@ class RandomRegion {
     const key = this.draws.oneOf(this.keys);
     const mutation = this.locked.find((other) => other.key === key);
     if (mutation === undefined) return this.region.apply(unlocked(key));
-    if (this.draws.oneIn(3)) return this.region.apply(lockOf({ ...mutation, lock: { ...mutation.lock, ttlMs: 2 * TTL_MS } }));
+    if (this.draws.oneIn(3))
+      return this.region.apply(lockOf({ ...mutation, lock: { ...mutation.lock, ttlMs: 2 * TTL_MS } }));
     // Another transaction has found the key locked.
     await this.region.apply(rolledBack(key, this.region.allocate()));
   }
@@ -161,7 +181,9 @@ class RandomRegion {
 
   private async call(follower: Follower): Promise<void> {
     const { from, skipsCopies } = follower.options;
-    const what = `A feed from ${printTimestamp(from)}${skipsCopies ? ' that skips copies' : ''} follows random transactions. The report lists their batches.`;
+    const what =
+      `A feed from ${printTimestamp(from)}${skipsCopies ? ' that skips copies' : ''} follows random transactions. ` +
+      'The report lists their batches.';
     const present = this.region.lastTimestamp;
     const { changes, resolved } = await follower.feed.next(what);
     const expected = this.committed
@@ -175,21 +197,28 @@ class RandomRegion {
   }
 
   /**
-   * The oldest lock is enough. A feed may be more exact: a lock of the kind `Lock` becomes no change, and one of async commit names its earliest commit timestamp.
+   * The oldest lock is enough. A feed may be more exact: a lock of the kind `Lock` becomes no change, and one of async
+   * commit names its earliest commit timestamp.
    * @param present the last timestamp before the call
    */
   private checkResolved({ resolved: before }: Follower, found: bigint, present: bigint, what: string): void {
     const locks = this.locked.map(({ lock }) => lock);
     const bounds = locks
       .filter(({ kind }) => kind !== WriteKind.Lock)
-      .map(({ asyncCommit, startTimestamp }) => (asyncCommit === undefined ? startTimestamp : asyncCommit.minCommitTimestamp - 1n));
+      .map(({ asyncCommit, startTimestamp }) =>
+        asyncCommit === undefined ? startTimestamp : asyncCommit.minCommitTimestamp - 1n,
+      );
     const oldest = minOf([present + 1n, ...locks.map(({ startTimestamp }) => startTimestamp)]);
-    const [min, max] = [oldest - 1n, minOf([this.region.lastTimestamp, ...bounds])].map((bound) => (bound > before ? bound : before));
+    const [min, max] = [oldest - 1n, minOf([this.region.lastTimestamp, ...bounds])].map((bound) =>
+      bound > before ? bound : before,
+    );
     check(min! <= found && found <= max!, 'resolved timestamp', () => {
       const shown = this.locked.map(describeLock).join('') || ' none';
       return (
-        `${what} Its resolved timestamp was ${printTimestamp(before)}, and the oracle says ${printTimestamp(this.region.lastTimestamp)}. ` +
-        `Expected ${printTimestamp(oldest > before ? oldest : before)}, found ${printTimestamp(found)}. The locks of the region:${shown}`
+        `${what} Its resolved timestamp was ${printTimestamp(before)}, and the oracle says ` +
+        `${printTimestamp(this.region.lastTimestamp)}. ` +
+        `Expected ${printTimestamp(oldest > before ? oldest : before)}, found ${printTimestamp(found)}. ` +
+        `The locks of the region:${shown}`
       );
     });
   }
@@ -208,6 +237,11 @@ function describeWithStart(change: Change): string {
 }
 
 function describeLock({ key, lock }: Mutation): string {
-  const transaction = `transaction ${printTimestamp(lock.startTimestamp)}${lock.asyncCommit === undefined ? '' : ' with async commit'}`;
-  return `\n  ${printDistinctly(key)}: ${transaction}, kind ${WriteKind[lock.kind]}, primary key ${printDistinctly(lock.primary)}`;
+  const transaction =
+    'transaction ' +
+    `${printTimestamp(lock.startTimestamp)}${lock.asyncCommit === undefined ? '' : ' with async commit'}`;
+  return (
+    `\n  ${printDistinctly(key)}: ${transaction}, kind ${WriteKind[lock.kind]}, primary key ` +
+    `${printDistinctly(lock.primary)}`
+  );
 }

@@ -33,27 +33,41 @@ export class RegionAnswers {
     return { send, regionOf: (key) => requests.regionOf(key) };
   }
 
-  private add(regionId: number, request: ChangesRequest, { changes, hasMore, resolvedVersion: resolved }: ChangesResponse): void {
+  private add(
+    regionId: number,
+    request: ChangesRequest,
+    { changes, hasMore, resolvedVersion: resolved }: ChangesResponse,
+  ): void {
     const { startKey: start, endKey, fromVersion: timestamp, fromKey: key } = request;
     const range = { start, ...(endKey.length > 0 && { end: endKey }) };
     const last = changes.at(-1);
     const to =
-      hasMore && last !== undefined ? afterChange({ key: last.key, commitTimestamp: last.commitVersion }) : afterTimestamp(resolved);
+      hasMore && last !== undefined
+        ? afterChange({ key: last.key, commitTimestamp: last.commitVersion })
+        : afterTimestamp(resolved);
     this.answers.push({ regionId, range, from: { timestamp, key }, to, resolved, changes });
   }
 
-  /** @param change a committed change that the feed has not delivered @returns the part of the solution that has lost it: a sentence */
+  /**
+   * @param change a committed change that the feed has not delivered
+   * @returns the part of the solution that has lost it: a sentence
+   */
   explainMissing(change: Change): string {
     const wrong = this.answers.find(
       ({ range, from, to, changes }) =>
         contains(range, change.key) &&
         !isBefore(change, from) &&
         isBefore(change, to) &&
-        !changes.some(({ key, commitVersion }) => commitVersion === change.commitTimestamp && equalBytes(key, change.key)),
+        !changes.some(
+          ({ key, commitVersion }) => commitVersion === change.commitTimestamp && equalBytes(key, change.key),
+        ),
     );
     if (wrong === undefined)
       return 'The answers of the regions have this change. So the ChangeMerger has lost it, or delivers it too late.';
     const resolved = printTimestamp(wrong.resolved);
-    return `Region ${wrong.regionId} has answered without this change, and with the resolved timestamp ${resolved}. So its RegionFeed has left out the change, or has promised ${resolved} too early.`;
+    return (
+      `Region ${wrong.regionId} has answered without this change, and with the resolved timestamp ${resolved}. ` +
+      `So its RegionFeed has left out the change, or has promised ${resolved} too early.`
+    );
   }
 }

@@ -17,9 +17,11 @@ import { SimulatedReader } from './simulated-reader';
 const BOUNDS = ['e', 'm', 't'];
 
 /** Regions are split at these keys: also between two keys of the workload. */
-const SPLIT_KEYS = [...['a/list', 'ab', 'e/row 2', 'm/m', 't/row 1'].map(bytesOf), Uint8Array.of(0x81), Uint8Array.of(0xff, 0x00)].map(
-  lockKey,
-);
+const SPLIT_KEYS = [
+  ...['a/list', 'ab', 'e/row 2', 'm/m', 't/row 1'].map(bytesOf),
+  Uint8Array.of(0x81),
+  Uint8Array.of(0xff, 0x00),
+].map(lockKey);
 
 /** These writes are not recorded for the checker of snapshot isolation, which knows only texts. */
 const writeAnyBytes: TransactionKind = {
@@ -54,8 +56,8 @@ export interface FeedSimulation {
 }
 
 /**
- * A reader follows the feed of a cluster, while clients run transactions. Then all faults end, and the feed must become complete. What it has delivered is
- * compared with the records on the disks.
+ * A reader follows the feed of a cluster, while clients run transactions. Then all faults end, and the feed must become
+ * complete. What it has delivered is compared with the records on the disks.
  */
 export async function simulateFeed(context: ScenarioContext, run: FeedSimulation): Promise<void> {
   const { clients, untilMs, options, crashOneOf, readerCrashOneOf, changesRegions } = run;
@@ -82,7 +84,9 @@ export async function simulateFeed(context: ScenarioContext, run: FeedSimulation
   reader.delivered.check(committed, reader.answers);
 }
 
-/** Ends all faults. Then a client reads all keys, so that no lock of a crashed client stays, and every peer catches up. */
+/**
+ * Ends all faults. Then a client reads all keys, so that no lock of a crashed client stays, and every peer catches up.
+ */
 async function finish(context: ScenarioContext, cluster: TransactionCluster): Promise<void> {
   const { group } = cluster;
   const session = new TransactionSession(context, cluster);

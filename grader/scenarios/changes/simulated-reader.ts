@@ -38,8 +38,12 @@ export class SimulatedReader {
     this.client = context.client();
     this.crashing = new CrashingClient(context.simulation);
     this.node = context.store((_, code) => {
-      const { ChangeReader: Reader } = code.load<{ ChangeReader: typeof ChangeReader }>('#cluster/changes/change-reader');
-      const { ExpiredLocks: Locks } = code.load<{ ExpiredLocks: typeof ExpiredLocks }>('#cluster/changes/expired-locks');
+      const { ChangeReader: Reader } = code.load<{ ChangeReader: typeof ChangeReader }>(
+        '#cluster/changes/change-reader',
+      );
+      const { ExpiredLocks: Locks } = code.load<{ ExpiredLocks: typeof ExpiredLocks }>(
+        '#cluster/changes/expired-locks',
+      );
       return Promise.resolve(this.reader(Reader, Locks));
     });
     context.simulation.note(this.node.actor, 'subject', () => ({ name: 'reader of the feed', kind: 'store' }));
@@ -79,7 +83,10 @@ export class SimulatedReader {
   private async next(): Promise<void> {
     const { simulation } = this.context;
     if (this.crashOneOf > 0 && simulation.choices.choose(RESTART, 0, ++this.rounds * 2, this.crashOneOf) === 0)
-      this.crashing.crashAt({ atCall: 1 + simulation.choices.choose(RESTART, 0, this.rounds * 2 + 1, 10), isSent: true });
+      this.crashing.crashAt({
+        atCall: 1 + simulation.choices.choose(RESTART, 0, this.rounds * 2 + 1, 10),
+        isSent: true,
+      });
     const crashed = this.crashing.crashed.then(() => 'crashed' as const);
     const found = await Promise.race([crashed, this.read()]);
     if (found !== 'crashed') return;
@@ -99,5 +106,8 @@ export class SimulatedReader {
 }
 
 function describeFound({ transactions, resolved }: ResolvedChanges): string {
-  return `${transactions.map(describeTransaction).join('; ') || 'no transactions'}; complete up to ${printTimestamp(resolved)}`;
+  return (
+    `${transactions.map(describeTransaction).join('; ') || 'no transactions'}; ` +
+    `complete up to ${printTimestamp(resolved)}`
+  );
 }

@@ -16,7 +16,12 @@ const KEY_COUNT = 13;
 
 /** A change for scripted tests. @param value `undefined`: the key was deleted */
 export function change(key: string, value: string | undefined, start: bigint, commit: bigint): Change {
-  return { key: bytesOf(key), value: value === undefined ? undefined : bytesOf(value), startTimestamp: start, commitTimestamp: commit };
+  return {
+    key: bytesOf(key),
+    value: value === undefined ? undefined : bytesOf(value),
+    startTimestamp: start,
+    commitTimestamp: commit,
+  };
 }
 
 export interface SourceHistory {
@@ -26,8 +31,8 @@ export interface SourceHistory {
 }
 
 /**
- * Random transactions, each with one to three keys. Their commit timestamps are up to 20 apart, and some are adjacent. A transaction can start before the
- * commit of earlier ones. Most values name their transaction.
+ * Random transactions, each with one to three keys. Their commit timestamps are up to 20 apart, and some are adjacent.
+ * A transaction can start before the commit of earlier ones. Most values name their transaction.
  * @param from all commit timestamps are above it
  */
 export function randomHistory(context: ScenarioContext, count: number, from: bigint): SourceHistory {
@@ -45,7 +50,12 @@ export function randomHistory(context: ScenarioContext, count: number, from: big
     const written = new Set(Array.from({ length: 1 + draw(3) }, () => keys[draw(keys.length)]!));
     return [...written].map((key, place): Change => {
       const value = data.oneIn(5) ? drawValue(data) : bytesOf(`v${i + 1}.${place}`);
-      return { key: copyBytes(key), value: draw(4) === 0 ? undefined : value, startTimestamp: start, commitTimestamp: commit };
+      return {
+        key: copyBytes(key),
+        value: draw(4) === 0 ? undefined : value,
+        startTimestamp: start,
+        commitTimestamp: commit,
+      };
     });
   });
   return { keys, history: transactionsOf(changes.flat()) };

@@ -58,13 +58,17 @@ export class TwoClusters {
     for (const { name, region } of this.clusters) {
       const history = transactionsOf([...changesOn(region.data)]);
       const data = new Map(
-        history.flatMap(({ changes }) => changes).map(({ key, value }) => [printBytes(key), value && printBytes(value)]),
+        history
+          .flatMap(({ changes }) => changes)
+          .map(({ key, value }) => [printBytes(key), value && printBytes(value)]),
       );
       const [wanted, found] = [
         Object.entries(expected).map(([key, value]) => `"${key}"="${value}"`),
         [...data].map((entry) => entry.join('=')),
       ];
-      const what = `Programs have written ${transactions} transactions, and the two clusters have copied each other five times.`;
+      const what =
+        `Programs have written ${transactions} transactions, and the two clusters have copied each ` +
+        'other five times.';
       check(
         wanted.join(', ') === found.sort().join(', '),
         'copies',

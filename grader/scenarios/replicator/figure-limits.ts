@@ -32,7 +32,10 @@ export function figureOf({ figures, milliseconds }: Measured, { figure, load }: 
 export function checkFigure(measured: Measured, limit: FigureLimit): string {
   const found = figureOf(measured, limit);
   if (found > limit.max) throw violation(limit.property, describe(measured, limit, found));
-  return `${printCount(found)} ${UNITS[limit.figure]} per 1,000 commands\nlimit ${printCount(limit.max)}, naive solution ${printCount(limit.naive)}, reference ${printCount(limit.reference)}`;
+  return (
+    `${printCount(found)} ${UNITS[limit.figure]} per 1,000 commands\nlimit ${printCount(limit.max)}, naive ` +
+    `solution ${printCount(limit.naive)}, reference ${printCount(limit.reference)}`
+  );
 }
 
 const UNITS = { messages: 'messages between stores', syncs: 'syncs of all stores', milliseconds: 'ms' } as const;
@@ -44,5 +47,9 @@ function describe({ figures }: Measured, { load, figure, max, naive, reference }
     syncs: () => `In the run: ${figures.describeSyncs()}.`,
     milliseconds: () => `Where the time of a command went on the leader, on average:\n${figures.describeTimes()}`,
   };
-  return `${clients} ${printCount(load.commands)} commands. Expected at most ${printCount(max)} ${UNITS[figure]} per 1,000 commands, found ${printCount(found)}. One command after the other needs ${printCount(naive)}, the reference ${printCount(reference)}.\n${parts[figure]()}`;
+  return (
+    `${clients} ${printCount(load.commands)} commands. Expected at most ${printCount(max)} ${UNITS[figure]} per ` +
+    `1,000 commands, found ${printCount(found)}. One command after the other needs ${printCount(naive)}, the ` +
+    `reference ${printCount(reference)}.\n${parts[figure]()}`
+  );
 }

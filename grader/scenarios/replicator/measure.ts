@@ -11,10 +11,16 @@ import { SPEED, startReplicators } from './simulate-replicators';
 
 const THINK = purpose('throughput: time between two commands of a client');
 
-/** The time from an answer to the client's next command, in virtual microseconds. Without it, all clients would act in step. */
+/**
+ * The time from an answer to the client's next command, in virtual microseconds. Without it, all clients would act in
+ * step.
+ */
 const THINK_MICROSECONDS_MAX = 1_000;
 
-/** The latency of one direction of a link, in virtual microseconds. Always the same, so that the figures hardly depend on the seed. */
+/**
+ * The latency of one direction of a link, in virtual microseconds. Always the same, so that the figures hardly depend
+ * on the seed.
+ */
 export const NETWORK = { latencyMin: 250, latencyMax: 250 } as const;
 
 /** Clients that write as fast as they get answers. */
@@ -22,7 +28,10 @@ export interface Load {
   readonly clients: number;
   /** The number of commands of all clients together. */
   readonly commands: number;
-  /** What differs from a usual store: a sync takes 3 ms, applying 0.1 ms and 0.02 ms per command, and the memory is for 64 commands. */
+  /**
+   * What differs from a usual store: a sync takes 3 ms, applying 0.1 ms and 0.02 ms per command, and the memory is for
+   * 64 commands.
+   */
   readonly speed?: Partial<StoreSpeed>;
 }
 
@@ -45,7 +54,9 @@ export async function measure(context: ScenarioContext, { clients, commands, spe
   const run = async (client: ReplicatorClient): Promise<void> => {
     while (begunCommands < commands) {
       const number = ++begunCommands;
-      await simulation.sleep(simulation.choices.choose(THINK, client.id, number, THINK_MICROSECONDS_MAX) / MICROSECONDS_PER_MILLISECOND);
+      await simulation.sleep(
+        simulation.choices.choose(THINK, client.id, number, THINK_MICROSECONDS_MAX) / MICROSECONDS_PER_MILLISECOND,
+      );
       await client.put(bytesOf(`${number % 10}`), bytesOf(`${number}`));
     }
   };

@@ -59,11 +59,22 @@ export class ReplicatorClient implements WorkloadClient {
     return result.kind === 'answered' ? { kind: 'answered', response: undefined } : result;
   }
 
-  private execute(name: string, request: Request, reading: ExecuteRequest['reading']): Promise<CallResult<readonly KeyValue[]>> {
+  private execute(
+    name: string,
+    request: Request,
+    reading: ExecuteRequest['reading'],
+  ): Promise<CallResult<readonly KeyValue[]>> {
     return this.client.operation(name, async () => {
       for (;;) {
-        const result = await this.client.ask(this.group.stores[this.next]!, name, 'execute', { request, reading }, this.tryMs);
-        if (result.kind === 'answered' && 'entries' in result.response) return { kind: 'answered', response: result.response.entries };
+        const result = await this.client.ask(
+          this.group.stores[this.next]!,
+          name,
+          'execute',
+          { request, reading },
+          this.tryMs,
+        );
+        if (result.kind === 'answered' && 'entries' in result.response)
+          return { kind: 'answered', response: result.response.entries };
         const leader = result.kind === 'answered' && 'leader' in result.response ? result.response.leader : 0;
         this.next = leader === 0 ? (this.next + 1) % this.group.stores.length : leader - 1;
         if (result.kind === 'unknown') return result;

@@ -1,6 +1,7 @@
 /**
- * Goal: whatever the design of a replicator is, its store must be correct. Method: clients use shared keys during the random faults of the test. Then all
- * faults end. One more command of each client must be answered, and no store may keep a command without an answer.
+ * Goal: whatever the design of a replicator is, its store must be correct. Method: clients use shared keys during the
+ * random faults of the test. Then all faults end. One more command of each client must be answered, and no store may
+ * keep a command without an answer.
  */
 import { ClientWorkload } from '#grader/scenarios/store/client-workload';
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';
@@ -11,6 +12,7 @@ import type { StoreSpeed } from '#harness/scenario/replicator/replicator-store';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { RaftConfig } from '#kit/raft/config';
 
+import { replaceLeaders } from './replace-leaders';
 import { ReplicatorClient } from './replicator-client';
 
 const STORES = purpose('replicators: how many stores');
@@ -32,22 +34,40 @@ export interface ReplicatorSimulation {
   readonly untilMs: number;
   /** The maximum duration of a fault, in virtual milliseconds. Default: a third of `untilMs`. */
   readonly longestFaultMs?: number;
+  /** Whether `replaceLeaders` follows the random faults. Default: false. */
+  readonly replacesLeaders?: boolean;
 }
 
 export async function simulateReplicators(context: ScenarioContext, run: ReplicatorSimulation): Promise<void> {
   const { untilMs, longestFaultMs = Math.round(untilMs / 3) } = run;
   const { choices } = context.simulation;
-  const draw = (what: typeof STORES, values: readonly number[]): number => values[choices.choose(what, 0, 0, values.length)]!;
+  const draw = (what: typeof STORES, values: readonly number[]): number =>
+    values[choices.choose(what, 0, 0, values.length)]!;
   const stores = context.storeCount(draw(STORES, SIZES.stores), 3);
-  const group = await startReplicators(context, stores, { ...SPEED, maxPending: draw(MEMORY, SIZES.maxPending) }, SHORT_TIMEOUTS);
+  const group = await startReplicators(
+    context,
+    stores,
+    { ...SPEED, maxPending: draw(MEMORY, SIZES.maxPending) },
+    SHORT_TIMEOUTS,
+  );
   const clients = { newClient: () => new ReplicatorClient(context, group), describe: () => group.describe() };
   const workload = new ClientWorkload(context, clients, { clients: draw(CLIENTS, SIZES.clients), untilMs });
   context.injectFaults(group.stores, { untilMs, longestMs: longestFaultMs });
   await workload.run();
   context.heal();
-  await context.within(HEALED_WITHIN_MS, 'Each client gets an answer after all faults have ended', workload.untilAnswered());
-  await waitUntil(context, 'Every store has applied all entries and answered all commands', () => group.isIdle(), HEALED_WITHIN_MS);
+  await context.within(
+    HEALED_WITHIN_MS,
+    'Each client gets an answer after all faults have ended',
+    workload.untilAnswered(),
+  );
+  await waitUntil(
+    context,
+    'Every store has applied all entries and answered all commands',
+    () => group.isIdle(),
+    HEALED_WITHIN_MS,
+  );
   workload.checkLinearizable();
+  if (run.replacesLeaders === true) await replaceLeaders(context, group);
 }
 
 /** Starts stores and waits until they have elected a leader. */
@@ -64,7 +84,12 @@ export async function startReplicators(
 }
 
 /** Stores that are not started yet. */
-export function newReplicators(context: ScenarioContext, stores: number, speed: StoreSpeed, timeouts = TIMEOUTS): ReplicatorGroup {
+export function newReplicators(
+  context: ScenarioContext,
+  stores: number,
+  speed: StoreSpeed,
+  timeouts = TIMEOUTS,
+): ReplicatorGroup {
   const config = { ...timeouts, checkQuorum: true };
   const coverage = new RaftCoverage((point) => context.cover(point));
   const group = new ReplicatorGroup(context, { stores, speed, config, invariants: [coverage] });

@@ -59,7 +59,12 @@ export class RowWorkload {
   async checkNeighbours(node: SqlNode): Promise<void> {
     const reader = await TableTransaction.begin(node.service!);
     for (const { key, value } of neighbouringTables(reader.table))
-      checkBytes(await reader.transaction.get(key), value, 'steps of a job', `The key 0x${toHex(key)} of another table`);
+      checkBytes(
+        await reader.transaction.get(key),
+        value,
+        'steps of a job',
+        `The key 0x${toHex(key)} of another table`,
+      );
     reader.rollback();
   }
 
@@ -68,7 +73,8 @@ export class RowWorkload {
     const { context } = this;
     for (let number = 1; !this.isOver; number++) {
       const draws = new Draws(context, WRITES, client * TRANSACTIONS_MAX + number);
-      if (node.service !== undefined && context.shouldRun(FIRST_CLIENT + client, number)) await this.untilCrash(node, draws);
+      if (node.service !== undefined && context.shouldRun(FIRST_CLIENT + client, number))
+        await this.untilCrash(node, draws);
       await context.simulation.sleep(1 + draws.below(this.options.pauseMs));
     }
   }
@@ -79,7 +85,8 @@ export class RowWorkload {
     let isDone = false;
     const ids: number[] = [];
     const done = this.once(node, draws, ids).finally(() => (isDone = true));
-    while (!isDone && node.service === service) await Promise.race([done, this.context.simulation.sleep(this.options.longPauseMs)]);
+    while (!isDone && node.service === service)
+      await Promise.race([done, this.context.simulation.sleep(this.options.longPauseMs)]);
     if (!isDone) this.cluster.log.addUncertain(ids);
   }
 

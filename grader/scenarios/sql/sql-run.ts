@@ -19,7 +19,10 @@ export class SqlRun {
     readonly cluster: SqlCluster,
   ) {}
 
-  /** Runs a transaction on a node. @returns whether it has committed. It has not if the table changes after its start, and before its first write */
+  /**
+   * Runs a transaction on a node.
+   * @returns whether it has committed. It has not if the table changes after its start, and before its first write
+   */
   async write(node: SqlNode, body: (transaction: TableTransaction) => Promise<void>): Promise<boolean> {
     try {
       return (await this.cluster.write(node, body)) === true;

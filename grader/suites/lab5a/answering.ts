@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { equalBytes, printBytes } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, ROUND, ofType, preVote } from './pre-vote-group';
 
 const PROPERTY = 'answers to pre-votes';
@@ -34,12 +35,16 @@ const QUESTIONS: readonly Question[] = [
 ];
 
 export const answering = gradedTest('lab5a', 'answer-pre-votes', {
-  title: 'A node agrees to an election in a later term of a node whose log is up to date; the answer changes nothing and promises nothing',
+  title:
+    'A node agrees to an election in a later term of a node whose log is up to date; ' +
+    'the answer changes nothing and promises nothing',
   points: 8,
   references: thesis('section 9.6'),
   docsAnchor: 'answering',
   async run(context) {
-    for (const part of [eachQuestion, severalAgreements, timerContinues, candidateAnswers, keepsLeader]) await context.part(part);
+    for (const part of [eachQuestion, severalAgreements, timerContinues, candidateAnswers, keepsLeader])
+      await context.part(part);
+    await checkDrawnInputs(context, 'answering');
   },
 });
 
@@ -56,7 +61,9 @@ async function eachQuestion(context: ScenarioContext): Promise<void> {
 function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, logTerm], agrees }: Question): void {
   const { role, term: own, vote, leader } = group.status(1);
   const responses = group.responsesTo(1, preVote({ from, to: 1, term }, { index, logTerm }));
-  const what = `Node 1 is in term ${own}, and its log ends at 3@4. Node ${from}, whose log ends at ${index}@${logTerm}, asks for term ${term}`;
+  const what =
+    `Node 1 is in term ${own}, and its log ends at 3@4. ` +
+    `Node ${from}, whose log ends at ${index}@${logTerm}, asks for term ${term}`;
   const [answer, ...more] = ofType(responses, MessageType.MsgPreVoteResp);
   check(
     answer !== undefined && more.length === 0,
@@ -64,7 +71,11 @@ function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, lo
     () => `${what}. Expected one MsgPreVoteResp, found ${responses.length} messages.`,
   );
   const yesOrNo = (yes: boolean): string => (yes ? 'yes' : 'no (reject)');
-  check(answer.reject === !agrees, PROPERTY, () => `${what}. Expected the answer ${yesOrNo(agrees)}, found ${yesOrNo(!agrees)}.`);
+  check(
+    answer.reject === !agrees,
+    PROPERTY,
+    () => `${what}. Expected the answer ${yesOrNo(agrees)}, found ${yesOrNo(!agrees)}.`,
+  );
   expectFields(answer, { from, term: agrees ? term : own, what: `${what}, and gets the answer ${yesOrNo(agrees)}` });
   group.expect(1, { role, term: own, vote, leader }, PROPERTY, `${what}. It got an answer, which changes nothing`);
 }
@@ -73,30 +84,42 @@ function expectFields(
   answer: Message,
   { from, term, what }: { readonly from: number; readonly term: number; readonly what: string },
 ): void {
-  check(answer.to === from, PROPERTY, () => `${what}. Expected the answer at node ${from}, found it at node ${answer.to}.`);
+  check(
+    answer.to === from,
+    PROPERTY,
+    () => `${what}. Expected the answer at node ${from}, found it at node ${answer.to}.`,
+  );
   check(answer.term === term, PROPERTY, () => `${what}. Expected term ${term} in it, found term ${answer.term}.`);
   const { context } = answer;
   check(
     context !== undefined && equalBytes(context, ROUND),
     PROPERTY,
     () =>
-      `${what}. Expected the context of the request in it, ${printBytes(ROUND)}, found ${context === undefined ? 'none' : printBytes(context)}.`,
+      `${what}. Expected the context of the request in it, ${printBytes(ROUND)}, found ` +
+      `${context === undefined ? 'none' : printBytes(context)}.`,
   );
 }
 
 /** A vote is given once per term; an agreement is no vote. */
 async function severalAgreements(context: ScenarioContext): Promise<void> {
-  const group = await PreVoteGroup.start(context, { size: 5, storage: () => storageWith(LOG, { term: TERM, vote: 2 }) });
+  const group = await PreVoteGroup.start(context, {
+    size: 5,
+    storage: () => storageWith(LOG, { term: TERM, vote: 2 }),
+  });
   for (const from of [3, 4, 5, 3]) expectAnswer(group, from, { term: TERM + 1, log: [3, 4], agrees: true });
 }
 
-/** Otherwise nodes that ask could keep another one from it, although only that one can win. Node 1 campaigns without asking. */
+/**
+ * Otherwise nodes that ask could keep another one from it, although only that one can win. Node 1 campaigns without
+ * asking.
+ */
 async function timerContinues(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random: () => 0 });
   group.tick(1, group.driver(1).node.inspect().electionTimeout - 1);
   group.responsesTo(1, preVote({ from: 3, to: 1, term: 1 }));
   group.tick(1);
-  const what = 'Node 1 answered a pre-vote one tick before the end of its election timeout, and one more tick has passed';
+  const what =
+    'Node 1 answered a pre-vote one tick before the end of its election timeout, and one more tick has passed';
   group.expect(1, { role: 'candidate' }, PROPERTY, what);
 }
 

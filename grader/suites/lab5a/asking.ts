@@ -9,10 +9,12 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { PreVoteGroup, ofType, receivers, yesTo } from './pre-vote-group';
 
 const PROPERTY = 'asking before an election';
-const TIMEOUTS = 12;
+const TIMEOUTS = 20;
 
 export const asking = gradedTest('lab5a', 'ask-first', {
-  title: 'A node asks before it campaigns: an election starts only when a majority agrees, and questions change neither term nor vote',
+  title:
+    'A node asks before it campaigns: an election starts only when a majority agrees, and questions change ' +
+    'neither term nor vote',
   points: 8,
   references: thesis('section 9.6'),
   docsAnchor: 'asking',
@@ -22,7 +24,10 @@ export const asking = gradedTest('lab5a', 'ask-first', {
   },
 });
 
-/** It has voted for node 2 in its term. Its log has all of its entries, some, or none: a snapshot has replaced the others. */
+/**
+ * It has voted for node 2 in its term. Its log has all of its entries, some, or none: a snapshot has replaced the
+ * others.
+ */
 async function asksOthers(context: ScenarioContext): Promise<void> {
   for (const [size, discarded] of [
     [3, 0],
@@ -30,7 +35,8 @@ async function asksOthers(context: ScenarioContext): Promise<void> {
     [3, 2],
     [3, 3],
   ] as const) {
-    const storage = (id: number) => (id === 1 ? compactTo(storageWith([1, 1, 3], { term: 6, vote: 2 }), discarded) : undefined);
+    const storage = (id: number) =>
+      id === 1 ? compactTo(storageWith([1, 1, 3], { term: 6, vote: 2 }), discarded) : undefined;
     const group = await PreVoteGroup.start(context, { size, storage });
     const sent = group.tickUntilItSends(1);
     const log = discarded === 0 ? '' : `. Entries 1 to ${discarded} of its log of 3 were discarded after a snapshot`;
@@ -38,7 +44,11 @@ async function asksOthers(context: ScenarioContext): Promise<void> {
     group.expect(1, { role: 'follower', term: 6, vote: 2, leader: 0 }, PROPERTY, what);
     const others = group.ids.slice(1).join(', ');
     const found = receivers(ofType(sent, MessageType.MsgPreVote));
-    check(found === others, PROPERTY, () => `${what}. Expected a MsgPreVote to each of the nodes ${others}, found receivers: ${found}.`);
+    check(
+      found === others,
+      PROPERTY,
+      () => `${what}. Expected a MsgPreVote to each of the nodes ${others}, found receivers: ${found}.`,
+    );
     check(
       sent.length === size - 1,
       PROPERTY,
@@ -49,13 +59,21 @@ async function asksOthers(context: ScenarioContext): Promise<void> {
 }
 
 function expectRequest({ term, index, logTerm, context }: Message, what: string): void {
-  check(term === 7, PROPERTY, () => `${what}. Expected a MsgPreVote for term 7, that of the election, found term ${term}.`);
+  check(
+    term === 7,
+    PROPERTY,
+    () => `${what}. Expected a MsgPreVote for term 7, that of the election, found term ${term}.`,
+  );
   check(
     index === 3 && logTerm === 3,
     PROPERTY,
     () => `${what}. Its last entry is 3@3. Expected a MsgPreVote with this index and term, found ${index}@${logTerm}.`,
   );
-  check(context !== undefined, PROPERTY, () => `${what}. Expected a MsgPreVote with the context of its round, found none.`);
+  check(
+    context !== undefined,
+    PROPERTY,
+    () => `${what}. Expected a MsgPreVote with the context of its round, found none.`,
+  );
 }
 
 /** Its leader is silent. */
@@ -76,34 +94,61 @@ async function campaignsWithMajority(context: ScenarioContext): Promise<void> {
     const requests = group.tickUntilItSends(1);
     const needed = Math.floor(size / 2);
     for (const [i, request] of requests.slice(0, needed).entries()) {
-      group.expect(1, { role: 'follower', term: 0 }, PROPERTY, `${i} of the ${size - 1} others have agreed to an election of node 1`);
+      group.expect(
+        1,
+        { role: 'follower', term: 0 },
+        PROPERTY,
+        `${i} of the ${size - 1} others have agreed to an election of node 1`,
+      );
       group.step(1, yesTo(request));
     }
     const what = `${needed} of the ${size - 1} others have agreed to an election of node 1`;
     group.expect(1, { role: 'candidate', term: 1, vote: 1 }, PROPERTY, what);
     const [found, others] = [receivers(ofType(group.takeInFlight(), MessageType.MsgRequestVote)), receivers(requests)];
-    check(found === others, PROPERTY, () => `${what}. Expected vote requests to the nodes ${others}, found receivers: ${found}.`);
+    check(
+      found === others,
+      PROPERTY,
+      () => `${what}. Expected vote requests to the nodes ${others}, found receivers: ${found}.`,
+    );
   }
 }
 
 async function alone(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 1 });
   group.tickUntilItSends(1);
-  group.expect(1, { role: 'leader', term: 1 }, PROPERTY, 'The election timeout of the only member of a group has elapsed');
+  group.expect(
+    1,
+    { role: 'leader', term: 1 },
+    PROPERTY,
+    'The election timeout of the only member of a group has elapsed',
+  );
 }
 
 async function asksAgain(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   const contexts = new Set<string>();
+  const timeouts = new Set<number>();
   for (const timeout of repeated(0, TIMEOUTS).map((_, i) => i + 1)) {
     const [request] = ofType(group.tickUntilItSends(1), MessageType.MsgPreVote);
     const what = `Nobody has answered node 1 for ${timeout} election timeouts`;
     check(request !== undefined, PROPERTY, () => `${what}. Expected that it asks again, found no MsgPreVote.`);
     group.expect(1, { role: 'follower', term: 0 }, PROPERTY, what);
     contexts.add(String(request.context));
+    timeouts.add(group.driver(1).node.inspect().electionTimeout);
   }
+  check(
+    timeouts.size > 1,
+    PROPERTY,
+    () =>
+      `Node 1 asked ${TIMEOUTS} times. Expected a new random election timeout each time, found ` +
+      `${[...timeouts].join()} ticks each time.`,
+  );
   const { size } = contexts;
-  check(size === TIMEOUTS, PROPERTY, () => `Node 1 asked ${TIMEOUTS} times. Expected a new context each time, found ${size} contexts.`);
+  check(
+    size === TIMEOUTS,
+    PROPERTY,
+    () => `Node 1 asked ${TIMEOUTS} times. Expected a new context each time, found ${size} contexts.`,
+  );
 }
 
 /** The votes of its election were lost. */
@@ -115,7 +160,11 @@ async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   const what = `Node 1, a candidate in term ${term}, got no votes for an election timeout`;
   group.expect(1, { role: 'follower', term, vote: 1 }, PROPERTY, what);
   const found = receivers(ofType(sent, MessageType.MsgPreVote));
-  check(found === '2, 3', PROPERTY, () => `${what}. Expected a MsgPreVote to the nodes 2, 3, found receivers: ${found}.`);
+  check(
+    found === '2, 3',
+    PROPERTY,
+    () => `${what}. Expected a MsgPreVote to the nodes 2, 3, found receivers: ${found}.`,
+  );
 }
 
 /** Each round restarts the election timer, and a yes without a majority does not. */
@@ -131,7 +180,8 @@ async function onTime(context: ScenarioContext): Promise<void> {
         group.tick(1);
         const sent = ofType(group.takeInFlight(), MessageType.MsgPreVote);
         const isOver = ticks === electionTimeout;
-        const what = `The election timeout of node 1 has ${electionTimeout} ticks, and ${ticks} have passed since ${since}`;
+        const what =
+          `The election timeout of node 1 has ${electionTimeout} ticks, and ${ticks} have passed ` + `since ${since}`;
         check(
           sent.length > 0 === isOver,
           PROPERTY,

@@ -7,6 +7,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, noTo, ofType, withChange, yesTo } from './pre-vote-group';
 
 const PROPERTY = 'rounds of pre-votes';
@@ -20,13 +21,18 @@ export const counting = gradedTest('lab5a', 'count-answers', {
     const ofRounds = [oncePerMember, refusals, earlierRound, earlierTerm, earlierIncarnation, lateAnswers];
     const ofChanges = [unappliedChange, silentLeaderAndChange, removedMeanwhile, addedMeanwhile];
     for (const part of [...ofRounds, leaderHeard, silentLeader, ...ofChanges]) await context.part(part);
+    await checkDrawnInputs(context, 'counting');
   },
 });
 
 /** Node 1 asks. @returns its requests, by receiver */
 function ask(group: PreVoteGroup): readonly Message[] {
   const requests = ofType(group.tickUntilItSends(1), MessageType.MsgPreVote);
-  check(requests.length > 0, 'asking before an election', () => 'Expected node 1 to ask after its election timeout, found no MsgPreVote.');
+  check(
+    requests.length > 0,
+    'asking before an election',
+    () => 'Expected node 1 to ask after its election timeout, found no MsgPreVote.',
+  );
   return requests;
 }
 
@@ -37,7 +43,12 @@ function expectStillAsking(group: PreVoteGroup, answers: readonly Message[], wha
   group.expect(1, { role: 'follower', term }, PROPERTY, what);
   if (enough === undefined) return;
   group.step(1, enough);
-  group.expect(1, { role: 'candidate', term: term + 1 }, PROPERTY, `${what}. Then another member agreed, and they are a majority`);
+  group.expect(
+    1,
+    { role: 'candidate', term: term + 1 },
+    PROPERTY,
+    `${what}. Then another member agreed, and they are a majority`,
+  );
 }
 
 async function oncePerMember(context: ScenarioContext): Promise<void> {
@@ -45,7 +56,8 @@ async function oncePerMember(context: ScenarioContext): Promise<void> {
   const [two, three] = ask(group) as [Message, Message];
   const yes = yesTo(two);
   const stranger = { ...yes, from: 9 };
-  const what = 'Of a group of 5, node 2 has agreed; its answer arrived three times, and one of node 9, which is not a member';
+  const what =
+    'Of a group of 5, node 2 has agreed; its answer arrived three times, and one of node 9, which is not a member';
   expectStillAsking(group, [yes, yes, stranger, yes], what, yesTo(three));
 }
 
@@ -61,7 +73,8 @@ async function earlierRound(context: ScenarioContext): Promise<void> {
   const [two, three] = ask(group) as [Message, Message];
   group.step(1, yesTo(two));
   const [, , four, five] = ask(group) as [Message, Message, Message, Message];
-  const what = 'Node 1 of 5 asks for the second time. Nodes 2 and 3 agreed to its first question, and node 4 to the second';
+  const what =
+    'Node 1 of 5 asks for the second time. Nodes 2 and 3 agreed to its first question, and node 4 to the second';
   expectStillAsking(group, [yesTo(three), yesTo(two), yesTo(four)], what, yesTo(five));
 }
 
@@ -70,8 +83,17 @@ async function earlierTerm(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   const [two] = ask(group) as [Message];
   group.step(1, { ...noTo(two), from: 3, term: 7 });
-  group.expect(1, { role: 'follower', term: 7, vote: 0 }, 'lower terms', 'Node 1 asked in term 0, and node 3 answered no in term 7');
-  expectStillAsking(group, [yesTo(two)], 'Node 1 asked in term 0 and is in term 7 now. Node 2 agrees to an election in term 1');
+  group.expect(
+    1,
+    { role: 'follower', term: 7, vote: 0 },
+    'lower terms',
+    'Node 1 asked in term 0, and node 3 answered no in term 7',
+  );
+  expectStillAsking(
+    group,
+    [yesTo(two)],
+    'Node 1 asked in term 0 and is in term 7 now. Node 2 agrees to an election in term 1',
+  );
 }
 
 async function earlierIncarnation(context: ScenarioContext): Promise<void> {
@@ -106,7 +128,9 @@ async function silentLeader(context: ScenarioContext): Promise<void> {
   const { electionTimeout } = group.driver(1).node.inspect();
   for (let ticks = 1; ticks < electionTimeout; ticks++) {
     group.tick(1);
-    const what = `Node 1 asked, then heard from node 3, the leader of its term, and then from nobody for ${ticks} ticks. Its election timeout has ${electionTimeout}, and electionTicks is ${ELECTION_TICKS}`;
+    const what =
+      `Node 1 asked, then heard from node 3, the leader of its term, and then from nobody for ${ticks} ticks. ` +
+      `Its election timeout has ${electionTimeout}, and electionTicks is ${ELECTION_TICKS}`;
     expectStillAsking(group, [yesTo(two)], `${what}. The answer of node 2 to the old question arrives`);
   }
   const [again] = ask(group) as [Message];
@@ -122,16 +146,22 @@ async function lateAnswers(context: ScenarioContext): Promise<void> {
   group.expect(1, { role: 'candidate', term: 1 }, PROPERTY, what);
 }
 
-/** Part 3a forbids the election: between the question and the answers, the node has learned that a change is committed. */
+/**
+ * Part 3a forbids the election: between the question and the answers, the node has learned that a change is committed.
+ */
 async function unappliedChange(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
   const [two] = ask(group) as [Message];
   group.learnCommitted(1, { index: 1, term: 1 });
-  const what = 'Node 1 asked, then learned that entry 1, which adds a member, is committed, and has not applied it. Node 2 agrees';
+  const what =
+    'Node 1 asked, then learned that entry 1, which adds a member, is committed, and has not applied it. Node 2 agrees';
   expectStillAsking(group, [yesTo(two)], what);
 }
 
-/** A node that may not campaign does not ask again when its election timeout has elapsed. It forgets its leader, and its old question. */
+/**
+ * A node that may not campaign does not ask again when its election timeout has elapsed. It forgets its leader, and its
+ * old question.
+ */
 async function silentLeaderAndChange(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
   const [two, three] = ask(group) as [Message, Message];
@@ -140,7 +170,8 @@ async function silentLeaderAndChange(context: ScenarioContext): Promise<void> {
   group.tick(1, 2 * ELECTION_TICKS);
   group.applyCommitted(1);
   const what =
-    'Node 1 asked, then heard from node 3, the leader of its term, that entry 1, which adds a member, is committed. An election timeout later it has applied the entry';
+    'Node 1 asked, then heard from node 3, the leader of its term, that entry 1, which adds a member, is ' +
+    'committed. An election timeout later it has applied the entry';
   expectStillAsking(group, [yesTo(two), yesTo(three)], `${what}. Nodes 2 and 3 agree to the question from before`);
 }
 

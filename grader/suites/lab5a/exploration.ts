@@ -10,14 +10,20 @@ const NODE_3_ANSWERS = (node: number) => ({ ...PRE_VOTE_CONFIG, preVote: node ==
 /** The numbers of states of the reference are in tests/grader/two-sided.acceptance.test.ts. */
 const GROUPS: readonly ExploredGroup[] = [
   { replicates: true, led: false, config: ALL_ASK, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 2, restarts: 1 } },
-  { replicates: true, led: false, config: NODE_3_ANSWERS, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 2, duplicates: 1 } },
+  {
+    replicates: true,
+    led: false,
+    config: NODE_3_ANSWERS,
+    bounds: { ...NO_INPUTS, inputs: 8, campaigns: 2, duplicates: 1 },
+  },
   { replicates: true, led: true, config: ALL_ASK, bounds: { ...NO_INPUTS, inputs: 14, campaigns: 3, proposals: 1 } },
 ];
 
 export const explored = gradedTest('lab5a', 'explored-pre-votes', {
   method: 'exploration',
   title:
-    'Three nodes with PreVote keep the properties of Raft in any order of all inputs within eight steps, or fourteen after an election',
+    'Three nodes with PreVote keep the properties of Raft in any order of all inputs within eight steps, or ' +
+    'fourteen after an election',
   points: 8,
   seeds: 1,
   coveragePoints: ['a node was leader', 'an entry was committed'],

@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { messageName } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, type PreVoteOptions, preVote } from './pre-vote-group';
 
 const PROPERTY = 'ignored vote requests';
@@ -14,12 +15,15 @@ const PROPERTY = 'ignored vote requests';
 const LOG = { index: 1000, logTerm: 1000 };
 
 export const ignoring = gradedTest('lab5a', 'ignore-requests', {
-  title: 'A leader, and a node that hears from one, ignore vote requests and pre-votes; a node without a leader answers them',
+  title:
+    'A leader, and a node that hears from one, ignore vote requests and pre-votes; ' +
+    'a node without a leader answers them',
   points: 8,
   references: thesis('section 4.2.3'),
   docsAnchor: 'ignored-requests',
   async run(context) {
     for (const part of [whileThereIsALeader, leaderForALongTime, silentLeader, noLeader]) await context.part(part);
+    await checkDrawnInputs(context, 'ignoring');
   },
 });
 
@@ -29,7 +33,10 @@ const GROUP: PreVoteOptions = { size: 3, onlyAnswering: [1, 2, 3] };
 /** Requests of later terms than that of the node. */
 function requests(group: PreVoteGroup, from: number, to: number): readonly Message[] {
   const { term } = group.status(to);
-  return [1, 7].flatMap((later) => [preVote({ from, to, term: term + later }, LOG), voteRequest({ from, to, term: term + later }, LOG)]);
+  return [1, 7].flatMap((later) => [
+    preVote({ from, to, term: term + later }, LOG),
+    voteRequest({ from, to, term: term + later }, LOG),
+  ]);
 }
 
 async function whileThereIsALeader(context: ScenarioContext): Promise<void> {
@@ -68,7 +75,11 @@ async function silentLeader(context: ScenarioContext): Promise<void> {
     // The longest timeout, so that node 2 does not ask itself.
     const group = await PreVoteGroup.led(context, { ...GROUP, random: (bound) => bound - 1 });
     group.tick(2, ELECTION_TICKS);
-    expectAnswered(group, requests(group, 3, 2)[position]!, `Node 2 has not heard from its leader for ${ELECTION_TICKS} ticks`);
+    expectAnswered(
+      group,
+      requests(group, 3, 2)[position]!,
+      `Node 2 has not heard from its leader for ${ELECTION_TICKS} ticks`,
+    );
   }
 }
 
@@ -82,6 +93,7 @@ async function noLeader(context: ScenarioContext): Promise<void> {
 function expectAnswered(group: PreVoteGroup, request: Message, why: string): void {
   const { to, from, term, msgType } = request;
   const agrees = group.responsesTo(to, request).some(({ reject }) => !reject);
-  const what = `${why}. Node ${from}, whose log is up to date, sends it a ${messageName(msgType)} request for term ${term}`;
+  const what =
+    `${why}. Node ${from}, whose log is up to date, sends it a ${messageName(msgType)} request for ` + `term ${term}`;
   check(agrees, PROPERTY, () => `${what}. Expected the answer yes, found none.`);
 }

@@ -19,7 +19,9 @@ const GROUPS: readonly (readonly [size: number, onlyAnswering: readonly number[]
 ];
 
 export const mixedGroups = gradedTest('lab5a', 'mixed-groups', {
-  title: 'A group in which some members campaign without asking elects a leader, after each leader that is lost and when lost nodes return',
+  title:
+    'A group in which some members campaign without asking elects a leader, after each leader that is lost and ' +
+    'when lost nodes return',
   points: 8,
   references: thesis('section 9.6'),
   docsAnchor: 'members-that-do-not-ask',

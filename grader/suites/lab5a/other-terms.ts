@@ -12,7 +12,8 @@ const WITHIN_TICKS = 40 * ELECTION_TICKS;
 
 export const otherTerms = gradedTest('lab5a', 'nodes-in-other-terms', {
   title:
-    'Nodes in different terms elect a leader, also if the nodes in later terms have shorter logs; a leader in an earlier term steps down',
+    'Nodes in different terms elect a leader, also if the nodes in later terms have shorter logs; ' +
+    'a leader in an earlier term steps down',
   points: 8,
   references: thesis('section 9.6'),
   docsAnchor: 'nodes-in-other-terms',
@@ -22,7 +23,9 @@ export const otherTerms = gradedTest('lab5a', 'nodes-in-other-terms', {
 });
 
 /** Storages of logs whose entries have these terms, and the present term of each node. */
-function storages(...nodes: readonly (readonly [term: number, log: readonly number[]])[]): (id: number) => MemoryRaftStorage {
+function storages(
+  ...nodes: readonly (readonly [term: number, log: readonly number[]])[]
+): (id: number) => MemoryRaftStorage {
   return (id) => {
     const [term, log] = nodes[id - 1]!;
     return storageWith(log, { term });

@@ -1,5 +1,10 @@
 import { addNode } from '#grader/scenarios/raft/changes';
-import { ELECTION_TICKS, type GroupOptions, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import {
+  ELECTION_TICKS,
+  type GroupOptions,
+  HEARTBEAT_TICKS,
+  ScriptedGroup,
+} from '#grader/scenarios/raft/scripted-group';
 import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -30,7 +35,11 @@ export class PreVoteGroup extends ScriptedGroup {
       const preVote = onlyAnswering.includes(id) ? 'answers' : 'asks';
       const ticks = { electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS };
       members.push(
-        await ScriptedMember.start(context, { ...PRE_VOTE_CONFIG, ...ticks, id, members: ids, preVote, ...more }, storage?.(id)),
+        await ScriptedMember.start(
+          context,
+          { ...PRE_VOTE_CONFIG, ...ticks, id, members: ids, preVote, ...more },
+          storage?.(id),
+        ),
       );
     }
     return new PreVoteGroup(context, members);
@@ -44,7 +53,10 @@ export class PreVoteGroup extends ScriptedGroup {
     return group;
   }
 
-  /** Ticks a node until it sends something, at most for two election timeouts. @returns what it sends, by receiver: their order is free */
+  /**
+   * Ticks a node until it sends something, at most for two election timeouts.
+   * @returns what it sends, by receiver: their order is free
+   */
   tickUntilItSends(id: number): readonly Message[] {
     for (let ticks = 0; ticks < 2 * ELECTION_TICKS && this.inFlight.length === 0; ticks++) this.tick(id);
     return this.takeInFlight().toSorted((left, right) => left.to - right.to);
@@ -69,7 +81,12 @@ export class PreVoteGroup extends ScriptedGroup {
   }
 
   /** Ticks all nodes until one leads and all of `ids` follow it. */
-  async expectLeader(ticks: number, property: Property, when: string, ids: readonly number[] = this.ids): Promise<number> {
+  async expectLeader(
+    ticks: number,
+    property: Property,
+    when: string,
+    ids: readonly number[] = this.ids,
+  ): Promise<number> {
     for (let i = 0; i < ticks; i++) {
       const leader = this.leaderOf(ids);
       if (leader !== undefined) return leader;
@@ -78,14 +95,18 @@ export class PreVoteGroup extends ScriptedGroup {
     check(
       false,
       property,
-      () => `${when}. Expected that nodes ${ids.join(', ')} follow one leader within ${ticks} ticks, found:\n${this.describe()}`,
+      () =>
+        `${when}. Expected that nodes ${ids.join(', ')} follow one leader within ${ticks} ticks, found:\n` +
+        `${this.describe()}`,
     );
   }
 
   private leaderOf(ids: readonly number[]): number | undefined {
     const [{ term, leader }] = ids.map((id) => this.status(id)) as [RaftStatus];
     const isLed = leader !== 0 && ids.includes(leader) && this.status(leader).role === 'leader';
-    return isLed && ids.every((id) => this.status(id).term === term && this.status(id).leader === leader) ? leader : undefined;
+    return isLed && ids.every((id) => this.status(id).term === term && this.status(id).leader === leader)
+      ? leader
+      : undefined;
   }
 }
 

@@ -10,7 +10,9 @@ const PROPERTY = 'undisturbed leader';
 const AWAY_TICKS = 12 * ELECTION_TICKS;
 
 export const returning = gradedTest('lab5a', 'node-returns', {
-  title: 'A node that was cut off, or that hears nobody, and then returns does not depose the leader and does not raise the term',
+  title:
+    'A node that was cut off, or that hears nobody, and then returns does not depose the leader and does not ' +
+    'raise the term',
   points: 12,
   references: thesis('sections 4.2.3 and 9.6'),
   docsAnchor: 'a-node-that-returns',
@@ -52,7 +54,10 @@ async function restarts(context: ScenarioContext): Promise<void> {
   await expectUndisturbed(group, `Node 3 was cut off for ${2 * AWAY_TICKS} ticks, restarted in between, and returned`);
 }
 
-/** Time passes with the fault; then it ends, and all nodes follow the leader that they had. The log grows before and after. */
+/**
+ * Time passes with the fault; then it ends, and all nodes follow the leader that they had. The log grows before and
+ * after.
+ */
 async function expectUndisturbed(group: PreVoteGroup, what: string): Promise<void> {
   const { term } = group.status(1);
   const expectSame = (id: number): void => group.expect(id, { term, leader: 1 }, PROPERTY, what);

@@ -1,6 +1,7 @@
 /**
- * Goal: no follower deposes a leader that a majority hears from, whatever happens to that follower. Method: a minority of the nodes is
- * partitioned, hears nobody, is not heard, is paused or restarts, for random times. All other nodes work.
+ * Goal: no follower deposes a leader that a majority hears from, whatever happens to that follower. Method: a minority
+ * of the nodes is partitioned, hears nobody, is not heard, is paused or restarts, for random times. All other nodes
+ * work.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { NETWORK, TICK_MS, poll, propose } from '#grader/scenarios/raft/simulation-run';
@@ -40,7 +41,14 @@ export const simulatedReturn = gradedTest('lab5a', 'simulated-return', {
     const { choices } = context.simulation;
     const nodes = choices.choose(NODES, 0, 0, 2) === 0 ? 3 : 5;
     const invariants = [new RaftCoverage((point) => context.cover(point))];
-    const group = new SimulatedRaftGroup(context, { nodes, mode: 'ready', config: CONFIG, tickMs: TICK_MS, diskMs: () => 0, invariants });
+    const group = new SimulatedRaftGroup(context, {
+      nodes,
+      mode: 'ready',
+      config: CONFIG,
+      tickMs: TICK_MS,
+      diskMs: () => 0,
+      invariants,
+    });
     context.describe = () => group.describe();
     await group.start();
     await poll(context, WITHIN_MS, 'All nodes follow one leader', () => group.agreedLeader() !== undefined);
@@ -48,7 +56,11 @@ export const simulatedReturn = gradedTest('lab5a', 'simulated-return', {
   },
 });
 
-async function expectUndisturbed(context: ScenarioContext, group: SimulatedRaftGroup, leader: RaftStore): Promise<void> {
+async function expectUndisturbed(
+  context: ScenarioContext,
+  group: SimulatedRaftGroup,
+  leader: RaftStore,
+): Promise<void> {
   const { choices } = context.simulation;
   const { term } = group.status(leader.id);
   const followers = group.stores.filter((store) => store !== leader);
@@ -64,14 +76,20 @@ async function expectUndisturbed(context: ScenarioContext, group: SimulatedRaftG
       status.role === 'leader' && status.term === term,
       'undisturbed leader',
       () =>
-        `Only ${away.map(({ actor }) => actor).join(' and ')} had faults. Expected that node ${leader.id} still leads term ${term}, found: node ${describeStatus(status)}.`,
+        `Only ${away.map(({ actor }) => actor).join(' and ')} had faults. ` +
+        `Expected that node ${leader.id} still leads term ${term}, found: node ${describeStatus(status)}.`,
     );
   }
   await poll(context, WITHIN_MS, `All nodes follow node ${leader.id}`, () => group.agreedLeader() === leader.id);
 }
 
 /** Something happens to a node for a while. */
-async function leaveAndReturn(context: ScenarioContext, group: SimulatedRaftGroup, store: RaftStore, round: number): Promise<void> {
+async function leaveAndReturn(
+  context: ScenarioContext,
+  group: SimulatedRaftGroup,
+  store: RaftStore,
+  round: number,
+): Promise<void> {
   const { simulation } = context;
   const others = group.stores.filter((other) => other !== store).map(({ id }) => id);
   const absences: readonly (() => () => void | Promise<void>)[] = [

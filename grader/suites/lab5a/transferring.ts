@@ -8,17 +8,22 @@ import { TRANSFER_CONTEXT, hasContext } from '#kit/raft/context';
 import { makeMessage, messageName } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, ofType, preVote, receivers, withChange } from './pre-vote-group';
 
 const PROPERTY = 'transfers with PreVote';
 
 export const transferring = gradedTest('lab5a', 'transfer-with-pre-vote', {
-  title: 'A leader transfer works while everybody hears from the leader: its election needs no pre-vote, and its requests are not ignored',
+  title:
+    'A leader transfer works while everybody hears from the leader: ' +
+    'its election needs no pre-vote, and its requests are not ignored',
   points: 8,
   references: thesis('sections 3.10 and 4.2.3'),
   docsAnchor: 'leader-transfer',
   async run(context) {
-    for (const part of [transfers, marksRequests, marksNoOther, marksNoWaiting, mayNotCampaign, leaderStays]) await context.part(part);
+    for (const part of [transfers, marksRequests, marksNoOther, marksNoWaiting, mayNotCampaign, leaderStays])
+      await context.part(part);
+    await checkDrawnInputs(context, 'transferring');
   },
 });
 
@@ -37,7 +42,11 @@ async function transfers(context: ScenarioContext): Promise<void> {
       const what = `Node ${leader} of ${size} transferred its leadership to node ${target}, and no time has passed`;
       group.expect(target, { role: 'leader', term: term + 1 }, PROPERTY, what);
       const { length } = ofType(group.sent.slice(sent), MessageType.MsgPreVote);
-      check(length === 0, PROPERTY, () => `${what}. Expected an election without a question before it, found ${length} pre-votes.`);
+      check(
+        length === 0,
+        PROPERTY,
+        () => `${what}. Expected an election without a question before it, found ${length} pre-votes.`,
+      );
       await group.run(ELECTION_TICKS);
     }
   }
@@ -53,7 +62,8 @@ async function marksRequests(context: ScenarioContext): Promise<void> {
     found === '1, 3',
     PROPERTY,
     () =>
-      `Node 2 received MsgTimeoutNow. Expected vote requests with the context TRANSFER_CONTEXT to the nodes 1, 3, found receivers: ${found}.`,
+      'Node 2 received MsgTimeoutNow. Expected vote requests with the context TRANSFER_CONTEXT to the nodes 1, ' +
+      `3, found receivers: ${found}.`,
   );
 }
 
@@ -66,11 +76,15 @@ async function marksNoOther(context: ScenarioContext): Promise<void> {
     requests.length > 0 && marked.length === 0,
     PROPERTY,
     () =>
-      `Node 1 campaigns after its election timeout. Expected vote requests without the context TRANSFER_CONTEXT, found ${marked.length} with it.`,
+      'Node 1 campaigns after its election timeout. Expected vote requests without the context TRANSFER_CONTEXT, ' +
+      `found ${marked.length} with it.`,
   );
 }
 
-/** A host takes messages when it has time: an answer, an earlier campaign and a heartbeat response still wait when the transfer begins. */
+/**
+ * A host takes messages when it has time: an answer, an earlier campaign and a heartbeat response still wait when the
+ * transfer begins.
+ */
 async function marksNoWaiting(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [2] });
   group.together(2, () => {
@@ -81,12 +95,15 @@ async function marksNoWaiting(context: ScenarioContext): Promise<void> {
   });
   const marked = group.takeInFlight((message) => hasContext(message, TRANSFER_CONTEXT));
   const others = marked.filter(({ msgType, term }) => msgType !== MessageType.MsgRequestVote || term !== 2);
-  const found = others.map(({ msgType, to, term }) => `${messageName(msgType)} to node ${to} in term ${term}`).join(', ');
+  const found = others
+    .map(({ msgType, to, term }) => `${messageName(msgType)} to node ${to} in term ${term}`)
+    .join(', ');
   check(
     others.length === 0,
     PROPERTY,
     () =>
-      `Node 2 received MsgTimeoutNow in term 1, while earlier messages waited to be sent. Expected the context TRANSFER_CONTEXT only in the vote requests of term 2, found it also in: ${found}.`,
+      'Node 2 received MsgTimeoutNow in term 1, while earlier messages waited to be sent. ' +
+      `Expected the context TRANSFER_CONTEXT only in the vote requests of term 2, found it also in: ${found}.`,
   );
 }
 
@@ -95,7 +112,8 @@ async function mayNotCampaign(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
   group.step(1, heartbeat({ from: 3, to: 1, term: 1 }, 1));
   group.step(1, makeMessage(MessageType.MsgTimeoutNow, 1, { from: 3, term: 1 }));
-  const what = 'Node 1 knows that entry 1, which adds a member, is committed, and has not applied it. It receives MsgTimeoutNow';
+  const what =
+    'Node 1 knows that entry 1, which adds a member, is committed, and has not applied it. It receives MsgTimeoutNow';
   group.expect(1, { role: 'follower', term: 1 }, PROPERTY, what);
 }
 

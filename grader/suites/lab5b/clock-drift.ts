@@ -1,6 +1,7 @@
 /**
- * Goal: students see what a lease depends on. Method: a leader gets a lease, and is cut off. The others elect the next leader as early as their clocks allow, and
- * it commits an entry. All this time the old leader is asked for reads. Only the speed of the clocks differs.
+ * Goal: students see what a lease depends on. Method: a leader gets a lease, and is cut off. The others elect the next
+ * leader as early as their clocks allow, and it commits an entry. All this time the old leader is asked for reads. Only
+ * the speed of the clocks differs.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
@@ -27,7 +28,8 @@ const ABOVE: Clocks = { leader: 500, others: 1000 };
 
 export const clockDrift = gradedTest('lab5b', 'clock-drift', {
   title:
-    'Leases are safe as long as no clock drifts more than the maximum; above it, an old leader reads old data with a lease, and never with ReadIndex',
+    'Leases are safe as long as no clock drifts more than the maximum; ' +
+    'above it, an old leader reads old data with a lease, and never with ReadIndex',
   points: 8,
   references: thesis('section 6.4.1'),
   docsAnchor: 'clock-drift',
@@ -46,7 +48,9 @@ async function readIndexIsSafe(context: ScenarioContext, clocks: Clocks): Promis
 async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<void> {
   const { isOld, what, leaderMs } = await readWhileReplaced(context, clocks, true);
   const message = (): string =>
-    `${what}. No clock drifts more than ${100 * MAX_DRIFT} %. The round began ${leaderMs.toFixed(1)} ms ago on the clock of node 1. Expected that the lease was over after ${LEASE_MS_MAX.toFixed(1)} ms, found an answer with old data.`;
+    `${what}. No clock drifts more than ${100 * MAX_DRIFT} %. The round began ${leaderMs.toFixed(1)} ms ago on ` +
+    `the clock of node 1. Expected that the lease was over after ${LEASE_MS_MAX.toFixed(1)} ms, found an answer ` +
+    'with old data.';
   check(!isOld, PROPERTY, message);
 }
 
@@ -57,10 +61,12 @@ async function leaseFails(context: ScenarioContext): Promise<void> {
     leaderMs < LEASE_MS_MIN,
     'promises',
     () =>
-      `${what}, but only after ${leaderMs.toFixed(1)} ms on the clock of node 1. Expected an election as soon as the promises have ended.`,
+      `${what}, but only after ${leaderMs.toFixed(1)} ms on the clock of node 1. ` +
+      'Expected an election as soon as the promises have ended.',
   );
   const message = (): string =>
-    `${what}. The clock of node 1 is much slower than the maximum drift allows, and shows that its lease still lasts. Expected that it answers without asking, found no answer.`;
+    `${what}. The clock of node 1 is much slower than the maximum drift allows, and shows that its lease still ` +
+    'lasts. Expected that it answers without asking, found no answer.';
   check(isOld, PROPERTY, message);
 }
 
@@ -72,11 +78,16 @@ interface Replacement {
   readonly what: string;
 }
 
-async function readWhileReplaced(context: ScenarioContext, { leader, others }: Clocks, hasLeases: boolean): Promise<Replacement> {
+async function readWhileReplaced(
+  context: ScenarioContext,
+  { leader, others }: Clocks,
+  hasLeases: boolean,
+): Promise<Replacement> {
   const group = await LeaseGroup.led(context, {
     size: 3,
     rateOf: (id) => (id === 1 ? leader : others) / 1000,
-    // One follower draws the shortest election timeout, and the other the longest. Which one does is up to the solution.
+    // One follower draws the shortest election timeout, and the other the longest. Which one does is up to the
+    // solution.
     configOf: (id) => ({ random: (bound) => (id === 3 ? bound - 1 : 0), ...(!hasLeases && { lease: null }) }),
   });
   await group.extendLease('first');
@@ -95,7 +106,9 @@ async function readWhileReplaced(context: ScenarioContext, { leader, others }: C
     isOld = isReplaced && group.appliedFor(name) !== undefined;
     return isOld;
   });
-  const what = `While the clock of node 1 counts ${leader.toFixed(0)} ms, those of nodes 2 and 3 count ${others.toFixed(0)} ms. Node 1 was cut off, and node ${next} was elected and has committed an entry`;
+  const what =
+    `While the clock of node 1 counts ${leader.toFixed(0)} ms, those of nodes 2 and 3 count ${others.toFixed(0)} ` +
+    `ms. Node 1 was cut off, and node ${next} was elected and has committed an entry`;
   check(
     isReplaced,
     'elected leader',

@@ -8,12 +8,15 @@ import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnReads } from './drawn-follower';
 import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of followers';
 
 export const followers = gradedTest('lab5b', 'follower-reads', {
-  title: 'A follower asks its leader for the index of a read, and answers the read when it has applied the entry at this index',
+  title:
+    'A follower asks its leader for the index of a read, and answers the read when it has applied the entry ' +
+    'at this index',
   points: 8,
   references: thesis('section 6.4'),
   docsAnchor: 'reads-of-followers',
@@ -30,6 +33,7 @@ export const followers = gradedTest('lab5b', 'follower-reads', {
       lowerIndexLater,
     ])
       await context.part(part);
+    await checkDrawnReads(context, PROPERTY, { hasLeases: false });
   },
 });
 
@@ -38,7 +42,11 @@ async function asksLeader(context: ScenarioContext): Promise<void> {
   const since = group.sent.length;
   group.read(2, 'a');
   const [question] = group.sentSince(since, MessageType.MsgReadIndex);
-  check(question?.to === 1, PROPERTY, () => `Node 2 wants to read, and follows node 1. Expected a MsgReadIndex to node 1, found none.`);
+  check(
+    question?.to === 1,
+    PROPERTY,
+    () => `Node 2 wants to read, and follows node 1. Expected a MsgReadIndex to node 1, found none.`,
+  );
   group.deliver();
   const responses = group.answerHeartbeats();
   group.expectWaiting(
@@ -48,7 +56,11 @@ async function asksLeader(context: ScenarioContext): Promise<void> {
   );
   for (const response of responses) group.step(1, response);
   await group.settle();
-  group.expectAnswered(['a'], PROPERTY, 'Node 2 has asked node 1 for the index of a read, and all messages have arrived');
+  group.expectAnswered(
+    ['a'],
+    PROPERTY,
+    'Node 2 has asked node 1 for the index of a read, and all messages have arrived',
+  );
 }
 
 /** Node 3 gets answers, and no entries. */
@@ -77,14 +89,22 @@ async function manyAtOnce(context: ScenarioContext): Promise<void> {
   ] as const)
     group.read(id, name);
   await group.settle();
-  group.expectAnswered(['a', 'b', 'c', 'd', 'e'], PROPERTY, 'Three nodes read at the same time, and all messages have arrived');
+  group.expectAnswered(
+    ['a', 'b', 'c', 'd', 'e'],
+    PROPERTY,
+    'Three nodes read at the same time, and all messages have arrived',
+  );
 }
 
 async function withoutLeader(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.start(context, { size: 3 });
   group.read(2, 'a');
   const { length } = group.sent;
-  check(length === 0, PROPERTY, () => `Node 2 has started, knows no leader, and wants to read. Expected no messages, found ${length}.`);
+  check(
+    length === 0,
+    PROPERTY,
+    () => `Node 2 has started, knows no leader, and wants to read. Expected no messages, found ${length}.`,
+  );
   group.expectWaiting(['a'], PROPERTY, 'Node 2 has started, and knows no leader');
 }
 
@@ -113,7 +133,9 @@ async function waitingQuestion(context: ScenarioContext): Promise<void> {
     for (let left = group.inFlight.length; left > 0; left--) group.deliver();
   });
   await group.settle();
-  const what = 'Node 2 received a heartbeat while its question for the index of the read "b" waited to be sent. Then all messages arrived';
+  const what =
+    'Node 2 received a heartbeat while its question for the index of the read "b" waited to be sent. ' +
+    'Then all messages arrived';
   group.expectAnswered(['a', 'b'], PROPERTY, what);
 }
 
@@ -128,7 +150,9 @@ async function waitingAnswer(context: ScenarioContext): Promise<void> {
     group.read(1, 'b');
   });
   await group.settle();
-  const what = 'Node 1 began a round for the read "b" while its answer to node 2, with the index of the read "a", waited to be sent';
+  const what =
+    'Node 1 began a round for the read "b" while its answer to node 2, with the index of the read "a", ' +
+    'waited to be sent';
   group.expectAnswered(['a', 'b'], PROPERTY, `${what}. Then all messages arrived`);
 }
 
@@ -156,7 +180,9 @@ async function lowerIndexLater(context: ScenarioContext): Promise<void> {
     ['a', applied],
   ] as const)
     group.step(3, makeMessage(MessageType.MsgReadIndexResp, 3, { from: 1, term, index, context: bytesOf(name) }));
-  const what = `Node 3 has applied entry ${applied}. It receives ${applied + 1} as the index of the read "b", and then ${applied} as that of "a"`;
+  const what =
+    `Node 3 has applied entry ${applied}. It receives ${applied + 1} as the index of the read "b", and then ` +
+    `${applied} as that of "a"`;
   group.expectAnswered(['a'], PROPERTY, what);
   group.expectWaiting(['b'], PROPERTY, what);
   const { index } = group.propose(1, bytesOf('new'));

@@ -37,11 +37,18 @@ export class LeaseGroup extends ReadGroup {
     super(context, members);
   }
 
-  static override async start(context: ScenarioContext, { rateOf = () => 1, configOf, ...options }: LeaseOptions): Promise<LeaseGroup> {
+  static override async start(
+    context: ScenarioContext,
+    { rateOf = () => 1, configOf, ...options }: LeaseOptions,
+  ): Promise<LeaseGroup> {
     const clocks = new Map<number, Clock>();
-    for (let id = 1; id <= options.size; id++) clocks.set(id, { ms: 1000 * id, rate: rateOf(id), nextTickMs: Infinity });
+    for (let id = 1; id <= options.size; id++)
+      clocks.set(id, { ms: 1000 * id, rate: rateOf(id), nextTickMs: Infinity });
     const leaseOf = (id: number) => ({ now: () => clocks.get(id)!.ms, tickMs: TICK_MS, maxDrift: MAX_DRIFT });
-    const members = await startMembers(context, { ...options, configOf: (id) => ({ lease: leaseOf(id), ...configOf?.(id) }) });
+    const members = await startMembers(context, {
+      ...options,
+      configOf: (id) => ({ lease: leaseOf(id), ...configOf?.(id) }),
+    });
     return new LeaseGroup(context, members, clocks);
   }
 

@@ -6,25 +6,33 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnReads } from './drawn-follower';
+import { checkDrawnLeader } from './drawn-leader';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
 
 const PROPERTY = 'leases';
 
 /** Every correct lease still lasts at this time after its round began. */
 const LAST_MS = Math.ceil(LEASE_MS_MIN) - 1;
-/** Every correct lease is over at this time. It is not a whole number, so that a lease that was rounded up still lasts. */
+/**
+ * Every correct lease is over at this time. It is not a whole number, so that a lease that was rounded up still lasts.
+ */
 const OVER_MS = Math.ceil(10 * LEASE_MS_MAX) / 10;
 const LENGTH = `A lease must last between ${LEASE_MS_MIN.toFixed(2)} and ${LEASE_MS_MAX.toFixed(2)} ms`;
 
 export const leases = gradedTest('lab5b', 'leases', {
   title:
-    'While its lease lasts, a leader answers reads without messages; the lease begins when the round began, and ends before the promises',
+    'While its lease lasts, a leader answers reads without messages; ' +
+    'the lease begins when the round began, and ends before the promises',
   points: 8,
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases',
   async run(context) {
     const ofLength = [withoutMessages, slowResponses, repeatedHeartbeats, readsDuringRound];
-    for (const part of [...ofLength, presentCommitIndex, ofFollowers, followerIsBehind, minority, stranger]) await context.part(part);
+    for (const part of [...ofLength, presentCommitIndex, ofFollowers, followerIsBehind, minority, stranger])
+      await context.part(part);
+    await checkDrawnLeader(context, PROPERTY, { hasLeases: true, changesMembers: false });
+    await checkDrawnReads(context, PROPERTY, { hasLeases: true });
   },
 });
 
@@ -38,7 +46,11 @@ async function withoutMessages(context: ScenarioContext): Promise<void> {
   const what = `Node 1 began a round, and a majority has answered. ${LENGTH}`;
   group.expectAnswered(['a', 'b'], PROPERTY, `${what}. ${LAST_MS} ms have passed`);
   const { length } = group.sent.slice(since);
-  check(length === 0, PROPERTY, () => `${what}, and node 1 read in this time. Expected no messages for these reads, found ${length}.`);
+  check(
+    length === 0,
+    PROPERTY,
+    () => `${what}, and node 1 read in this time. Expected no messages for these reads, found ${length}.`,
+  );
   group.wait(OVER_MS - LAST_MS);
   group.read(1, 'c');
   group.expectWaiting(['c'], PROPERTY, `${what}. ${OVER_MS} ms have passed`);
@@ -92,7 +104,9 @@ async function repeatedHeartbeats(context: ScenarioContext): Promise<void> {
     group.takeInFlight();
     group.step(1, response!);
     const passedMs = repetitions * HEARTBEAT_TICKS * TICK_MS;
-    const what = `Node 1 began a round, and repeated its heartbeats for ${passedMs} ms. These were lost, and then the answer to the first one arrived`;
+    const what =
+      `Node 1 began a round, and repeated its heartbeats for ${passedMs} ms. ` +
+      'These were lost, and then the answer to the first one arrived';
     expectLeaseUntil(group, passedMs, what);
   }
 }
@@ -152,7 +166,9 @@ async function followerIsBehind(context: ScenarioContext): Promise<void> {
   await group.settle();
   group.read(3, 'a');
   await group.settle();
-  const what = `Node 1 has a lease, and has committed entry ${index} since the lease began. Then node 3 asked for the index of a read`;
+  const what =
+    `Node 1 has a lease, and has committed entry ${index} since the lease began. ` +
+    'Then node 3 asked for the index of a read';
   group.expectWaiting(['a'], PROPERTY, `${what}. Node 3 does not have the entry`);
   group.heal();
   await group.run(4 * HEARTBEAT_TICKS, [1]);

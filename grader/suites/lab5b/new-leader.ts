@@ -9,7 +9,10 @@ import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of a new leader';
 
-/** The nodes that read, in this order. Node 2 is the new leader. A read that must wait can hide another one that would not, so each also reads alone. */
+/**
+ * The nodes that read, in this order. Node 2 is the new leader. A read that must wait can hide another one that would
+ * not, so each also reads alone.
+ */
 const READERS: readonly (readonly number[])[] = [[2], [3], [2, 3], [3, 2]];
 
 export const newLeader = gradedTest('lab5b', 'new-leader-waits', {
@@ -18,7 +21,8 @@ export const newLeader = gradedTest('lab5b', 'new-leader-waits', {
   references: thesis('section 6.4'),
   docsAnchor: 'a-new-leader',
   async run(context) {
-    for (const size of [3, 5]) for (const readers of READERS) await context.part(() => waitsForFirstEntry(context, size, readers));
+    for (const size of [3, 5])
+      for (const readers of READERS) await context.part(() => waitsForFirstEntry(context, size, readers));
   },
 });
 
@@ -37,9 +41,16 @@ async function waitsForFirstEntry(context: ScenarioContext, size: number, reader
     await group.settle();
   }
   await group.run(2 * HEARTBEAT_TICKS, [2]);
-  const what = `Node 1 has committed entry ${index}. Node 2, the next leader of ${size} members, has the entry, and does not know that it is committed`;
-  group.expectWaiting(names, PROPERTY, `${what}. All members have answered its heartbeats, and it has committed no entry of its own term`);
+  const what =
+    `Node 1 has committed entry ${index}. Node 2, the next leader of ${size} members, has the entry, and does not ` +
+    'know that it is committed';
+  group.expectWaiting(
+    names,
+    PROPERTY,
+    `${what}. All members have answered its heartbeats, and it has committed no entry of its own term`,
+  );
   group.isDropped = ({ from, to }) => from === 1 || to === 1;
   await group.run(2 * HEARTBEAT_TICKS, [2]);
-  for (const name of names) group.expectSees(name, index, PROPERTY, `${what}. Then it has committed the first entry of its term`);
+  for (const name of names)
+    group.expectSees(name, index, PROPERTY, `${what}. Then it has committed the first entry of its term`);
 }

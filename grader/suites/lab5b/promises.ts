@@ -1,26 +1,25 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { heartbeat, heartbeatResponse, voteRequest } from '#grader/scenarios/raft/fake-messages';
-import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { contextOf } from '#kit/raft/context';
-import { makeMessage, messageName } from '#kit/raft/message';
-import type { RaftState } from '#kit/raft/state';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnPromises } from './drawn-follower';
 import { LeaseGroup, PROMISE_MS } from './lease-group';
 
 const PROPERTY = 'promises';
 
 export const promises = gradedTest('lab5b', 'promises', {
   title:
-    'A node that has answered a heartbeat ignores vote requests until its promise ends, also if it has restarted or heard of a later term',
+    'A node that has answered a heartbeat ignores vote requests until its promise ends, also if it has restarted ' +
+    'or heard of a later term',
   points: 8,
   references: thesis('section 6.4.1'),
   docsAnchor: 'promises',
   async run(context) {
-    for (const part of [afterHeartbeat, latestHeartbeat, afterLaterTerm, afterRestart, againstPreVotes]) await context.part(part);
+    for (const part of [afterHeartbeat, latestHeartbeat, afterLaterTerm, afterRestart]) await context.part(part);
+    await checkDrawnPromises(context, PROPERTY);
   },
 });
 
@@ -44,7 +43,11 @@ function expectPromise(group: LeaseGroup, what: string): void {
     group.expect(2, { term, vote }, PROPERTY, when);
   }
   group.wait(1);
-  check(asksForVote(group), PROPERTY, () => `${what}. ${PROMISE_MS} ms later, node 3 asks it for a vote. Expected a vote, found none.`);
+  check(
+    asksForVote(group),
+    PROPERTY,
+    () => `${what}. ${PROMISE_MS} ms later, node 3 asks it for a vote. Expected a vote, found none.`,
+  );
 }
 
 async function afterHeartbeat(context: ScenarioContext): Promise<void> {
@@ -58,7 +61,10 @@ async function latestHeartbeat(context: ScenarioContext): Promise<void> {
   await group.extendLease('a');
   group.wait(PROMISE_MS - 1);
   group.responsesTo(2, heartbeat({ from: 1, to: 2, term: group.status(1).term }));
-  expectPromise(group, `Node 2 has answered two heartbeats of node 1, the second one ${PROMISE_MS - 1} ms after the first one`);
+  expectPromise(
+    group,
+    `Node 2 has answered two heartbeats of node 1, the second one ${PROMISE_MS - 1} ms after the first one`,
+  );
 }
 
 /** A late response of a node in a later term makes node 2 forget its leader. */
@@ -67,7 +73,10 @@ async function afterLaterTerm(context: ScenarioContext): Promise<void> {
   await group.extendLease('a');
   const term = group.status(2).term + 3;
   group.step(2, heartbeatResponse({ from: 3, to: 2, term }));
-  expectPromise(group, `Node 2 has answered a heartbeat of node 1, and then entered term ${term}, because a response had it`);
+  expectPromise(
+    group,
+    `Node 2 has answered a heartbeat of node 1, and then entered term ${term}, because a response had it`,
+  );
 }
 
 async function afterRestart(context: ScenarioContext): Promise<void> {
@@ -75,41 +84,4 @@ async function afterRestart(context: ScenarioContext): Promise<void> {
   await group.extendLease('a');
   await group.restart(2);
   expectPromise(group, 'Node 2 has answered a heartbeat of node 1, and restarted at once');
-}
-
-interface LeaseCode {
-  ignoresForPromise(state: RaftState, message: Message): boolean;
-}
-
-/** Calls the function itself: nodes that handle pre-votes need part 5a. */
-async function againstPreVotes(context: ScenarioContext): Promise<void> {
-  const { ignoresForPromise } = (await loadCode(context)).load<LeaseCode>('#labs/lab5b/lease');
-  const group = await LeaseGroup.led(context, { size: 3 });
-  await group.extendLease('a');
-  const { term } = group.status(2);
-  for (const [ms, isPromised] of [
-    [0, true],
-    [PROMISE_MS - 1, true],
-    [1, false],
-  ] as const) {
-    group.wait(ms);
-    for (const [msgType, ignored] of [
-      [MessageType.MsgPreVote, isPromised],
-      [MessageType.MsgRequestVote, isPromised],
-      [MessageType.MsgAppend, false],
-      [MessageType.MsgHeartbeat, false],
-    ] as const) {
-      const found = ignoresForPromise(
-        group.driver(2).node.inspect(),
-        makeMessage(msgType, 2, { from: 3, term: term + 1, ...ofRound(msgType) }),
-      );
-      const what = `The promise of node 2 ${isPromised ? 'lasts' : 'has ended'}, and a ${messageName(msgType)} arrives`;
-      check(found === ignored, PROPERTY, () => `${what}. Expected ${ignored} from ignoresForPromise, found ${found}.`);
-    }
-  }
-}
-
-/** A pre-vote has a context, too: that of its round. */
-function ofRound(msgType: MessageType): Partial<Message> {
-  return msgType === MessageType.MsgPreVote ? { context: contextOf(7) } : {};
 }

@@ -1,4 +1,9 @@
-import { ELECTION_TICKS, type GroupOptions, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import {
+  ELECTION_TICKS,
+  type GroupOptions,
+  HEARTBEAT_TICKS,
+  ScriptedGroup,
+} from '#grader/scenarios/raft/scripted-group';
 import { type MemberConfig, ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -25,7 +30,9 @@ interface Read {
   applied: number | undefined;
 }
 
-/** A group that reads without the log. Its nodes handle readies at once. The test decides which messages are delivered. */
+/**
+ * A group that reads without the log. Its nodes handle readies at once. The test decides which messages are delivered.
+ */
 export class ReadGroup extends ScriptedGroup {
   /** Nodes whose disks are slow: they persist and apply nothing. */
   readonly slow = new Set<number>();
@@ -86,7 +93,10 @@ export class ReadGroup extends ScriptedGroup {
     this.call(leader, `transferLeader to node ${target}`, (node) => node.transferLeader(target));
   }
 
-  /** The index up to which the node had applied the log when it was allowed to answer; `undefined` if it may not answer yet. */
+  /**
+   * The index up to which the node had applied the log when it was allowed to answer; `undefined` if it may not answer
+   * yet.
+   */
   appliedFor(name: string): number | undefined {
     return this.reads.find((read) => read.name === name)!.applied;
   }
@@ -96,7 +106,8 @@ export class ReadGroup extends ScriptedGroup {
     check(
       missing.length === 0,
       property,
-      () => `${when}. Expected that the ${quoted(names)} can be answered now, found no answer to the ${quoted(missing)}.`,
+      () =>
+        `${when}. Expected that the ${quoted(names)} can be answered now, found no answer to the ${quoted(missing)}.`,
     );
   }
 
@@ -117,7 +128,8 @@ export class ReadGroup extends ScriptedGroup {
       applied >= index,
       property,
       () =>
-        `${when}. Expected that the read "${name}" is answered after entry ${index} was applied, found an answer after entry ${applied}.`,
+        `${when}. Expected that the read "${name}" is answered after entry ${index} was applied, found an answer ` +
+        `after entry ${applied}.`,
     );
   }
 
@@ -149,7 +161,11 @@ export async function startMembers(
   const members: ScriptedMember[] = [];
   for (const id of ids)
     members.push(
-      await ScriptedMember.start(context, { ...READ_CONFIG, ...ticks, id, members: ids, ...more, ...configOf?.(id) }, storage?.(id)),
+      await ScriptedMember.start(
+        context,
+        { ...READ_CONFIG, ...ticks, id, members: ids, ...more, ...configOf?.(id) },
+        storage?.(id),
+      ),
     );
   return members;
 }
@@ -159,9 +175,12 @@ function quoted(names: readonly string[]): string {
   return `${names.length === 1 ? 'read' : 'reads'} ${names.map((name) => `"${name}"`).join(', ')}`;
 }
 
-/** How the leaders of a simulation confirm reads. A failure says it, because a stale read has other causes with leases. */
+/**
+ * How the leaders of a simulation confirm reads. A failure says it, because a stale read has other causes with leases.
+ */
 export function describeReadMode(hasLeases: boolean): string {
   return hasLeases
-    ? 'In this run, leaders have leases. Check whether a lease gave the read its index, and whether a node broke its promise.'
+    ? 'In this run, leaders have leases. Check whether a lease gave the read its index, and whether a node broke ' +
+        'its promise.'
     : 'In this run, leaders have no leases: each read needs a round.';
 }

@@ -20,7 +20,10 @@ export const replacedLeader = gradedTest('lab5b', 'replaced-leader', {
   },
 });
 
-/** Node 1 of 5 leads. It is cut off with node 5, and then the others elect node 2, which commits an entry. @returns the index of that entry */
+/**
+ * Node 1 of 5 leads. It is cut off with node 5, and then the others elect node 2, which commits an entry.
+ * @returns the index of that entry
+ */
 async function replace(group: ReadGroup): Promise<number> {
   const isOld = (id: number): boolean => id === 1 || id === 5;
   group.isDropped = ({ from, to }) => isOld(from) !== isOld(to);
@@ -42,25 +45,42 @@ async function doesNotKnowIt(context: ScenarioContext): Promise<void> {
   group.read(1, 'c');
   group.read(5, 'd');
   await group.run(2 * HEARTBEAT_TICKS, [1]);
-  const what = `Nodes 1 and 5 are cut off. Node 2 was elected and has committed entry ${index}, and node 1 still leads its old term`;
+  const what =
+    `Nodes 1 and 5 are cut off. Node 2 was elected and has committed entry ${index}, and node 1 still leads ` +
+    'its old term';
   for (const name of ['a', 'b', 'c', 'd']) group.expectSeesIfAnswered(name, index, PROPERTY, what);
 }
 
 /** The heartbeats of the new term must not confirm the commit index of the old one. */
 async function electedAgain(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 5 });
+  group.read(1, 'first');
+  await group.settle();
   const index = await replace(group);
   // Node 1 gets the entry, and does not learn that it is committed.
   const { lastIndex, commit } = group.status(1);
   const { log, term } = group.driver(2).node.inspect();
-  const append = { index: lastIndex, logTerm: group.driver(2).node.termAt(lastIndex)!, entries: log.entries.slice(lastIndex), commit };
+  const append = {
+    index: lastIndex,
+    logTerm: group.driver(2).node.termAt(lastIndex)!,
+    entries: log.entries.slice(lastIndex),
+    commit,
+  };
   group.step(1, appendMessage({ from: 2, to: 1, term }, append));
   group.takeInFlight();
   group.isDropped = ({ from, msgType }) => from === 1 && msgType === MessageType.MsgAppend;
   await group.elect(1);
+  group.read(1, 'c');
   await group.run(2 * HEARTBEAT_TICKS, [1]);
-  const what = `Node 1 began to read, and was replaced by node 2, which committed entry ${index}. Then node 1 was elected again`;
+  const what =
+    `Node 1 began to read, and was replaced by node 2, which committed entry ${index}. ` +
+    'Then node 1 was elected again';
   for (const name of ['a', 'b']) group.expectSeesIfAnswered(name, index, PROPERTY, what);
+  group.expectWaiting(
+    ['c'],
+    'reads of a new leader',
+    `${what}, and began another read. It has committed no entry of its new term`,
+  );
 }
 
 /** A read that only waits until its entry is applied has nothing to do with who leads. */
@@ -80,7 +100,9 @@ async function keepsIndexes(context: ScenarioContext): Promise<void> {
     group.slow.delete(1);
     group.tick(1);
     const next = returns ? 'was replaced, and was elected again' : 'was replaced';
-    const what = `Node 1 led. A majority confirmed its read, which has index ${index}. Then node 1 ${next}. Now it has applied entry ${index}`;
+    const what =
+      `Node 1 led. A majority confirmed its read, which has index ${index}. Then node 1 ${next}. ` +
+      `Now it has applied entry ${index}`;
     group.expectSees('a', index, PROPERTY, what);
   }
 }

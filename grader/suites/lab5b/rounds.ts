@@ -34,10 +34,16 @@ async function majorities(context: ScenarioContext): Promise<void> {
       );
       group.step(1, response);
     }
-    const what = `Node 1 leads ${size} members, and ${needed} of the others have answered its heartbeats since the read began`;
+    const what =
+      `Node 1 leads ${size} members, and ${needed} of the others have answered its heartbeats since ` +
+      'the read began';
     group.expectAnswered(['a'], PROPERTY, what);
     const added = group.status(1).lastIndex - lastIndex;
-    check(added === 0, PROPERTY, () => `${what}. Expected that the read adds no entry to the log, found ${added} more.`);
+    check(
+      added === 0,
+      PROPERTY,
+      () => `${what}. Expected that the read adds no entry to the log, found ${added} more.`,
+    );
   }
 }
 
@@ -70,7 +76,11 @@ async function appliedFirst(context: ScenarioContext): Promise<void> {
   group.read(1, 'a');
   await group.settle();
   const what = `Node 1 has committed entry ${index}, and its disk is slow`;
-  group.expectWaiting(['a'], PROPERTY, `${what}, so that it has not applied the entry. A majority has answered its heartbeats`);
+  group.expectWaiting(
+    ['a'],
+    PROPERTY,
+    `${what}, so that it has not applied the entry. A majority has answered its heartbeats`,
+  );
   group.slow.delete(1);
   group.tick(1);
   group.expectSees('a', index, PROPERTY, `${what}. Now it has applied the entry`);

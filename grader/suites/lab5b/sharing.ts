@@ -7,13 +7,15 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnLeader } from './drawn-leader';
 import { ReadGroup } from './read-group';
 
 const PROPERTY = 'rounds of reads';
 
 export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
   title:
-    'Reads that wait share a round; only responses to the heartbeats of the latest round count, once per member; lost heartbeats are repeated',
+    'Reads that wait share a round; only responses to the heartbeats of the latest round count, once per member; ' +
+    'lost heartbeats are repeated',
   points: 8,
   references: thesis('section 6.4'),
   docsAnchor: 'one-round-for-many-reads',
@@ -30,6 +32,7 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
       waitingLonger,
     ])
       await context.part(part);
+    await checkDrawnLeader(context, PROPERTY, { hasLeases: false, changesMembers: true });
   },
 });
 
@@ -48,7 +51,11 @@ async function nextRound(context: ScenarioContext): Promise<void> {
   await group.settle();
   group.expectAnswered(later, PROPERTY, `${what}. Then all messages were delivered`);
   const { length } = group.sentSince(since, MessageType.MsgHeartbeat);
-  check(length <= 4, PROPERTY, () => `${what}. Expected 2 rounds of 2 heartbeats for all of them, found ${length} heartbeats.`);
+  check(
+    length <= 4,
+    PROPERTY,
+    () => `${what}. Expected 2 rounds of 2 heartbeats for all of them, found ${length} heartbeats.`,
+  );
 }
 
 /** Node 1 of 5 has ended a round with the responses of nodes 2 and 3. @returns those of nodes 4 and 5 */
@@ -65,7 +72,9 @@ async function earlierRound(context: ScenarioContext): Promise<void> {
   group.read(1, 'b');
   const answers = group.answerHeartbeats();
   for (const response of late) group.step(1, response);
-  const what = 'Node 1 of 5 has begun a round for the read "b", and received the late responses of nodes 4 and 5 to the round before';
+  const what =
+    'Node 1 of 5 has begun a round for the read "b", and received the late responses of nodes 4 and 5 to the ' +
+    'round before';
   group.expectWaiting(['b'], PROPERTY, what);
   for (const response of answers.slice(0, 2)) group.step(1, response);
   group.expectAnswered(['b'], PROPERTY, `${what}. Then nodes 2 and 3 answered in this round`);
@@ -92,7 +101,9 @@ async function repeatedContext(context: ScenarioContext): Promise<void> {
     await receive(earlier.slice(0, 2));
     const latest = beginRound(second, 'b');
     await receive(earlier.slice(2));
-    const what = `The read "a" of node ${first} and the later read "b" of node ${second} have the same context. Node 1 of 5 has begun a round for "b", and received two late responses to the round for "a"`;
+    const what =
+      `The read "a" of node ${first} and the later read "b" of node ${second} have the same context. ` +
+      'Node 1 of 5 has begun a round for "b", and received two late responses to the round for "a"';
     group.expectWaiting(['b'], PROPERTY, what);
     await receive(latest.slice(0, 2));
     group.expectAnswered(['a', 'b'], PROPERTY, `${what}. Then two nodes answered in the round for "b"`);
@@ -105,7 +116,11 @@ async function earlierHeartbeat(context: ScenarioContext): Promise<void> {
   const responses = group.answerHeartbeats();
   group.read(1, 'a');
   for (const response of responses) group.step(1, response);
-  group.expectWaiting(['a'], PROPERTY, 'Node 1 has received responses to heartbeats that it had sent before the read began');
+  group.expectWaiting(
+    ['a'],
+    PROPERTY,
+    'Node 1 has received responses to heartbeats that it had sent before the read began',
+  );
 }
 
 async function oncePerMember(context: ScenarioContext): Promise<void> {
@@ -113,7 +128,9 @@ async function oncePerMember(context: ScenarioContext): Promise<void> {
   group.read(1, 'a');
   const [two, three] = group.answerHeartbeats() as [Message, Message];
   for (const response of [two, two, { ...two, from: 9 }, two]) group.step(1, response);
-  const what = 'Of 5 members, node 2 has answered the leader; its response arrived three times, and one of node 9, which is not a member';
+  const what =
+    'Of 5 members, node 2 has answered the leader; its response arrived three times, and one of node 9, which is ' +
+    'not a member';
   group.expectWaiting(['a'], PROPERTY, what);
   group.step(1, three);
   group.expectAnswered(['a'], PROPERTY, `${what}. Then node 3 answered`);
@@ -149,11 +166,19 @@ async function removedMembers(context: ScenarioContext): Promise<void> {
   five.step(1, responses.at(-1)!);
   five.apply(1, removeNode(5));
   five.step(1, responses[0]!);
-  five.expectWaiting(['b'], PROPERTY, 'Node 5 of 5 members has answered the leader, and was removed. Then node 2 answered: 2 of 4 members');
+  five.expectWaiting(
+    ['b'],
+    PROPERTY,
+    'Node 5 of 5 members has answered the leader, and was removed. Then node 2 answered: 2 of 4 members',
+  );
 }
 
 async function addedMember(context: ScenarioContext): Promise<void> {
-  const group = await ReadGroup.led(context, { size: 3, changesMembers: true, storage: () => foundersStorage([1, 2, 3]) });
+  const group = await ReadGroup.led(context, {
+    size: 3,
+    changesMembers: true,
+    storage: () => foundersStorage([1, 2, 3]),
+  });
   group.read(1, 'a');
   const [two, three] = group.answerHeartbeats() as [Message, Message];
   group.apply(1, addNode(4));
@@ -164,7 +189,10 @@ async function addedMember(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['a'], PROPERTY, `${what}. Then node 3 answered`);
 }
 
-/** Repeated heartbeats belong to the same round. Otherwise no round would end if responses take longer than a heartbeat interval. */
+/**
+ * Repeated heartbeats belong to the same round. Otherwise no round would end if responses take longer than a heartbeat
+ * interval.
+ */
 async function waitingLonger(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 5 });
   group.read(1, 'a');
@@ -175,7 +203,8 @@ async function waitingLonger(context: ScenarioContext): Promise<void> {
   group.takeInFlight();
   group.step(1, three);
   const what =
-    'Node 2 of 5 answered in the round for the read "a". Then the read "b" began, heartbeats were repeated, and node 3 answered the first one';
+    'Node 2 of 5 answered in the round for the read "a". ' +
+    'Then the read "b" began, heartbeats were repeated, and node 3 answered the first one';
   group.expectAnswered(['a'], PROPERTY, what);
   group.expectWaiting(['b'], PROPERTY, what);
 }

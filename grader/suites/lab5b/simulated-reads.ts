@@ -1,6 +1,7 @@
 /**
- * Goal: a read on any node sees all that any node had applied before the read began. Method: clients propose entries, and ask random nodes for reads, while faults
- * are injected. A read reports up to which entry the node had applied the log when it was allowed to answer.
+ * Goal: a read on any node sees all that any node had applied before the read began. Method: clients propose entries,
+ * and ask random nodes for reads, while faults are injected. A read reports up to which entry the node had applied the
+ * log when it was allowed to answer.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { MEMBERSHIP_FAULTS } from '#grader/scenarios/raft/simulated-membership';
@@ -33,11 +34,17 @@ const WITHIN_MS = 20_000;
 
 export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
   title:
-    'A read on any node sees every entry that any node had applied before, under all faults, with and without leases; later each node can read',
+    'A read on any node sees every entry that any node had applied before, under all faults, with and without ' +
+    'leases; later each node can read',
   points: 12,
   seeds: 80,
   faults: [...MEMBERSHIP_FAULTS, 'clock'],
-  coveragePoints: ['a leader was deposed', 'a node restarted', 'a leader has answered a read', 'a follower has answered a read'],
+  coveragePoints: [
+    'a leader was deposed',
+    'a node restarted',
+    'a leader has answered a read',
+    'a follower has answered a read',
+  ],
   references: thesis('sections 6.4 and 6.4.1'),
   docsAnchor: 'simulation',
   network: NETWORK,
@@ -78,7 +85,9 @@ function startGroup(context: ScenarioContext, hasLeases: boolean): SimulatedRaft
     mode: 'ready',
     config: CONFIG,
     configOf: (node) =>
-      hasLeases ? { lease: { now: () => group.stores[node - 1]!.clock.read(), tickMs: TICK_MS, maxDrift: MAX_DRIFT } } : {},
+      hasLeases
+        ? { lease: { now: () => group.stores[node - 1]!.clock.read(), tickMs: TICK_MS, maxDrift: MAX_DRIFT } }
+        : {},
     tickMs: TICK_MS,
     diskMs: () => choices.choose(DISK_LATENCY, 0, ++writes, 21),
     invariants: [new RaftCoverage((point) => context.cover(point))],
@@ -119,7 +128,9 @@ async function read({ context, group, hasLeases }: Run, client: SimulatedClient,
   if (outcome.kind !== 'answered') return false;
   const applied = outcome.response;
   const message = (): string =>
-    `Node ${before.id} had applied entry ${before.index}, and then a read on node ${store.id} began. Expected an answer after node ${store.id} has applied entry ${before.index}, found one after entry ${applied}. ${describeReadMode(hasLeases)}`;
+    `Node ${before.id} had applied entry ${before.index}, and then a read on node ${store.id} began. Expected an ` +
+    `answer after node ${store.id} has applied entry ${before.index}, found one after entry ${applied}. ` +
+    `${describeReadMode(hasLeases)}`;
   check(applied >= before.index, 'linearizability', message);
   const isLeading = store.service?.driver.status.role === 'leader';
   context.cover(isLeading ? 'a leader has answered a read' : 'a follower has answered a read');

@@ -6,6 +6,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
+import { checkDrawnLeader } from './drawn-leader';
 import { LeaseGroup, PROMISE_MS } from './lease-group';
 
 const PROPERTY = 'leases and transfers';
@@ -13,12 +14,16 @@ const PROPERTY = 'leases and transfers';
 const GROUP = { size: 3, changesMembers: true, preVote: 'answers', storage: () => foundersStorage([1, 2, 3]) } as const;
 
 export const transferring = gradedTest('lab5b', 'leases-and-transfers', {
-  title: 'A leader transfer is not delayed by promises, and a leader that has begun one reads with rounds for the rest of its term',
+  title:
+    'A leader transfer is not delayed by promises, and a leader that has begun one reads with rounds for the ' +
+    'rest of its term',
   points: 6,
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases-and-transfers',
   async run(context) {
-    for (const part of [replacedAtOnce, roundsDuringTransfer, lateVoteRequests, leasesOfNextTerm]) await context.part(part);
+    for (const part of [replacedAtOnce, roundsDuringTransfer, lateVoteRequests, leasesOfNextTerm, leadsAgainAtOnce])
+      await context.part(part);
+    await checkDrawnLeader(context, PROPERTY, { hasLeases: true, changesMembers: true });
   },
 });
 
@@ -41,7 +46,9 @@ async function roundsDuringTransfer(context: ScenarioContext): Promise<void> {
       group.isDropped = ({ to, msgType }) => to === 2 || msgType === MessageType.MsgHeartbeat;
       group.read(reader, name);
       await group.settle();
-      const what = `Node 1 had a lease, and began a transfer to node 2, which is cut off. Then node ${reader} began the read "${name}"`;
+      const what =
+        'Node 1 had a lease, and began a transfer to node 2, which is cut off. ' +
+        `Then node ${reader} began the read "${name}"`;
       group.expectWaiting([name], PROPERTY, `${what}. All heartbeats since then were lost`);
       group.isolate(2);
       await group.run(HEARTBEAT_TICKS, [1]);
@@ -61,12 +68,20 @@ async function lateVoteRequests(context: ScenarioContext): Promise<void> {
   await group.extendLease('first');
   group.isDropped = ({ to }) => to === 1;
   for (const request of requests.filter(({ to }) => to === 3)) group.step(3, request);
-  await expectReplaced(group, 'Node 1 began a transfer to node 2, which failed. The vote requests of node 2 arrived later');
+  await expectReplaced(
+    group,
+    'Node 1 began a transfer to node 2, which failed. The vote requests of node 2 arrived later',
+  );
 }
 
 async function expectReplaced(group: LeaseGroup, what: string): Promise<void> {
   await group.settle();
-  group.expect(2, { role: 'leader' }, PROPERTY, `${what}. All messages of nodes 2 and 3 have arrived, and no time has passed`);
+  group.expect(
+    2,
+    { role: 'leader' },
+    PROPERTY,
+    `${what}. All messages of nodes 2 and 3 have arrived, and no time has passed`,
+  );
   const { index } = group.propose(2, bytesOf('new'));
   await group.settle();
   group.read(1, 'a');
@@ -74,7 +89,8 @@ async function expectReplaced(group: LeaseGroup, what: string): Promise<void> {
     'a',
     index,
     PROPERTY,
-    `${what}. Node 2 leads now, and has committed entry ${index}. Node 1 does not know it, and must not use a lease after it began a transfer`,
+    `${what}. Node 2 leads now, and has committed entry ${index}. ` +
+      'Node 1 does not know it, and must not use a lease after it began a transfer',
   );
 }
 
@@ -92,6 +108,23 @@ async function leasesOfNextTerm(context: ScenarioContext): Promise<void> {
   await group.extendLease('first');
   group.read(1, 'a');
   const what =
-    'Node 1 transferred its leadership in an earlier term. Now it leads again, and a majority has answered a round. That gives a lease again';
+    'Node 1 transferred its leadership in an earlier term. ' +
+    'Now it leads again, and a majority has answered a round. That gives a lease again';
   group.expectAnswered(['a'], PROPERTY, `${what}. Then it read, and no message was delivered`);
+}
+
+/** A node may keep its lease for a later term. It must still wait for an entry of that term. */
+async function leadsAgainAtOnce(context: ScenarioContext): Promise<void> {
+  const group = await LeaseGroup.led(context, GROUP);
+  await group.extendLease('first');
+  group.transfer(1, 2);
+  await group.settle();
+  group.isDropped = ({ from, msgType }) => from === 1 && msgType === MessageType.MsgAppend;
+  group.transfer(2, 1);
+  await group.settle();
+  const what = 'Node 1 had a lease, and transferred its leadership to node 2, and node 2 to node 1. No time has passed';
+  group.expect(1, { role: 'leader' }, PROPERTY, what);
+  group.read(1, 'a');
+  await group.settle();
+  group.expectWaiting(['a'], 'reads of a new leader', `${what}, and node 1 has committed no entry of its new term`);
 }

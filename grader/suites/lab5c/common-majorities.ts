@@ -1,6 +1,7 @@
 /**
- * Goal: two nodes whose configurations are one change apart never decide without each other. Method: all changes of up to two nodes, in all orders,
- * from all groups of up to four voters; for each change, all ways to divide the nodes in two.
+ * Goal: two nodes whose configurations are one change apart never decide without each other. Method: all changes of up
+ * to two nodes, in all orders, from all groups of up to four voters; for each change, all ways to divide the nodes in
+ * two.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
@@ -31,7 +32,9 @@ const CHANGES: readonly ConfChangeV2[] = [
 
 export const commonMajorities = gradedTest('lab5c', 'common-majorities', {
   method: 'exploration',
-  title: 'In all orders of changes among four nodes, any majority before a change and any majority after it have a node in common',
+  title:
+    'In all orders of changes among four nodes, any majority before a change and any majority after it have a ' +
+    'node in common',
   points: 8,
   seeds: 1,
   references: paper('section 6'),
@@ -61,7 +64,11 @@ export const commonMajorities = gradedTest('lab5c', 'common-majorities', {
 });
 
 /** `undefined` if the change is refused. */
-function afterChange({ changeConfiguration }: ConfigurationCode, before: ConfStateV2, change: ConfChangeV2): ConfStateV2 | undefined {
+function afterChange(
+  { changeConfiguration }: ConfigurationCode,
+  before: ConfStateV2,
+  change: ConfChangeV2,
+): ConfStateV2 | undefined {
   try {
     return changeConfiguration(before, change);
   } catch (error) {
@@ -72,10 +79,15 @@ function afterChange({ changeConfiguration }: ConfigurationCode, before: ConfSta
 
 function checkCommon({ hasMajority }: ConfigurationCode, before: ConfStateV2, after: ConfStateV2, what: string): void {
   for (const side of SIDES) {
-    const isDivided = hasMajority(before, (node) => side.includes(node)) && hasMajority(after, (node) => !side.includes(node));
+    const isDivided =
+      hasMajority(before, (node) => side.includes(node)) && hasMajority(after, (node) => !side.includes(node));
     check(!isDivided, 'common majorities', () => {
       const others = NODES.filter((node) => !side.includes(node));
-      return `${what}. Afterwards it is: ${describeConfState(after)}. Expected a node in each two majorities, found that the nodes ${side.join(', ')} decide by the old one, and the nodes ${others.join(', ')} by the new one.`;
+      return (
+        `${what}. Afterwards it is: ${describeConfState(after)}. Expected a node in each two majorities, found ` +
+        `that the nodes ${side.join(', ')} decide by the old one, and the nodes ${others.join(', ')} by ` +
+        'the new one.'
+      );
     });
   }
 }

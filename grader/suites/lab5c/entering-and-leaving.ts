@@ -7,6 +7,7 @@ import { bytesOf } from '#kit/bytes';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import { ConfChangeTransition, ConfChangeV2, EntryType, MessageType } from '#kit/wire/raft';
 
+import { checkDrawnChanges } from './drawn-leader';
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
 import { JointGroup, REPLACING, confStateOf } from './joint-group';
 
@@ -17,14 +18,25 @@ const REPLACE = [add(4), remove(3)] as const;
 
 export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
   title:
-    'A change of several members enters a joint configuration when its entry is applied; the leader leaves it by itself, or waits for the host',
+    'A change of several members enters a joint configuration when its entry is applied; ' +
+    'the leader leaves it by itself, or waits for the host',
   points: 8,
   references: paper('section 6'),
   docsAnchor: 'entering-and-leaving',
   async run(context) {
     const ofTransfers = [duringTransfer, endsTransfer, keepsTransfer];
-    for (const part of [entry, oneAfterTheOther, leavesOnce, forgetsRemoved, explicit, ...ofTransfers, newVotersAreActive, onFollowers])
+    for (const part of [
+      entry,
+      oneAfterTheOther,
+      leavesOnce,
+      forgetsRemoved,
+      explicit,
+      ...ofTransfers,
+      newVotersAreActive,
+      onFollowers,
+    ])
       await context.part(part);
+    await checkDrawnChanges(context);
   },
 });
 
@@ -39,13 +51,16 @@ async function entry(context: ScenarioContext): Promise<void> {
     isRight,
     PROPERTY,
     () =>
-      `Node 1 proposed a change. Expected entry ${index}@${term} of type EntryConfChangeV2 at the end of its log, found entry ${stored.index}@${stored.term} of type ${EntryType[stored.entryType]}.`,
+      `Node 1 proposed a change. Expected entry ${index}@${term} of type EntryConfChangeV2 at the end of its ` +
+      `log, found entry ${stored.index}@${stored.term} of type ${EntryType[stored.entryType]}.`,
   );
   const decoded = ConfChangeV2.decode(stored.data);
   check(
     decoded.changes.length === change.changes.length,
     PROPERTY,
-    () => `Entry ${index} is a change of 2 nodes. Expected the encoded change as its data, found one of ${decoded.changes.length} nodes.`,
+    () =>
+      `Entry ${index} is a change of 2 nodes. Expected the encoded change as its data, found one of ` +
+      `${decoded.changes.length} nodes.`,
   );
   group.expectConfiguration([1], BEFORE, PROPERTY, `Entry ${index}, which replaces node 3 by node 4, is not committed`);
 }
@@ -57,7 +72,12 @@ async function oneAfterTheOther(context: ScenarioContext): Promise<void> {
   const first = group.change(1, ...REPLACE);
   await group.expectRefused(1, changeOf([add(5)]), PROPERTY, `The change in entry ${first.index} is not applied`);
   await group.run(2 * HEARTBEAT_TICKS, [1]);
-  group.expectConfiguration([1, 3], REPLACING, PROPERTY, 'Node 3 is replaced by node 4. Only nodes 1 and 3 are connected');
+  group.expectConfiguration(
+    [1, 3],
+    REPLACING,
+    PROPERTY,
+    'Node 3 is replaced by node 4. Only nodes 1 and 3 are connected',
+  );
   await group.expectRefused(1, changeOf([add(5)]), PROPERTY, 'The configuration is joint');
   expectLeaving(group, first.index);
   await group.expectRefused(1, LEAVE, PROPERTY, 'The leader has already proposed to leave the joint configuration');
@@ -73,12 +93,15 @@ function expectLeaving(group: JointGroup, entered: number): void {
     .driver(1)
     .node.inspect()
     .log.entries.filter(({ index }) => index > entered);
-  const found = added.map(({ index, entryType }) => `entry ${index} of type ${EntryType[entryType]}`).join(', ') || 'no entry';
+  const found =
+    added.map(({ index, entryType }) => `entry ${index} of type ${EntryType[entryType]}`).join(', ') || 'no entry';
   check(
     added.length === 1 && added[0]!.entryType === EntryType.EntryConfChangeV2,
     PROPERTY,
     () =>
-      `The leader has applied entry ${entered}, which enters a joint configuration with autoLeave. Expected that it proposes by itself to leave it, with one entry of type EntryConfChangeV2 after entry ${entered}; found ${found}.`,
+      `The leader has applied entry ${entered}, which enters a joint configuration with autoLeave. Expected that ` +
+      `it proposes by itself to leave it, with one entry of type EntryConfChangeV2 after entry ${entered}; ` +
+      `found ${found}.`,
   );
 }
 
@@ -91,7 +114,9 @@ async function leavesOnce(context: ScenarioContext): Promise<void> {
   check(
     lastIndex === index + 1,
     PROPERTY,
-    () => `Entry ${index} entered a joint configuration. Expected one more entry, which leaves it, found ${lastIndex - index}.`,
+    () =>
+      `Entry ${index} entered a joint configuration. Expected one more entry, which leaves it, found ` +
+      `${lastIndex - index}.`,
   );
   group.change(1, add(3));
   await group.run(2 * HEARTBEAT_TICKS, [1]);
@@ -110,7 +135,11 @@ async function explicit(context: ScenarioContext): Promise<void> {
   const what = 'The host wants to leave the joint configuration itself';
   group.expectConfiguration([1, 2, 3, 4], { ...REPLACING, autoLeave: false }, PROPERTY, what);
   const { lastIndex } = group.status(1);
-  check(lastIndex === index, PROPERTY, () => `${what}. Expected no entry after entry ${index}, found ${lastIndex - index}.`);
+  check(
+    lastIndex === index,
+    PROPERTY,
+    () => `${what}. Expected no entry after entry ${index}, found ${lastIndex - index}.`,
+  );
   group.proposeV2(1, LEAVE);
   await group.run(2 * HEARTBEAT_TICKS, [1]);
   group.expectConfiguration([1, 2, 4], AFTER, PROPERTY, `${what}, and has proposed it`);
@@ -143,7 +172,9 @@ async function endsTransfer(context: ScenarioContext): Promise<void> {
     group.proposeV2(1, change);
     group.transfer(1, 3);
     await group.settle();
-    const what = `During a transfer to node 3, the leader applied a change, after which node 3 does not vote: ${describeConfChangeV2(change)}`;
+    const what =
+      'During a transfer to node 3, the leader applied a change, after which node 3 does not vote: ' +
+      `${describeConfChangeV2(change)}`;
     group.expectConfiguration([1], after, PROPERTY, what);
     group.expectAccepts(1, PROPERTY, `${what}. So the transfer must end`);
   }
@@ -156,7 +187,8 @@ async function keepsTransfer(context: ScenarioContext): Promise<void> {
   group.transfer(1, 3);
   await group.settle();
   const what =
-    'During a transfer to node 3, the leader applied a change that makes a learner of node 4. Node 3 still votes, so the transfer continues';
+    'During a transfer to node 3, the leader applied a change that makes a learner of node 4. ' +
+    'Node 3 still votes, so the transfer continues';
   await group.expectRefused(1, changeOf([add(4)]), PROPERTY, what, 'NotLeader');
 }
 
@@ -180,10 +212,14 @@ async function forgetsRemoved(context: ScenarioContext): Promise<void> {
   check(match === lastIndex, PROPERTY, () => `${what}. Expected that all match to ${lastIndex}, found ${match}.`);
 }
 
-/** Only a leader decides whether a change is possible, and only a leader has more to do than to change its configuration. */
+/**
+ * Only a leader decides whether a change is possible, and only a leader has more to do than to change its
+ * configuration.
+ */
 async function onFollowers(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1, 2, 3], learners: [4] }) });
-  for (const change of [changeOf([add(4)]), LEAVE]) await group.expectRefused(2, change, PROPERTY, 'Node 2 is a follower', 'NotLeader');
+  for (const change of [changeOf([add(4)]), LEAVE])
+    await group.expectRefused(2, change, PROPERTY, 'Node 2 is a follower', 'NotLeader');
   const since = group.sent.length;
   const { index } = group.change(1, learn(3));
   for (let ticks = 0; ticks < 2 * HEARTBEAT_TICKS; ticks++) {
@@ -193,5 +229,9 @@ async function onFollowers(context: ScenarioContext): Promise<void> {
   }
   const wrong = group.sent.slice(since).find(({ from, msgType }) => from !== 1 && msgType === MessageType.MsgHeartbeat);
   const what = `The followers have applied entry ${index}, after which nodes 3 and 4 are learners`;
-  check(wrong === undefined, PROPERTY, () => `${what}. Expected heartbeats only of the leader, found one of node ${wrong!.from}.`);
+  check(
+    wrong === undefined,
+    PROPERTY,
+    () => `${what}. Expected heartbeats only of the leader, found one of node ${wrong!.from}.`,
+  );
 }

@@ -9,11 +9,15 @@ import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 
+import { checkDrawnDecisions } from './drawn-leader';
 import { JointGroup, confStateOf } from './joint-group';
 
 const PROPERTY = 'joint majorities';
 
-/** Nodes 1 and 2 are a majority of no group, with node 3 of the old one, with node 4 or 5 of both. The host leaves the joint configuration. */
+/**
+ * Nodes 1 and 2 are a majority of no group, with node 3 of the old one, with node 4 or 5 of both. The host leaves the
+ * joint configuration.
+ */
 const CONFIGURATION = confStateOf({ voters: [1, 4, 5, 6, 7], votersOutgoing: [1, 2, 3] });
 
 /** The nodes that agree with node 1, and whether they are a majority of both groups. */
@@ -26,17 +30,24 @@ const CASES: readonly (readonly [readonly number[], boolean])[] = [
 ];
 
 export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
-  title: 'In a joint configuration, a commit, an election and a quorum check need a majority of the old voters and one of the new voters',
+  title:
+    'In a joint configuration, a commit, an election and a quorum check need a majority of the old voters and ' +
+    'one of the new voters',
   points: 8,
   references: paper('section 6'),
   docsAnchor: 'majorities',
   async run(context) {
-    for (const part of [commits, slowOldVoters, earlierTerms, elections, lostElections, quorumChecks]) await context.part(part);
+    for (const part of [commits, slowOldVoters, earlierTerms, elections, lostElections, quorumChecks])
+      await context.part(part);
+    await checkDrawnDecisions(context);
   },
 });
 
 function describe(nodes: readonly number[]): string {
-  return `The voters are ${CONFIGURATION.voters.join(', ')}, and the old ones ${CONFIGURATION.votersOutgoing.join(', ')}. Nodes 1, ${nodes.join(', ')}`;
+  return (
+    `The voters are ${CONFIGURATION.voters.join(', ')}, and the old ones ` +
+    `${CONFIGURATION.votersOutgoing.join(', ')}. Nodes 1, ${nodes.join(', ')}`
+  );
 }
 
 async function commits(context: ScenarioContext): Promise<void> {
@@ -50,7 +61,10 @@ async function commits(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** The last entry that a majority of both groups has is the last one of an old voter. Nobody else has exactly the entries up to it. */
+/**
+ * The last entry that a majority of both groups has is the last one of an old voter. Nobody else has exactly the
+ * entries up to it.
+ */
 async function slowOldVoters(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: CONFIGURATION });
   const { term } = group.status(1);
@@ -66,7 +80,8 @@ async function slowOldVoters(context: ScenarioContext): Promise<void> {
 /** Figure 8 of the paper: such an entry can still be replaced. */
 async function earlierTerms(context: ScenarioContext): Promise<void> {
   const earlier = START.index + 1;
-  const prepare = (storage: MemoryRaftStorage): void => storage.append([makeEntry(START.term, earlier, bytesOf('earlier'))]);
+  const prepare = (storage: MemoryRaftStorage): void =>
+    storage.append([makeEntry(START.term, earlier, bytesOf('earlier'))]);
   const group = await JointGroup.of(context, { confState: CONFIGURATION, prepare });
   group.becomeCandidate(1);
   const { term } = group.status(1);
@@ -85,7 +100,11 @@ async function elections(context: ScenarioContext): Promise<void> {
     const { term } = group.status(1);
     for (const from of nodes) group.step(1, vote({ from, to: 1, term }));
     const [expected, found] = [isMajority ? 'leader' : 'candidate', group.status(1).role];
-    check(found === expected, PROPERTY, () => `${describe(nodes)} have voted for node 1. Expected a ${expected}, found a ${found}.`);
+    check(
+      found === expected,
+      PROPERTY,
+      () => `${describe(nodes)} have voted for node 1. Expected a ${expected}, found a ${found}.`,
+    );
   }
 }
 
@@ -99,7 +118,11 @@ async function lostElections(context: ScenarioContext): Promise<void> {
     const { term } = group.status(1);
     for (const from of nodes) group.step(1, vote({ from, to: 1, term }, true));
     const what = `Nodes ${nodes.join(', ')} have refused to vote for node 1, so no majority of their group is possible`;
-    check(group.status(1).role === 'follower', PROPERTY, () => `${what}. Expected a follower, found a ${group.status(1).role}.`);
+    check(
+      group.status(1).role === 'follower',
+      PROPERTY,
+      () => `${what}. Expected a follower, found a ${group.status(1).role}.`,
+    );
   }
 }
 
@@ -113,7 +136,8 @@ async function quorumChecks(context: ScenarioContext): Promise<void> {
     check(
       isLeading === isMajority,
       PROPERTY,
-      () => `${what}. Expected that node 1 ${isMajority ? 'still leads' : 'steps down'}, found a ${group.status(1).role}.`,
+      () =>
+        `${what}. Expected that node 1 ${isMajority ? 'still leads' : 'steps down'}, found a ${group.status(1).role}.`,
     );
   }
 }

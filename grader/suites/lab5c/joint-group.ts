@@ -11,7 +11,14 @@ import { ascending, describeConfState, newConfState } from '#kit/raft/conf-state
 import { describeConfChangeV2 } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
-import { type ConfChangeSingle, type ConfChangeV2, type ConfStateV2, EntryType, type Message, type Snapshot } from '#kit/wire/raft';
+import {
+  type ConfChangeSingle,
+  type ConfChangeV2,
+  type ConfStateV2,
+  EntryType,
+  type Message,
+  type Snapshot,
+} from '#kit/wire/raft';
 
 import { changeOf } from './joint-changes';
 
@@ -31,17 +38,25 @@ export const REPLACING: ConfStateV2 = confStateOf({ voters: [1, 2, 4], votersOut
 export interface JointGroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members'>> {
   /** The configuration at the beginning. */
   readonly confState: ConfStateV2;
-  /** There are nodes 1 to `size`. Those that are not in the configuration have no log. Default: the highest id in the configuration. */
+  /**
+   * There are nodes 1 to `size`. Those that are not in the configuration have no log. Default: the highest id in the
+   * configuration.
+   */
   readonly size?: number;
   /** Changes the initial storage of a member. */
   readonly prepare?: (storage: MemoryRaftStorage, node: number) => void;
 }
 
 /** All nodes of a configuration. */
-function nodesOf({ voters, votersOutgoing, learners }: ConfStateV2): number[] {
+export function nodesOf({ voters, votersOutgoing, learners }: ConfStateV2): number[] {
   // A node can be in two of them.
   const nodes = [voters, votersOutgoing, learners].flat();
   return ascending(new Set(nodes));
+}
+
+/** `voters 1 2, learners 3; members 1 2 3` */
+export function describeWithMembers(confState: ConfStateV2, members: readonly number[]): string {
+  return `${describeConfState(confState)}; members ${members.join(' ')}`;
 }
 
 /** The initial storage of a node that has applied a configuration. */
@@ -52,13 +67,26 @@ export function storageWithConfiguration(confState: ConfStateV2): MemoryRaftStor
   return storage;
 }
 
-/** A group whose nodes have this part. They handle readies at once, and so apply a change as soon as they know that it is committed. */
+/**
+ * A group whose nodes have this part. They handle readies at once, and so apply a change as soon as they know that it
+ * is committed.
+ */
 export class JointGroup extends MemberGroup {
-  static async of(context: ScenarioContext, { confState, size, prepare, ...more }: JointGroupOptions): Promise<JointGroup> {
+  static async of(
+    context: ScenarioContext,
+    { confState, size, prepare, ...more }: JointGroupOptions,
+  ): Promise<JointGroup> {
     const nodes = nodesOf(confState);
     const members: ScriptedMember[] = [];
     for (let id = 1; id <= (size ?? nodes.at(-1)!); id++) {
-      const config = { ...JOINT_CONFIG, electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS, id, members: [], ...more };
+      const config = {
+        ...JOINT_CONFIG,
+        electionTicks: ELECTION_TICKS,
+        heartbeatTicks: HEARTBEAT_TICKS,
+        id,
+        members: [],
+        ...more,
+      };
       const storage = nodes.includes(id) ? storageWithConfiguration(confState) : undefined;
       if (storage !== undefined) prepare?.(storage, id);
       members.push(await ScriptedMember.start(context, config, storage));
@@ -94,12 +122,22 @@ export class JointGroup extends MemberGroup {
   }
 
   /** The leader refuses a change, and appends nothing. */
-  async expectRefused(leader: number, change: ConfChangeV2, property: Property, when: string, code = 'ConfChangeRefused'): Promise<void> {
+  async expectRefused(
+    leader: number,
+    change: ConfChangeV2,
+    property: Property,
+    when: string,
+    code = 'ConfChangeRefused',
+  ): Promise<void> {
     const { lastIndex } = this.status(leader);
     const what = `${when}: a proposal to ${describeConfChangeV2(change)}`;
     await checkRefused(code, property, what, () => this.proposeV2(leader, change));
     const found = this.status(leader).lastIndex;
-    check(found === lastIndex, property, () => `${what} was refused. Expected ${lastIndex} as its last index, found ${found}.`);
+    check(
+      found === lastIndex,
+      property,
+      () => `${what} was refused. Expected ${lastIndex} as its last index, found ${found}.`,
+    );
   }
 
   /** The leader accepts proposals. */
@@ -120,7 +158,11 @@ export class JointGroup extends MemberGroup {
   expectConfiguration(ids: readonly number[], expected: ConfStateV2, property: Property, when: string): void {
     for (const id of ids) {
       const [wanted, found] = [expected, this.confState(id)].map(describeConfState);
-      check(found === wanted, property, () => `${when}. Expected the configuration of node ${id}: ${wanted}; found: ${found}.`);
+      check(
+        found === wanted,
+        property,
+        () => `${when}. Expected the configuration of node ${id}: ${wanted}; found: ${found}.`,
+      );
       this.expectMembers(id, nodesOf(expected), property, when);
     }
   }
@@ -132,7 +174,11 @@ export class JointGroup extends MemberGroup {
       if (leader !== undefined) return leader;
       await this.run(1, ids);
     }
-    check(false, property, () => `${when}. Expected that one of the nodes ${ids.join(', ')} becomes leader, found:\n${this.describe()}`);
+    check(
+      false,
+      property,
+      () => `${when}. Expected that one of the nodes ${ids.join(', ')} becomes leader, found:\n${this.describe()}`,
+    );
   }
 
   private leaderAmong(ids: readonly number[]): number | undefined {
@@ -142,8 +188,8 @@ export class JointGroup extends MemberGroup {
 }
 
 /**
- * A node has just handled an event. The snapshots that it sends have its configuration, and it has that of a snapshot that it received. Otherwise it
- * would decide with wrong voters, and the test would fail far from the cause.
+ * A node has just handled an event. The snapshots that it sends have its configuration, and it has that of a snapshot
+ * that it received. Otherwise it would decide with wrong voters, and the test would fail far from the cause.
  */
 function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }: Readonly<RaftState>): void {
   const own = describeConfState(confState);
@@ -154,10 +200,17 @@ function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }
   }
   const received = pendingSnapshot && configurationIn(pendingSnapshot);
   const what = `Node ${id} has received a snapshot, which replaces its configuration`;
-  check(received === undefined || received === own, SNAPSHOTS, () => `${what}. Expected that of the snapshot: ${received}; found: ${own}.`);
+  check(
+    received === undefined || received === own,
+    SNAPSHOTS,
+    () => `${what}. Expected that of the snapshot: ${received}; found: ${own}.`,
+  );
 }
 
-/** A leader that proposes to leave after each event never runs out of readies. Without this check, the failure would point to lab2a. */
+/**
+ * A leader that proposes to leave after each event never runs out of readies. Without this check, the failure would
+ * point to lab2a.
+ */
 function checkOneChange({ config: { id }, role, term, log }: Readonly<RaftState>): void {
   if (role !== 'leader') return;
   const [first, second] = log.entries.filter(
@@ -167,7 +220,9 @@ function checkOneChange({ config: { id }, role, term, log }: Readonly<RaftState>
     second === undefined,
     'joint changes',
     () =>
-      `Node ${id} has appended a change in entry ${second!.index}, but its change in entry ${first!.index} is not committed. Expected one change at a time. Do maybeLeaveJoint and proposeConfChangeV2 check and set pendingConfIndex?`,
+      `Node ${id} has appended a change in entry ${second!.index}, but its change in entry ${first!.index} is ` +
+      'not committed. Expected one change at a time. Do maybeLeaveJoint and proposeConfChangeV2 check and set ' +
+      'pendingConfIndex?',
   );
 }
 

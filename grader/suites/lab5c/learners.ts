@@ -19,12 +19,14 @@ const LEARNERS = CONFIGURATION.learners;
 
 export const learners = gradedTest('lab5c', 'learners', {
   title:
-    'A learner receives the log, but does not count for a commit, an election or a quorum check, and never leads; it votes if it is asked',
+    'A learner receives the log, but does not count for a commit, an election or a quorum check, and never ' +
+    'leads; it votes if it is asked',
   points: 8,
   references: thesis('section 4.2.1'),
   docsAnchor: 'learners',
   async run(context) {
-    for (const part of [receives, commits, elections, quorumChecks, neverLeads, votes, promoted, alone]) await context.part(part);
+    for (const part of [receives, commits, elections, quorumChecks, neverLeads, votes, promoted, alone])
+      await context.part(part);
   },
 });
 
@@ -77,7 +79,11 @@ async function elections(context: ScenarioContext): Promise<void> {
   refused.becomeCandidate(1);
   for (const from of LEARNERS) refused.step(1, vote({ from, to: 1, term: refused.status(1).term }, true));
   refused.step(1, vote({ from: 2, to: 1, term: refused.status(1).term }));
-  refused.expectLeader(1, PROPERTY, 'Four learners have refused their vote, and two of three voters have voted for node 1');
+  refused.expectLeader(
+    1,
+    PROPERTY,
+    'Four learners have refused their vote, and two of three voters have voted for node 1',
+  );
 }
 
 async function quorumChecks(context: ScenarioContext): Promise<void> {
@@ -92,7 +98,11 @@ async function quorumChecks(context: ScenarioContext): Promise<void> {
     if (role === 'leader') for (const from of LEARNERS) group.step(1, heartbeatResponse({ from, to: 1, term }));
   }
   const { role } = group.status(1);
-  check(role !== 'leader', PROPERTY, () => `Only the four learners respond to the leader. Expected that it steps down, found a ${role}.`);
+  check(
+    role !== 'leader',
+    PROPERTY,
+    () => `Only the four learners respond to the leader. Expected that it steps down, found a ${role}.`,
+  );
 }
 
 async function neverLeads(context: ScenarioContext): Promise<void> {
@@ -102,7 +112,11 @@ async function neverLeads(context: ScenarioContext): Promise<void> {
   group.transfer(1, 4);
   await group.settle();
   const told = group.sent.slice(sent).find(({ msgType }) => msgType === MessageType.MsgTimeoutNow);
-  check(told === undefined, PROPERTY, () => 'The host transfers the leadership to learner 4. Expected no MsgTimeoutNow, found one.');
+  check(
+    told === undefined,
+    PROPERTY,
+    () => 'The host transfers the leadership to learner 4. Expected no MsgTimeoutNow, found one.',
+  );
   group.propose(1, bytesOf('The transfer was ignored'));
   group.step(4, makeMessage(MessageType.MsgTimeoutNow, 4, { from: 1, term }));
   group.campaign(4);

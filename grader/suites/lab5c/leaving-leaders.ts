@@ -14,7 +14,8 @@ const BEFORE = confStateOf({ voters: [1, 2, 3] });
 
 export const leavingLeaders = gradedTest('lab5c', 'leaving-leader', {
   title:
-    'A leader that is not a voter of the new configuration leads until the group has left the old one, then steps down; the others continue',
+    'A leader that is not a voter of the new configuration leads until the group has left the old one, then ' +
+    'steps down; the others continue',
   points: 8,
   references: paper('section 6'),
   docsAnchor: 'leaders-that-leave',
@@ -26,7 +27,11 @@ export const leavingLeaders = gradedTest('lab5c', 'leaving-leader', {
   },
 });
 
-async function leaves(context: ScenarioContext, own: ConfChangeSingle, after: ReturnType<typeof confStateOf>): Promise<void> {
+async function leaves(
+  context: ScenarioContext,
+  own: ConfChangeSingle,
+  after: ReturnType<typeof confStateOf>,
+): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: BEFORE, size: 4 });
   const { term } = group.status(1);
   group.proposeV2(1, changeOf([add(4), own], ConfChangeTransition.Explicit));
@@ -43,7 +48,11 @@ async function leaves(context: ScenarioContext, own: ConfChangeSingle, after: Re
     () => `${left}. Expected that node 1 is a follower without a leader, found a ${role} with leader ${leader}.`,
   );
   const knowing = [2, 3, 4].filter((id) => group.status(id).commit >= index);
-  check(knowing.length > 0, PROPERTY, () => `${left}. Expected that another node knows that the entry is committed, found none.`);
+  check(
+    knowing.length > 0,
+    PROPERTY,
+    () => `${left}. Expected that another node knows that the entry is committed, found none.`,
+  );
   group.tick(1, 5 * ELECTION_TICKS);
   group.campaign(1);
   const found = group.status(1);
@@ -55,7 +64,8 @@ async function leaves(context: ScenarioContext, own: ConfChangeSingle, after: Re
   const next = await group.expectElection([2, 3, 4], PROPERTY, left);
   const entry = group.propose(next, bytesOf('x')).index;
   await group.run(2 * HEARTBEAT_TICKS, [next]);
-  for (const id of [2, 3, 4]) group.expectCommit(id, entry, PROPERTY, `${left}. Node ${next} leads, and proposed entry ${entry}`);
+  for (const id of [2, 3, 4])
+    group.expectCommit(id, entry, PROPERTY, `${left}. Node ${next} leads, and proposed entry ${entry}`);
   group.expectConfiguration([2, 3, 4], after, PROPERTY, left);
 }
 
@@ -67,11 +77,19 @@ async function doesNotCount(context: ScenarioContext): Promise<void> {
   const { commit } = group.status(1);
   const { index } = group.propose(1, bytesOf('x'));
   await group.run(HEARTBEAT_TICKS, [1]);
-  group.expectCommit(1, commit, PROPERTY, `Node 1 leads, and nodes 2 and 3 are the new voters. Of these, only node 2 has entry ${index}`);
+  group.expectCommit(
+    1,
+    commit,
+    PROPERTY,
+    `Node 1 leads, and nodes 2 and 3 are the new voters. Of these, only node 2 has entry ${index}`,
+  );
 }
 
 /** The others need the vote of node 1, and its log is longer than theirs. */
-export async function lastHeartbeatsLost(context: ScenarioContext, options: Partial<JointGroupOptions> = {}): Promise<void> {
+export async function lastHeartbeatsLost(
+  context: ScenarioContext,
+  options: Partial<JointGroupOptions> = {},
+): Promise<void> {
   for (const [confState, change] of [
     [confStateOf({ voters: [1, 2] }), changeOf([remove(1)])],
     [confStateOf({ voters: [2], votersOutgoing: [1], learnersNext: [1] }), LEAVE],
@@ -83,7 +101,9 @@ export async function lastHeartbeatsLost(context: ScenarioContext, options: Part
     group.propose(1, bytesOf('only on node 1'));
     await group.settle();
     group.heal();
-    const what = `Node 1 applied entry ${index}, after which it does not vote. Its next entry and its last heartbeat were lost`;
+    const what =
+      `Node 1 applied entry ${index}, after which it does not vote. ` +
+      'Its next entry and its last heartbeat were lost';
     await group.expectElection([2], PROPERTY, what);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: a group whose leader is lost between two changes continues, and its nodes end in the same configuration. Method: the leader is lost at each
- * point of a replacement: after each message that is delivered.
+ * Goal: a group whose leader is lost between two changes continues, and its nodes end in the same configuration.
+ * Method: the leader is lost at each point of a replacement: after each message that is delivered.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { START, addNode } from '#grader/scenarios/raft/changes';
@@ -76,7 +76,11 @@ async function waitsForChange(context: ScenarioContext): Promise<void> {
   group.campaign(2);
   const found = group.status(2);
   const what = `Node 2 knows that entry ${index}, which changes the voters, is committed, and has not applied it`;
-  check(found.term === term, PROPERTY, () => `${what}. Expected that it does not campaign, found a ${found.role} in term ${found.term}.`);
+  check(
+    found.term === term,
+    PROPERTY,
+    () => `${what}. Expected that it does not campaign, found a ${found.role} in term ${found.term}.`,
+  );
   await group.expectElection([2, 3, 4], PROPERTY, `${what}. Then it has applied it`);
 }
 
@@ -86,12 +90,20 @@ const DATA = {
   [EntryType.EntryConfChangeV2]: ConfChangeV2.encode(changeOf([add(4)])).finish(),
 };
 
-/** The types of the entries that node 2 has not applied, how many of them it knows to be committed, and whether it may campaign. */
+/**
+ * The types of the entries that node 2 has not applied, how many of them it knows to be committed, and whether it may
+ * campaign.
+ */
 const UNAPPLIED = [
   [[EntryType.EntryNormal], 1, true],
   [[EntryType.EntryNormal, EntryType.EntryConfChangeV2], 1, true],
   [[EntryType.EntryNormal, EntryType.EntryConfChangeV2, EntryType.EntryNormal], 3, false],
   [[EntryType.EntryConfChange], 1, false],
+  [[EntryType.EntryNormal, EntryType.EntryConfChange], 2, false],
+  [[EntryType.EntryConfChange], 0, true],
+  [[EntryType.EntryConfChangeV2], 0, true],
+  [[EntryType.EntryConfChangeV2, EntryType.EntryNormal], 2, false],
+  [[EntryType.EntryConfChangeV2, EntryType.EntryConfChangeV2], 1, false],
 ] as const;
 
 async function waitsOnlyForChanges(context: ScenarioContext): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * Goal: while a member is replaced, the group tolerates the failure of any one node, as before. Method: the replacement takes its steps one after
- * the other; after each of them, each node fails once.
+ * Goal: while a member is replaced, the group tolerates the failure of any one node, as before. Method: the replacement
+ * takes its steps one after the other; after each of them, each node fails once.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';
@@ -18,7 +18,10 @@ const VOTERS = [1, 2, 3] as const;
 
 const STEPS = [
   { name: 'Node 4 is a new learner', change: changeOf([learn(4)]) },
-  { name: 'The group is in the joint configuration', change: changeOf([add(4), remove(3)], ConfChangeTransition.Explicit) },
+  {
+    name: 'The group is in the joint configuration',
+    change: changeOf([add(4), remove(3)], ConfChangeTransition.Explicit),
+  },
   { name: 'Node 4 has replaced node 3', change: LEAVE },
 ] as const;
 
@@ -50,5 +53,9 @@ async function loseOne(context: ScenarioContext, steps: number, lost: number): P
   const { index } = group.propose(leader, bytesOf('x'));
   await group.run(2 * HEARTBEAT_TICKS, others);
   const { commit } = group.status(leader);
-  check(commit >= index, PROPERTY, () => `${what}. Expected that node ${leader} commits entry ${index}, found commit index ${commit}.`);
+  check(
+    commit >= index,
+    PROPERTY,
+    () => `${what}. Expected that node ${leader} commits entry ${index}, found commit index ${commit}.`,
+  );
 }

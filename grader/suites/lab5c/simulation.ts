@@ -25,11 +25,17 @@ const KIND = purpose('joint: kind of a change');
 const NODE = purpose('joint: node of a change');
 const TRANSITION = purpose('joint: transition');
 
-const TRANSITIONS = [ConfChangeTransition.Auto, ConfChangeTransition.Auto, ConfChangeTransition.Implicit, ConfChangeTransition.Explicit];
+const TRANSITIONS = [
+  ConfChangeTransition.Auto,
+  ConfChangeTransition.Auto,
+  ConfChangeTransition.Implicit,
+  ConfChangeTransition.Explicit,
+];
 
 export const simulatedJoint = gradedTest('lab5c', 'simulated-joint-changes', {
   title:
-    'Any sequence of changes of several members, under faults and crashes, keeps all properties of Raft; then the members elect a leader',
+    'Any sequence of changes of several members, under faults and crashes, keeps all properties of Raft; ' +
+    'then the members elect a leader',
   points: 12,
   seeds: 100,
   faults: MEMBERSHIP_FAULTS,
@@ -62,7 +68,8 @@ function jointRequest(context: ScenarioContext, i: number): MembershipRequest {
     const size = 1 + choices.choose(SIZE, 0, i, 3);
     const nodes = Array.from({ length: size }, (_, k) => (k === 0 ? node : 1 + choices.choose(NODE, k, i, NODES)));
     const changes = nodes.map((id, k) => [add, add, remove, learn][choices.choose(KIND, k, i, 4)]!(id));
-    const change = kind === 0 ? LEAVE : changeOf(changes, TRANSITIONS[choices.choose(TRANSITION, 0, i, TRANSITIONS.length)]);
+    const change =
+      kind === 0 ? LEAVE : changeOf(changes, TRANSITIONS[choices.choose(TRANSITION, 0, i, TRANSITIONS.length)]);
     return { text: describeConfChangeV2(change), method: 'proposeConfChangeV2', request: change as never };
   });
 }
@@ -72,7 +79,9 @@ class JointCoverage implements RaftInvariant {
 
   check({ before, after }: NodeChange): void {
     if (before?.groups === undefined || before.groups.length < 2) return;
-    if (before.role === 'leader' && after.role !== 'leader') this.cover('a leader of a joint configuration was deposed');
-    if (before.role === 'candidate' && after.role === 'leader') this.cover('a leader in a joint configuration was elected');
+    if (before.role === 'leader' && after.role !== 'leader')
+      this.cover('a leader of a joint configuration was deposed');
+    if (before.role === 'candidate' && after.role === 'leader')
+      this.cover('a leader in a joint configuration was elected');
   }
 }

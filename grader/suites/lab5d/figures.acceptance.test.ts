@@ -1,4 +1,7 @@
-/** Goal: the figures that a failure quotes are true. Method: measure the naive replicator of the page, and the reference. */
+/**
+ * Goal: the figures that a failure quotes are true. Method: measure the naive replicator of the page, and the
+ * reference.
+ */
 import { type FigureLimit, checkFigure, figureOf } from '#grader/scenarios/replicator/figure-limits';
 import { type Measured, NETWORK, measure } from '#grader/scenarios/replicator/measure';
 import { Replicator as Naive } from '#harness/scenario/replicator/testing/naive-replicator';

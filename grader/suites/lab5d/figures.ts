@@ -1,6 +1,7 @@
 /**
- * Goal: a good design earns its points, whatever it is. Method: clients load three stores that have no faults. The host counts messages and syncs, and
- * measures virtual time. Each limit is between the figure of a naive solution and that of the reference.
+ * Goal: a good design earns its points, whatever it is. Method: clients load three stores that have no faults. The host
+ * counts messages and syncs, and measures virtual time. Each limit is between the figure of a naive solution and that
+ * of the reference.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -15,11 +16,46 @@ const BURST: Load = { clients: 500, commands: 500, speed: { applyCommandMs: 0.1,
 
 /** By the name of the test. */
 export const FIGURE_LIMITS = {
-  'few-messages': { property: 'messages per command', load: CLIENTS, figure: 'messages', max: 1_500, naive: 4_624, reference: 528 },
-  'few-syncs': { property: 'syncs per command', load: CLIENTS, figure: 'syncs', max: 800, naive: 4_116, reference: 378 },
-  'needless-syncs': { property: 'syncs per command', load: ONE_CLIENT, figure: 'syncs', max: 3_400, naive: 4_080, reference: 3_000 },
-  'one-client': { property: 'time per command', load: ONE_CLIENT, figure: 'milliseconds', max: 6_500, naive: 10_648, reference: 4_598 },
-  'many-clients': { property: 'time per command', load: CLIENTS, figure: 'milliseconds', max: 580, naive: 9_801, reference: 446 },
+  'few-messages': {
+    property: 'messages per command',
+    load: CLIENTS,
+    figure: 'messages',
+    max: 1_500,
+    naive: 4_624,
+    reference: 528,
+  },
+  'few-syncs': {
+    property: 'syncs per command',
+    load: CLIENTS,
+    figure: 'syncs',
+    max: 800,
+    naive: 4_116,
+    reference: 378,
+  },
+  'needless-syncs': {
+    property: 'syncs per command',
+    load: ONE_CLIENT,
+    figure: 'syncs',
+    max: 3_400,
+    naive: 4_080,
+    reference: 3_000,
+  },
+  'one-client': {
+    property: 'time per command',
+    load: ONE_CLIENT,
+    figure: 'milliseconds',
+    max: 6_500,
+    naive: 10_648,
+    reference: 4_598,
+  },
+  'many-clients': {
+    property: 'time per command',
+    load: CLIENTS,
+    figure: 'milliseconds',
+    max: 580,
+    naive: 9_801,
+    reference: 446,
+  },
   'slow-state-machine': {
     property: 'time per command',
     load: SLOW_MACHINE,
@@ -28,7 +64,14 @@ export const FIGURE_LIMITS = {
     naive: 10_002,
     reference: 308,
   },
-  'all-at-once': { property: 'time per command', load: BURST, figure: 'milliseconds', max: 600, naive: 10_002, reference: 294 },
+  'all-at-once': {
+    property: 'time per command',
+    load: BURST,
+    figure: 'milliseconds',
+    max: 600,
+    naive: 10_002,
+    reference: 294,
+  },
 } as const satisfies Readonly<Record<string, FigureLimit>>;
 
 type Definition = Pick<SimulatedTest, 'title' | 'points' | 'docsAnchor' | 'references'>;
@@ -85,7 +128,9 @@ export const figureTests: readonly SimulatedTest[] = [
     references: thesis('section 10.2'),
   }),
   figureTest('all-at-once', {
-    title: '500 commands that arrive at once do not wait for another event when memory becomes free: at most 600 ms per 1,000 commands',
+    title:
+      '500 commands that arrive at once do not wait for another event when memory becomes free: ' +
+      'at most 600 ms per 1,000 commands',
     points: 8,
     docsAnchor: 'memory',
     references: thesis('section 10.2.2'),

@@ -1,4 +1,7 @@
-/** Goal: after each change, the index entries are those of the rows. Method: scripted changes of a table with three indexes. A model says what must happen. */
+/**
+ * Goal: after each change, the index entries are those of the rows. Method: scripted changes of a table with three
+ * indexes. A model says what must happen.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { similarKeys } from '#grader/scenarios/awkward-data';
@@ -27,7 +30,11 @@ const GOODS = sampleTable({
 /** The handles and the keys of the entries contain any bytes. */
 const FILES = sampleTable({
   name: 'files',
-  columns: { name: { name: 'varbinary', length: 40 }, hash: { name: 'varbinary', length: 40 }, tag: { name: 'varbinary', length: 40 } },
+  columns: {
+    name: { name: 'varbinary', length: 40 },
+    hash: { name: 'varbinary', length: 40 },
+    tag: { name: 'varbinary', length: 40 },
+  },
   indexes: { unique_hash: ['hash'], by_tag: ['tag'] },
 });
 
@@ -39,7 +46,12 @@ interface OtherParts {
 }
 
 /** Each part begins with an empty table. @param parts with the table PEOPLE */
-function changesTest(name: string, definition: Definition, parts: readonly Part[], { goods, files }: OtherParts): SimulatedTest {
+function changesTest(
+  name: string,
+  definition: Definition,
+  parts: readonly Part[],
+  { goods, files }: OtherParts,
+): SimulatedTest {
   return gradedTest('lab6a', name, {
     // Nothing is random.
     seeds: 1,
@@ -98,7 +110,11 @@ export const inserts = changesTest(
 
 export const deletes = changesTest(
   'deletes',
-  { title: 'A delete removes the row and its entries, and no entry of another row', points: 6, docsAnchor: 'rows-and-entries' },
+  {
+    title: 'A delete removes the row and its entries, and no entry of another row',
+    points: 6,
+    docsAnchor: 'rows-and-entries',
+  },
   [
     async (people) => {
       const [ann, bob, eve] = [

@@ -10,7 +10,8 @@ interface Shape {
 }
 
 const isBytes = (value: unknown): boolean => value instanceof Uint8Array;
-const fieldsOf = (result: unknown): Readonly<Record<string, unknown>> => (result ?? {}) as Readonly<Record<string, unknown>>;
+const fieldsOf = (result: unknown): Readonly<Record<string, unknown>> =>
+  (result ?? {}) as Readonly<Record<string, unknown>>;
 
 /** What the functions of the part return, by their names. A solution can return anything. */
 const SHAPES: Readonly<Record<string, Shape>> = {
@@ -37,7 +38,11 @@ export function withCheckedResults<Code extends object>(code: Code): Code {
     if (shape === undefined) return [name, call];
     const checked = (...args: unknown[]): unknown => {
       const result = call(...args);
-      check(shape.isValid(result), shape.property, () => `${name} was called. Expected ${shape.expected}, found ${printObject(result)}.`);
+      check(
+        shape.isValid(result),
+        shape.property,
+        () => `${name} was called. Expected ${shape.expected}, found ${printObject(result)}.`,
+      );
       return result;
     };
     return [name, checked];

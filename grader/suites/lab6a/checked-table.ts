@@ -33,7 +33,10 @@ export class CheckedTable {
     return new CheckedTable(await loadRowCode(context), table);
   }
 
-  /** An empty table with another definition. The modules of the solution are not loaded again, so they keep their variables. */
+  /**
+   * An empty table with another definition. The modules of the solution are not loaded again, so they keep their
+   * variables.
+   */
   redefined(table: Table): CheckedTable {
     return new CheckedTable(this.code, table);
   }
@@ -54,7 +57,10 @@ export class CheckedTable {
     return this.change({ old });
   }
 
-  /** The solution must do what the model does: change the row and its entries, or find the row that is in the way and write nothing. */
+  /**
+   * The solution must do what the model does: change the row and its entries, or find the row that is in the way and
+   * write nothing.
+   */
   async change(change: RowChange): Promise<void> {
     const conflicts = this.model.conflictsOf(change);
     const [expected] = conflicts;
@@ -64,12 +70,15 @@ export class CheckedTable {
     const what = describeChange(change);
     const isLater = conflicts.slice(1).some((conflict) => printConflict(conflict) === printConflict(found));
     const order = isLater
-      ? ' Both rows are in the way. The first one must be returned, also if its read is answered last: the primary key comes before the indexes, and these have the order of the table.'
+      ? ' Both rows are in the way. The first one must be returned, also if its read is answered last: ' +
+        'the primary key comes before the indexes, and these have the order of the table.'
       : '';
     check(
       printConflict(expected) === printConflict(found),
       'unique keys',
-      () => `${what} was called. Expected ${printConflict(expected)}, found ${printConflict(found)}.${order}\n${this.describeRows()}`,
+      () =>
+        `${what} was called. Expected ${printConflict(expected)}, found ${printConflict(found)}.${order}\n` +
+        `${this.describeRows()}`,
     );
     if (expected !== undefined) return this.expectNothingWritten(`${what} returned ${printConflict(expected)}`);
     this.model.apply(change);
@@ -83,7 +92,8 @@ export class CheckedTable {
       written.length === 0,
       'refused changes',
       () =>
-        `${after}. Expected that nothing is written. Found writes:\n${indented(written.map((key) => describeKey(this.table, key)).join('\n'))}`,
+        `${after}. Expected that nothing is written. Found writes:\n` +
+        `${indented(written.map((key) => describeKey(this.table, key)).join('\n'))}`,
     );
   }
 
@@ -97,7 +107,9 @@ export class CheckedTable {
     check(
       differences.length === 0,
       'rows and entries',
-      () => `${what} was called. The keys are not those of the rows:\n${indented(differences.join('\n'))}\n${this.describeRows()}`,
+      () =>
+        `${what} was called. The keys are not those of the rows:\n${indented(differences.join('\n'))}\n` +
+        `${this.describeRows()}`,
     );
   }
 
@@ -114,7 +126,8 @@ export class CheckedTable {
       needless === undefined,
       'rows and entries',
       () =>
-        `${what} was called. Expected that it writes only entries that change. Found a write of ${expected.get(needless!)!.what}. Its key and its value stay the same.`,
+        `${what} was called. Expected that it writes only entries that change. ` +
+        `Found a write of ${expected.get(needless!)!.what}. Its key and its value stay the same.`,
     );
   }
 
@@ -150,24 +163,31 @@ export async function applyChange(
 
 export function describeChange({ old, next }: RowChange): string {
   if (next === undefined) return `deleteRow of ${printRow(old!.row)}`;
-  return old === undefined ? `insertRow of ${printRow(next.row)}` : `updateRow from ${printRow(old.row)} to ${printRow(next.row)}`;
+  return old === undefined
+    ? `insertRow of ${printRow(next.row)}`
+    : `updateRow from ${printRow(old.row)} to ${printRow(next.row)}`;
 }
 
 /** One line per key that is missing, wrong, or too many. */
 export function compareKeys(code: RowCode, model: TableModel, entries: readonly KeyValue[]): readonly string[] {
   const expected = model.expectedKeys();
   const found = new Map(entries.map((entry) => [toHex(entry.key), entry]));
-  const missing = [...expected].filter(([key]) => !found.has(key)).map(([, { what, key }]) => `missing: ${what}, at ${printKey(key)}`);
+  const missing = [...expected]
+    .filter(([key]) => !found.has(key))
+    .map(([, { what, key }]) => `missing: ${what}, at ${printKey(key)}`);
   const others = [...found].flatMap(([id, { key, value }]) => {
     const wanted = expected.get(id);
-    if (wanted === undefined) return `not expected: ${describeKey(model.table, key)}, with the value ${printKey(value)}`;
+    if (wanted === undefined)
+      return `not expected: ${describeKey(model.table, key)}, with the value ${printKey(value)}`;
     if (wanted.value !== undefined)
       return equalBytes(wanted.value, value)
         ? []
         : `wrong: ${wanted.what} leads to ${printKey(value)} instead of ${printKey(wanted.value)}`;
     const [row, decoded] = [wanted.stored.row, code.decodeRow(value)];
     // Dropped columns at the end may be missing.
-    const isSame = [...(decoded.length > row.length ? decoded : row).keys()].every((id) => isSameValue(row[id], decoded[id]));
+    const isSame = [...(decoded.length > row.length ? decoded : row).keys()].every((id) =>
+      isSameValue(row[id], decoded[id]),
+    );
     return isSame ? [] : `wrong: ${wanted.what} is stored as ${printRow(decoded)}`;
   });
   return [...missing, ...others];

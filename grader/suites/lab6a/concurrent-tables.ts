@@ -1,6 +1,7 @@
 /**
- * Goal: rows and entries agree whatever other transactions do, and if stores or clients crash. Method: clients change the rows of one table in transactions of several
- * statements, on simulated stores. The rows and the entries are in different regions. Readers compare them in one snapshot.
+ * Goal: rows and entries agree whatever other transactions do, and if stores or clients crash. Method: clients change
+ * the rows of one table in transactions of several statements, on simulated stores. The rows and the entries are in
+ * different regions. Readers compare them in one snapshot.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -13,7 +14,8 @@ import { loadRowCode } from './row-code';
 import { ITEMS, TableClients, type TableClientsOptions } from './table-clients';
 
 const REFERENCES =
-  'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3; Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
+  'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3; ' +
+  'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
 
 /** Before the rows of the table, and after its entries: keys of a table with the id 7. */
 const BOUNDS = ['t\0\0\0\u0007r'];
@@ -30,12 +32,17 @@ async function runClients(context: ScenarioContext, { stores, ...options }: Conc
   context.injectFaults([...cluster.group.nodes, cluster.scheduler.node], { untilMs: options.untilMs, longestMs: 200 });
   await clients.run();
   context.heal();
-  await context.within(HEALED_WITHIN_MS, `A transaction reads the table ${ITEMS.name} after all faults have ended`, clients.checkAtEnd());
+  await context.within(
+    HEALED_WITHIN_MS,
+    `A transaction reads the table ${ITEMS.name} after all faults have ended`,
+    clients.checkAtEnd(),
+  );
 }
 
 function concurrentTest(
   name: string,
-  definition: Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'docsAnchor' | 'coveragePoints'> & Partial<Pick<SimulatedTest, 'faults'>>,
+  definition: Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'docsAnchor' | 'coveragePoints'> &
+    Partial<Pick<SimulatedTest, 'faults'>>,
   run: ConcurrentRun,
 ): SimulatedTest {
   return gradedTest('lab6a', name, {

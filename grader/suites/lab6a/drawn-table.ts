@@ -16,7 +16,10 @@ const TYPES: readonly (readonly [ColumnType, readonly Value[]])[] = [
   [{ name: 'int' }, [0n, 1n, 11n]],
   [{ name: 'bigint', isUnsigned: true }, [0n, 2n ** 64n - 2n, 2n ** 64n - 1n]],
   [{ name: 'double' }, [0, 0.3, 0.1 + 0.2]],
-  [{ name: 'decimal', precision: 30, scale: 2 }, [0n, 10n ** 25n, 10n ** 25n + 1n].map((unscaled) => new Decimal(unscaled, 2))],
+  [
+    { name: 'decimal', precision: 30, scale: 2 },
+    [0n, 10n ** 25n, 10n ** 25n + 1n].map((unscaled) => new Decimal(unscaled, 2)),
+  ],
   [{ name: 'varchar', length: 9 }, ['', 'null', 'NULL']],
   [{ name: 'varchar', length: 9 }, ['a', 'A', 'a ']],
   [{ name: 'varbinary', length: 9 }, [new Uint8Array(0), Uint8Array.of(0x80), Uint8Array.of(0x81)]],
@@ -28,8 +31,9 @@ const TYPES: readonly (readonly [ColumnType, readonly Value[]])[] = [
 const TABLE_ID = 511;
 
 /**
- * A table after some changes of its definition: its columns are shown in another order than that of their ids, one can be hidden or dropped, and the ids of its
- * indexes have gaps. Indexes can share columns with each other and with the primary key. All drawn tables have the same id.
+ * A table after some changes of its definition: its columns are shown in another order than that of their ids, one can
+ * be hidden or dropped, and the ids of its indexes have gaps. Indexes can share columns with each other and with the
+ * primary key. All drawn tables have the same id.
  */
 export function drawTable(draws: Draws, version = 1): TableWithValues {
   const types = Array.from({ length: draws.between(4, 6) }, () => draws.oneOf(TYPES));
@@ -43,14 +47,30 @@ export function drawTable(draws: Draws, version = 1): TableWithValues {
     state: id === special ? state : 'public',
   }));
   const indexes = Array.from({ length: draws.below(5) }, (_, i) => drawIndex(draws, 254 + 2 * i, shown));
-  const table = { id: TABLE_ID, database: 'test', name: 'drawn', version, columns, order: shown, primaryKey, indexes, nextIndexId: 300 };
+  const table = {
+    id: TABLE_ID,
+    database: 'test',
+    name: 'drawn',
+    version,
+    columns,
+    order: shown,
+    primaryKey,
+    indexes,
+    nextIndexId: 300,
+  };
   return { table: frozen(table), values: columns.map((column, id) => valuesOf(column, types[id]![1])) };
 }
 
 /** The name lists the columns, for the message of a failure. */
 function drawIndex(draws: Draws, id: number, shown: readonly number[]): Index {
   const [columns, isUnique] = [draws.some(shown, draws.between(1, 3)), !draws.oneIn(3)];
-  return { id, name: `${id} (${isUnique ? 'unique, ' : ''}column ids ${columns.join(', ')})`, columns, isUnique, state: 'public' };
+  return {
+    id,
+    name: `${id} (${isUnique ? 'unique, ' : ''}column ids ${columns.join(', ')})`,
+    columns,
+    isUnique,
+    state: 'public',
+  };
 }
 
 function valuesOf({ state, isNullable }: Column, values: readonly Value[]): readonly Value[] {

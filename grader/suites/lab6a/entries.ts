@@ -1,4 +1,7 @@
-/** Goal: an index leads from values to rows, in the order of the values. Method: the entries of rows with equal values, with NULL, and in random order. */
+/**
+ * Goal: an index leads from values to rows, in the order of the values. Method: the entries of rows with equal values,
+ * with NULL, and in random order.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
@@ -18,7 +21,9 @@ const COLUMNS = purpose('sql: columns of an index');
 const REFERENCES = 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3';
 
 export const indexEntries = gradedTest('lab6a', 'index-entries', {
-  title: 'The key of an entry has the values of the index, and the handle if other rows may have the same values; its value is the handle',
+  title:
+    'The key of an entry has the values of the index, and the handle if other rows may have the same values; ' +
+    'its value is the handle',
   points: 8,
   seeds: 1,
   recordsName: true,
@@ -44,12 +49,14 @@ async function expectEntries(context: ScenarioContext, values: readonly Value[])
     const expected = model.expectedEntry(index, stored);
     const found = code.entryOf(PEOPLE, index, stored);
     const isUnique = index.isUnique && index.columns.every((id) => values[id] !== null);
-    const describe = ({ key, value }: typeof found): string => `the key ${printKey(key)} with the value ${printKey(value)}`;
+    const describe = ({ key, value }: typeof found): string =>
+      `the key ${printKey(key)} with the value ${printKey(value)}`;
     check(
       equalBytes(found.key, expected.key) && equalBytes(found.value, expected.value),
       'index entries',
       () =>
-        `entryOf was called for the row ${printRow(values)} with the handle ${printKey(stored.handle)}, and the index ${index.name}. ` +
+        `entryOf was called for the row ${printRow(values)} with the handle ${printKey(stored.handle)}, and the ` +
+        `index ${index.name}. ` +
         `Other rows ${isUnique ? 'must not' : 'may'} have the same values.\n` +
         `Expected ${describe(expected)}.\nFound    ${describe(found)}.`,
     );
@@ -61,7 +68,10 @@ async function expectEntries(context: ScenarioContext, values: readonly Value[])
   }
 }
 
-/** A text, a number and a text: what follows a text must not change its place. The key has the columns in another order than the table. */
+/**
+ * A text, a number and a text: what follows a text must not change its place. The key has the columns in another order
+ * than the table.
+ */
 const WORDS = sampleTable({
   name: 'words',
   columns: { language: { name: 'varchar', length: 9 }, count: { name: 'int' }, word: { name: 'varchar', length: 20 } },
@@ -76,7 +86,9 @@ const CHOICES: readonly (readonly Value[])[] = [
 ];
 
 export const columnsInKeys = gradedTest('lab6a', 'columns-in-keys', {
-  title: 'The keys of several columns sort by the first column, rows with the same first column by the second one, and so on',
+  title:
+    'The keys of several columns sort by the first column, rows with the same first column by the second ' +
+    'one, and so on',
   points: 6,
   seeds: 20,
   recordsName: true,
@@ -105,7 +117,8 @@ function expectConcatenation(code: RowCode, draws: Draws): void {
     equalBytes(found, expected),
     'order of keys',
     () =>
-      `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ')}, which have the types ${types.map(printType).join(', ')}. ` +
+      `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ')}, which have ` +
+      `the types ${types.map(printType).join(', ')}. ` +
       `Expected the results of encodeKeyValue, one after the other: ${printKey(expected)}. Found ${printKey(found)}.`,
   );
 }
@@ -125,8 +138,10 @@ async function expectOrder(context: ScenarioContext, left: readonly number[], ri
     Math.sign(found) === Math.sign(expected),
     'order of keys',
     () =>
-      `The primary key is (word, count, language). In the order of SQL, ${printRow(first.row)} ${describeOrder(expected)} ${printRow(second.row)}. ` +
-      `Found that its key ${describeOrder(found)} the other one: ${printKey(first.handle)} and ${printKey(second.handle)}.`,
+      `The primary key is (word, count, language). In the order of SQL, ${printRow(first.row)} ` +
+      `${describeOrder(expected)} ${printRow(second.row)}. ` +
+      `Found that its key ${describeOrder(found)} the other one: ` +
+      `${printKey(first.handle)} and ${printKey(second.handle)}.`,
   );
 }
 

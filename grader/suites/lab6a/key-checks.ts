@@ -15,7 +15,10 @@ interface KeyCodec {
   readonly decodeKeyValue: typeof decodeKeyValue;
 }
 
-/** What may follow a value in a key: the next column or a handle. The first one is the worst after the smaller value, the last one after the greater. */
+/**
+ * What may follow a value in a key: the next column or a handle. The first one is the worst after the smaller value,
+ * the last one after the greater.
+ */
 const AFTER_SMALLER = Uint8Array.of(0xff, 0xff, 0xff);
 const AFTER_GREATER = Uint8Array.of(0);
 
@@ -46,7 +49,9 @@ export class KeyChecks {
   expectAscending(type: ColumnType, values: readonly Value[]): void {
     const keys = values.map((value) => this.encode(value, type));
     for (let i = 1; i < keys.length; i++) {
-      check(!equalBytes(keys[i - 1]!, keys[i]!), 'order of keys', () => describeEqual(type, [values[i - 1]!, values[i]!], keys[i]!));
+      check(!equalBytes(keys[i - 1]!, keys[i]!), 'order of keys', () =>
+        describeEqual(type, [values[i - 1]!, values[i]!], keys[i]!),
+      );
       const [smaller, greater] = [concatBytes(keys[i - 1]!, AFTER_SMALLER), concatBytes(keys[i]!, AFTER_GREATER)];
       check(compareBytes(smaller, greater) < 0, 'order of keys', () =>
         describeOrder(type, [values[i - 1]!, values[i]!], [smaller, greater]),
@@ -63,18 +68,22 @@ export class KeyChecks {
     const found = this.codec.decodeKeyValue(bytes, type);
     this.notes.result(() => `returns ${printValue(found.value)} and the rest ${printKey(found.rest)}`);
     const what = (): string =>
-      `The key of ${printValue(value)} in a column ${printType(type)}, with ${rest.length > 0 ? printKey(rest) : 'nothing'} behind it, was decoded.`;
+      `The key of ${printValue(value)} in a column ${printType(type)}, with ` +
+      `${rest.length > 0 ? printKey(rest) : 'nothing'} behind it, was decoded.`;
     check(
       isSameValue(found.value, value) && equalBytes(found.rest, rest),
       'values in keys',
       () =>
         `${what()} The bytes were in the middle of a larger buffer. ` +
-        `Expected ${printValue(value)} and the rest ${printKey(rest)}, found ${printValue(found.value)} and the rest ${printKey(found.rest)}.`,
+        `Expected ${printValue(value)} and the rest ${printKey(rest)}, found ${printValue(found.value)} and the ` +
+        `rest ${printKey(found.rest)}.`,
     );
     check(
       equalBytes(bytes, given),
       'values in keys',
-      () => `${what()} Expected that the bytes stay ${printKey(given)}, found ${printKey(bytes)} afterwards. Change a copy of them.`,
+      () =>
+        `${what()} Expected that the bytes stay ${printKey(given)}, found ${printKey(bytes)} afterwards. ` +
+        'Change a copy of them.',
     );
   }
 
@@ -85,7 +94,8 @@ export class KeyChecks {
       equalBytes(...keys),
       'order of keys',
       () =>
-        `In a column ${printType(type)}, ${printValue(left)} = ${printValue(right)}. Expected the same bytes, found ${printKey(keys[0])} and ${printKey(keys[1])}.`,
+        `In a column ${printType(type)}, ${printValue(left)} = ${printValue(right)}. ` +
+        `Expected the same bytes, found ${printKey(keys[0])} and ${printKey(keys[1])}.`,
     );
   }
 }
@@ -93,15 +103,21 @@ export class KeyChecks {
 function describeEqual(type: ColumnType, values: readonly [Value, Value], key: Uint8Array): string {
   const [smaller, greater] = values.map(printValue);
   return (
-    `In a column ${printType(type)}, ${smaller} and ${greater} are different values. Expected different keys, found ${printKey(key)} for both. ` +
+    `In a column ${printType(type)}, ${smaller} and ${greater} are different values. ` +
+    `Expected different keys, found ${printKey(key)} for both. ` +
     'With such keys, a unique index refuses the second value.'
   );
 }
 
-function describeOrder(type: ColumnType, values: readonly [Value, Value], keys: readonly [Uint8Array, Uint8Array]): string {
+function describeOrder(
+  type: ColumnType,
+  values: readonly [Value, Value],
+  keys: readonly [Uint8Array, Uint8Array],
+): string {
   const [smaller, greater] = values.map(printValue);
   return (
-    `In a column ${printType(type)}, ${smaller} comes before ${greater}. Expected the same order of their keys, whatever follows the values. ` +
+    `In a column ${printType(type)}, ${smaller} comes before ${greater}. ` +
+    'Expected the same order of their keys, whatever follows the values. ' +
     `Found, with ${printKey(AFTER_SMALLER)} and ${printKey(AFTER_GREATER)} behind them:\n` +
     `  ${smaller}: ${printKey(keys[0])}\n  ${greater}: ${printKey(keys[1])}`
   );

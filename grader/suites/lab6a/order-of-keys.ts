@@ -1,6 +1,7 @@
 /**
- * Goal: the store sorts the keys of any two values as SQL sorts the values. Method: for each type, different values in the order of SQL. Each key is less than
- * the next one, even with the greatest bytes behind the first and the smallest behind the second.
+ * Goal: the store sorts the keys of any two values as SQL sorts the values. Method: for each type, different values in
+ * the order of SQL. Each key is less than the next one, even with the greatest bytes behind the first and the smallest
+ * behind the second.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -9,7 +10,16 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 
 import { KeyChecks } from './key-checks';
-import { DATES, NUMBERS, OTHER_DATES, OTHER_NUMBERS, OTHER_TEXTS, type SampleType, TEXTS, drawAscending } from './sample-values';
+import {
+  DATES,
+  NUMBERS,
+  OTHER_DATES,
+  OTHER_NUMBERS,
+  OTHER_TEXTS,
+  type SampleType,
+  TEXTS,
+  drawAscending,
+} from './sample-values';
 
 const VALUES = purpose('sql: values in keys');
 const VALUES_PER_TYPE = 20;
@@ -22,7 +32,13 @@ interface Types {
   readonly others: readonly SampleType[];
 }
 
-function keyTest(name: string, title: string, points: number, { main, others }: Types, special?: (keys: KeyChecks) => void): SimulatedTest {
+function keyTest(
+  name: string,
+  title: string,
+  points: number,
+  { main, others }: Types,
+  special?: (keys: KeyChecks) => void,
+): SimulatedTest {
   return gradedTest('lab6a', name, {
     title,
     points,
@@ -34,7 +50,9 @@ function keyTest(name: string, title: string, points: number, { main, others }: 
       const draws = new Draws(context, VALUES);
       for (const sample of main) {
         const values = drawAscending(sample, draws, VALUES_PER_TYPE);
-        await context.part(async (part: ScenarioContext) => (await KeyChecks.start(part)).expectAscending(sample.type, values));
+        await context.part(async (part: ScenarioContext) =>
+          (await KeyChecks.start(part)).expectAscending(sample.type, values),
+        );
       }
       const some = others.filter(() => draws.oneIn(4));
       const drawn = some.map((sample) => [sample.type, drawAscending(sample, draws, VALUES_PER_OTHER_TYPE)] as const);

@@ -24,7 +24,12 @@ export function printRow(row: readonly (Value | undefined)[]): string {
 }
 
 export function printType({ name, length, precision, scale, isUnsigned = false }: ColumnType): string {
-  const size = precision !== undefined ? `(${precision},${scale ?? 0})` : (length ?? scale) === undefined ? '' : `(${length ?? scale})`;
+  const size =
+    precision !== undefined
+      ? `(${precision},${scale ?? 0})`
+      : (length ?? scale) === undefined
+        ? ''
+        : `(${length ?? scale})`;
   return `${name.toUpperCase()}${size}${isUnsigned ? ' UNSIGNED' : ''}`;
 }
 

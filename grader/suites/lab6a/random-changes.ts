@@ -1,4 +1,7 @@
-/** Goal: the rules hold together, for all kinds of tables. Method: random changes of few rows with few values, so that many of them are in each other's way. */
+/**
+ * Goal: the rules hold together, for all kinds of tables. Method: random changes of few rows with few values, so that
+ * many of them are in each other's way.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
@@ -36,7 +39,11 @@ const COLUMNS = {
 } as const;
 
 const TABLES: readonly Table[] = [
-  sampleTable({ name: 'one_column', columns: COLUMNS, indexes: { unique_price: ['price'], by_day: ['day', 'place'], by_mark: ['mark'] } }),
+  sampleTable({
+    name: 'one_column',
+    columns: COLUMNS,
+    indexes: { unique_price: ['price'], by_day: ['day', 'place'], by_mark: ['mark'] },
+  }),
   sampleTable({
     name: 'two_columns',
     columns: COLUMNS,
@@ -86,7 +93,8 @@ class RandomChanges {
 }
 
 export const randomChanges = gradedTest('lab6a', 'random-changes', {
-  title: 'After any changes, a table has exactly one entry per row and index, and no two rows with the same unique values',
+  title:
+    'After any changes, a table has exactly one entry per row and index, and no two rows with the same unique values',
   points: 10,
   seeds: 40,
   recordsName: true,
@@ -159,7 +167,8 @@ async function failSome(context: ScenarioContext, draws: Draws, { table, values 
       error === transaction.failure,
       'refused changes',
       () =>
-        `${what}. Expected that the function rejects with this error, found ${error === undefined ? 'no error' : `another one: ${String(error)}`}.`,
+        `${what}. Expected that the function rejects with this error, found ` +
+        `${error === undefined ? 'no error' : `another one: ${String(error)}`}.`,
     );
     checked.expectNothingWritten(what);
   }

@@ -36,7 +36,10 @@ const TEXTS: MethodTexts<RowCode> = {
     call: (_, index, { row }) => `entryOf(${index.name}, ${printRow(row)})`,
     result: ({ key, value }) => `returns the key ${printKey(key)} with the value ${printKey(value)}`,
   },
-  insertRow: { call: (_, __, next) => `insertRow(${printRow(next.row)})`, result: (conflict) => `returns ${printConflict(conflict)}` },
+  insertRow: {
+    call: (_, __, next) => `insertRow(${printRow(next.row)})`,
+    result: (conflict) => `returns ${printConflict(conflict)}`,
+  },
   updateRow: {
     call: (_, __, old, next) => `updateRow(from ${printRow(old.row)} to ${printRow(next.row)})`,
     result: (conflict) => `returns ${printConflict(conflict)}`,
@@ -58,7 +61,10 @@ export async function loadRowCode(context: ScenarioContext): Promise<RowCode> {
 export function printConflict(conflict: RowConflict | undefined): string {
   if (conflict === undefined) return 'no conflict';
   const { handle, index } = conflict;
-  return `a conflict with the row ${printKey(handle)} in ${index === undefined ? 'the primary key' : `the index ${index.name}`}`;
+  return (
+    `a conflict with the row ${printKey(handle)} in ` +
+    `${index === undefined ? 'the primary key' : `the index ${index.name}`}`
+  );
 }
 
 /** A row of a table with its handle, as the server makes it. */

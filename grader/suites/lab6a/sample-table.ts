@@ -15,7 +15,12 @@ export interface SampleTable {
 export function sampleTable({ name, columns, primaryKey, indexes = {} }: SampleTable): Table {
   const names = Object.keys(columns);
   const idsOf = (some: readonly string[]): number[] => some.map((column) => names.indexOf(column));
-  const all = Object.entries(columns).map(([column, type]): Column => ({ name: column, type, isNullable: true, state: 'public' }));
+  const all = Object.entries(columns).map(([column, type]): Column => ({
+    name: column,
+    type,
+    isNullable: true,
+    state: 'public',
+  }));
   const described = Object.entries(indexes).map(([index, some], i): Index => ({
     id: i + 1,
     name: index,
@@ -39,6 +44,11 @@ export function sampleTable({ name, columns, primaryKey, indexes = {} }: SampleT
 /** People with a city and an email address. Two people can live in one city. */
 export const PEOPLE = sampleTable({
   name: 'people',
-  columns: { id: { name: 'int' }, email: { name: 'varchar', length: 20 }, city: { name: 'varchar', length: 20 }, zip: { name: 'int' } },
+  columns: {
+    id: { name: 'int' },
+    email: { name: 'varchar', length: 20 },
+    city: { name: 'varchar', length: 20 },
+    zip: { name: 'int' },
+  },
   indexes: { unique_email: ['email'], by_city: ['city'], unique_place: ['city', 'zip'] },
 });

@@ -14,7 +14,8 @@ export interface SampleType {
   readonly compare: (left: never, right: never) => number;
 }
 
-const compareNumbers = (left: bigint | number, right: bigint | number): number => (left < right ? -1 : left > right ? 1 : 0);
+const compareNumbers = (left: bigint | number, right: bigint | number): number =>
+  left < right ? -1 : left > right ? 1 : 0;
 
 function integers(type: ColumnType, min: bigint, max: bigint): SampleType {
   const draw = (draws: Draws): bigint => {
@@ -46,7 +47,8 @@ function decimals(precision: number, scale: number): SampleType {
 
 function drawDouble(draws: Draws): number {
   const size =
-    draws.oneOf([Number.MIN_VALUE, 1e-300, 0.3, 0.1 + 0.2, 1, 1.5, 255, 256, 2 ** 53, 1e300, Number.MAX_VALUE]) / draws.between(1, 3);
+    draws.oneOf([Number.MIN_VALUE, 1e-300, 0.3, 0.1 + 0.2, 1, 1.5, 255, 256, 2 ** 53, 1e300, Number.MAX_VALUE]) /
+    draws.between(1, 3);
   // SQL does not tell 0 from -0, so a solution may return either.
   return size === 0 || draws.oneIn(5) ? 0 : draws.oneIn(2) ? size : -size;
 }
@@ -59,15 +61,36 @@ function drawFloat(draws: Draws): number {
   return Math.fround(draws.oneOf([1e-40, 0.3, 1, 2 ** 24, 1e38]) * draws.between(-3, 3));
 }
 
-/** One, two, three and four bytes in UTF-8. The last two are in another order in UTF-16. Some decoders remove the one before them. */
+/**
+ * One, two, three and four bytes in UTF-8. The last two are in another order in UTF-16. Some decoders remove the one
+ * before them.
+ */
 const CHARACTERS = ['\0', '\u0001', ' ', 'A', 'a', 'b', 'é', '\ufeff', '\uffee', '😀'];
 
-/** Pairs of these become equal if they are normalized, trimmed, or cut after 255 bytes. The last two are in another order in UTF-16. */
-const SIMILAR_TEXTS = ['', 'é', 'e\u0301', 'a', 'a ', 'a\0', '\ufeffa', `${'é'.repeat(150)}a`, `${'é'.repeat(150)}b`, '\uffee', '😀'];
+/**
+ * Pairs of these become equal if they are normalized, trimmed, or cut after 255 bytes. The last two are in another
+ * order in UTF-16.
+ */
+const SIMILAR_TEXTS = [
+  '',
+  'é',
+  'e\u0301',
+  'a',
+  'a ',
+  'a\0',
+  '\ufeffa',
+  `${'é'.repeat(150)}a`,
+  `${'é'.repeat(150)}b`,
+  '\uffee',
+  '😀',
+];
 
 /** By their code points. */
 function compareTexts(left: string, right: string): number {
-  const [first, second] = [left, right].map((text) => Array.from(text, (character) => character.codePointAt(0)!)) as [number[], number[]];
+  const [first, second] = [left, right].map((text) => Array.from(text, (character) => character.codePointAt(0)!)) as [
+    number[],
+    number[],
+  ];
   const different = first.findIndex((point, i) => point !== second[i]);
   return different < 0 ? first.length - second.length : first[different]! - (second[different] ?? -1);
 }
@@ -100,7 +123,15 @@ const BINARY: SampleType = {
 const padded = (value: number, length = 2): string => String(value).padStart(length, '0');
 
 /** The days around the end of a month, of a year, and of the time before 1970. */
-const ADJACENT_DAYS = ['1969-12-31', '1970-01-01', '2024-01-30', '2024-01-31', '2024-02-01', '2024-03-01', '9999-12-31'];
+const ADJACENT_DAYS = [
+  '1969-12-31',
+  '1970-01-01',
+  '2024-01-30',
+  '2024-01-31',
+  '2024-02-01',
+  '2024-03-01',
+  '9999-12-31',
+];
 
 function drawDate(draws: Draws): string {
   if (draws.oneIn(3)) return draws.oneOf(ADJACENT_DAYS);
@@ -164,9 +195,21 @@ export const OTHER_TEXTS: readonly SampleType[] = [
   ...(['blob', 'mediumblob', 'longblob'] as const).map((name) => ({ ...BINARY, type: { name } })),
   { compare: compareTexts, type: { name: 'tinytext' }, draw: (draws) => draws.oneOf(CHARACTERS) },
   // The server removes the spaces at the end of a CHAR, and fills a BINARY with zero bytes.
-  { compare: compareTexts, type: { name: 'char', length: 2 }, draw: (draws) => draws.oneOf(['', 'a', 'a\0', 'ab', 'é', '😀😀']) },
-  { ...BINARY, type: { name: 'binary', length: 2 }, draw: (draws) => Uint8Array.of(draws.oneOf([0, 255]), draws.oneOf([0, 1, 255])) },
-  { ...BINARY, type: { name: 'tinyblob' }, draw: (draws) => new Uint8Array(drawLength(draws)).fill(draws.oneOf([0, 255])) },
+  {
+    compare: compareTexts,
+    type: { name: 'char', length: 2 },
+    draw: (draws) => draws.oneOf(['', 'a', 'a\0', 'ab', 'é', '😀😀']),
+  },
+  {
+    ...BINARY,
+    type: { name: 'binary', length: 2 },
+    draw: (draws) => Uint8Array.of(draws.oneOf([0, 255]), draws.oneOf([0, 1, 255])),
+  },
+  {
+    ...BINARY,
+    type: { name: 'tinyblob' },
+    draw: (draws) => new Uint8Array(drawLength(draws)).fill(draws.oneOf([0, 255])),
+  },
 ];
 
 export const DATES: readonly SampleType[] = [
@@ -186,7 +229,11 @@ export const OTHER_DATES: readonly SampleType[] = [0, 1, 2, 3, 4, 5, 6].flatMap(
 ]);
 
 /** Different values of a type in ascending order, after NULL. */
-export function drawAscending({ draw, edgeCases = [], compare }: SampleType, draws: Draws, count: number): readonly Value[] {
+export function drawAscending(
+  { draw, edgeCases = [], compare }: SampleType,
+  draws: Draws,
+  count: number,
+): readonly Value[] {
   const order = compare as (left: Value, right: Value) => number;
   const sorted = [...edgeCases, ...Array.from({ length: count }, () => draw(draws))].sort(order);
   return [null, ...sorted.filter((value, i) => i === 0 || order(sorted[i - 1]!, value) !== 0)];

@@ -1,4 +1,7 @@
-/** Goal: a row is read as it was written, whatever its columns are. Method: rows of random values, decoded from the middle of a buffer that others use again. */
+/**
+ * Goal: a row is read as it was written, whatever its columns are. Method: rows of random values, decoded from the
+ * middle of a buffer that others use again.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
@@ -70,7 +73,9 @@ async function expectSame(context: ScenarioContext, row: Columns): Promise<void>
   check(
     equalBytes(encoded, before),
     'stored rows',
-    () => `encodeRow returned the bytes of ${shortened(printRow(row))}. Then it encoded another row, and these bytes changed.`,
+    () =>
+      `encodeRow returned the bytes of ${shortened(printRow(row))}. ` +
+      'Then it encoded another row, and these bytes changed.',
   );
   expectRow(row, code.decodeRow(copyBytes(encoded)), 'decodeRow got the bytes that encodeRow had returned.');
   const [start, after] = [5, 3];
@@ -80,13 +85,15 @@ async function expectSame(context: ScenarioContext, row: Columns): Promise<void>
   expectRow(
     row,
     found,
-    'The bytes of the row were in the middle of a larger buffer. In a buffer of their own, they were decoded correctly.',
+    'The bytes of the row were in the middle of a larger buffer. ' +
+      'In a buffer of their own, they were decoded correctly.',
   );
   buffer.fill(0xee);
   expectRow(
     row,
     found,
-    'decodeRow returned the right values. Then its caller used the buffer again for other bytes, and the values changed.',
+    'decodeRow returned the right values. Then its caller used the buffer again for other bytes, and the ' +
+      'values changed.',
   );
 }
 

@@ -30,7 +30,10 @@ export const ITEMS = sampleTable({
 
 /** Some of these are equal as numbers, and some have keys that are equal as text. */
 const IDS = [-(2n ** 63n), -1n, 0n, 128n, 129n, 256n, 2n ** 63n - 2n, 2n ** 63n - 1n];
-const CODES: readonly Value[] = [null, ...[[], [0], [0x80], [0x81], [0xff, 0xff]].map((bytes) => Uint8Array.from(bytes))];
+const CODES: readonly Value[] = [
+  null,
+  ...[[], [0], [0x80], [0x81], [0xff, 0xff]].map((bytes) => Uint8Array.from(bytes)),
+];
 const TAGS: readonly Value[] = ['', 'é\0', null];
 
 const STATEMENTS = purpose('sql: statements of a client');
@@ -153,7 +156,8 @@ export class TableClients {
         conflict === undefined,
         'unique keys',
         () =>
-          `Expected that no two rows of ${ITEMS.name} have the same code. Found, in one snapshot:\n${describeRows([...model.rows, next])}`,
+          `Expected that no two rows of ${ITEMS.name} have the same code. Found, in one snapshot:\n` +
+          `${describeRows([...model.rows, next])}`,
       );
       model.apply({ next });
     }
@@ -162,7 +166,8 @@ export class TableClients {
       differences.length === 0,
       'rows and entries',
       () =>
-        `A transaction read all keys of the table ${ITEMS.name}. The entries are not those of the rows:\n${indented(differences.join('\n'))}\n` +
+        `A transaction read all keys of the table ${ITEMS.name}. The entries are not those of the rows:\n` +
+        `${indented(differences.join('\n'))}\n` +
         `The rows:\n${describeRows(model.rows)}`,
     );
   }
@@ -173,7 +178,12 @@ export class TableClients {
       this.sessions[0]!.run({ what: 'read the table', number: 1_000 }, async ({ transaction }) => {
         await this.checkTable(transaction);
         for (const { key, value } of neighbouringTables(ITEMS))
-          checkBytes(await transaction.get(key), value, 'rows and entries', `The key ${printKey(key)} of another table`);
+          checkBytes(
+            await transaction.get(key),
+            value,
+            'rows and entries',
+            `The key ${printKey(key)} of another table`,
+          );
       });
     while ((await read()) !== 'committed') continue;
   }

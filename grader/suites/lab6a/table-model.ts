@@ -26,7 +26,10 @@ export class TableModel {
     if (next !== undefined) this.rowsByHandle.set(toHex(next.handle), next);
   }
 
-  /** The rows that are in the way of a change: first that of the primary key, then those of the indexes, in the order of the table. */
+  /**
+   * The rows that are in the way of a change: first that of the primary key, then those of the indexes, in the order of
+   * the table.
+   */
   conflictsOf({ old, next }: RowChange): readonly RowConflict[] {
     if (next === undefined) return [];
     const others = this.rows.filter(({ handle }) => old === undefined || toHex(handle) !== toHex(old.handle));
@@ -49,7 +52,10 @@ export class TableModel {
 
   expectedEntry(index: Index, stored: StoredRow): ExpectedKey & KeyValue {
     const { handle, row } = stored;
-    const columns = concatBytes(indexPrefix(this.table, index), this.code.encodeColumns(this.table, index.columns, row));
+    const columns = concatBytes(
+      indexPrefix(this.table, index),
+      this.code.encodeColumns(this.table, index.columns, row),
+    );
     const key = index.isUnique && !hasNull(index, row) ? columns : concatBytes(columns, handle);
     return { key, value: handle, what: `the entry of ${printRow(row)} in the index ${index.name}`, stored };
   }

@@ -32,7 +32,8 @@ const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edi
   [`${THIRD} takes it`, (job) => (schema) => replaceJob(schema, job, { ...job, owner: THIRD })],
   [
     'its owner comes back and replaces it by another job',
-    (job) => (schema) => replaceJob(schema, job, job.kind === 'addIndex' ? { ...job, kind: 'dropIndex' } : { ...job, tableId: 9 }),
+    (job) => (schema) =>
+      replaceJob(schema, job, job.kind === 'addIndex' ? { ...job, kind: 'dropIndex' } : { ...job, tableId: 9 }),
   ],
 ];
 
@@ -64,14 +65,21 @@ class Adoption {
 
   expectSchema(expected: Schema, what: string): void {
     const [wanted, found] = [expected, this.schema].map(printSchema);
-    check(wanted === found, 'adopted jobs', () => `${what} Afterwards, the schema is wrong.\nExpected ${wanted}.\nFound    ${found}.`);
+    check(
+      wanted === found,
+      'adopted jobs',
+      () => `${what} Afterwards, the schema is wrong.\nExpected ${wanted}.\nFound    ${found}.`,
+    );
   }
 }
 
 /** The order of the jobs does not matter. */
 function printSchema({ databases, tables, jobs }: Schema): string {
   const states = tables.flatMap(({ indexes }) => indexes.map(({ state }) => state));
-  return `the databases ${databases.join(', ')}; indexes in the states ${states.join(', ')}; the jobs ${jobs.map(printJob).sort().join(', ')}`;
+  return (
+    `the databases ${databases.join(', ')}; indexes in the states ${states.join(', ')}; ` +
+    `the jobs ${jobs.map(printJob).sort().join(', ')}`
+  );
 }
 
 function printJob(job: SchemaJob | undefined): string {
@@ -91,14 +99,19 @@ async function takenOnce(code: ModuleScope, job: SchemaJob): Promise<void> {
   const adoption = new Adoption(code);
   const withDatabase: Edit = (schema) => ({ ...schema, databases: ['test', 'other'] });
   adoption.meanwhile = withDatabase;
-  const taken = (await Promise.all([FIRST, SECOND].map((id) => adoption.adopt(id, job)))).filter((found) => found !== undefined);
+  const taken = (await Promise.all([FIRST, SECOND].map((id) => adoption.adopt(id, job)))).filter(
+    (found) => found !== undefined,
+  );
   const stored = findJob(adoption.schema, job);
-  const what = `${FIRST} and ${SECOND} try to take the job ${printJob(job)} of a dead node at the same time, while a client creates a database.`;
+  const what =
+    `${FIRST} and ${SECOND} try to take the job ${printJob(job)} of a dead node at the same time, while a client ` +
+    'creates a database.';
   check(
     taken.length === 1 && printJob(taken[0]) === printJob(stored) && [FIRST, SECOND].includes(stored!.owner),
     'adopted jobs',
     () =>
-      `${what} Expected that one of them gets it, with itself as the owner. Found: ${taken.map(printJob).join(' and ') || 'none gets it'}. ` +
+      `${what} Expected that one of them gets it, with itself as the owner. Found: ` +
+      `${taken.map(printJob).join(' and ') || 'none gets it'}. ` +
       `In the schema, its owner is ${stored?.owner ?? 'nobody'}.`,
   );
   adoption.expectSchema(withDatabase(replaceJob(SCHEMA, job, stored)), what);

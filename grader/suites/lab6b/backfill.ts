@@ -52,18 +52,32 @@ export const backfilledRows = gradedTest('lab6b', 'backfilled-rows', {
 
 export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
   title:
-    'If other transactions write rows during a backfill, the index has the entries of the new rows and no others, also if one row is written all the time',
+    'If other transactions write rows during a backfill, the index has the entries of the new rows and no ' +
+    'others, also if one row is written all the time',
   points: 9,
   seeds: 1,
   recordsName: true,
   references: f1('section 3'),
   docsAnchor: 'backfill',
   async run(context) {
-    for (const change of [updated, deleted, inserted, busy, repeatedConflicts, busyNeighbours, deletedBatch, lateConflict])
+    for (const change of [
+      updated,
+      deleted,
+      inserted,
+      busy,
+      repeatedConflicts,
+      busyNeighbours,
+      deletedBatch,
+      lateConflict,
+    ])
       await context.part(async () => change(new BackfilledTable(await loadCode(context))));
     for (const [i, size] of [3, 40, 300, 1_200].entries())
       await context.part(async () =>
-        drawnWrites(new BackfilledTable(await loadCode(context), awkwardHandles()), size, new Draws(context, WRITES, i)),
+        drawnWrites(
+          new BackfilledTable(await loadCode(context), awkwardHandles()),
+          size,
+          new Draws(context, WRITES, i),
+        ),
       );
   },
 });
@@ -105,7 +119,10 @@ async function busy(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** Even a batch with one row can fail many times. The other transactions do not change `v`, and leave the entry as it is. */
+/**
+ * Even a batch with one row can fail many times. The other transactions do not change `v`, and leave the entry as it
+ * is.
+ */
 async function repeatedConflicts(table: BackfilledTable): Promise<void> {
   const id = 0;
   let conflicts = 0;
@@ -137,7 +154,10 @@ async function deletedBatch(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** Only the batch with the last row fails. Before it is repeated, many rows arrive behind it. So the batches can grow again. */
+/**
+ * Only the batch with the last row fails. Before it is repeated, many rows arrive behind it. So the batches can grow
+ * again.
+ */
 async function lateConflict(table: BackfilledTable): Promise<void> {
   const id = 300;
   let isDone = false;

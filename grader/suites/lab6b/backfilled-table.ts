@@ -2,7 +2,14 @@ import { check } from '#harness/scenario/check';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
 import { frozen } from '#grader/scenarios/sql/frozen';
 import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
-import { type NumberRow, handleOfId, numberRow, numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbers-table';
+import {
+  type NumberRow,
+  handleOfId,
+  numberRow,
+  numbersTable,
+  storedRow,
+  valueIndex,
+} from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { compareBytes, concatBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -25,8 +32,8 @@ const FAILED_MAX = 100;
 const REPEATED_MAX = 100;
 
 /**
- * A table in memory whose index is backfilled. The test decides what other transactions write meanwhile. They maintain the index.
- * The store also has other tables, and other indexes of this table.
+ * A table in memory whose index is backfilled. The test decides what other transactions write meanwhile. They maintain
+ * the index. The store also has other tables, and other indexes of this table.
  */
 export class BackfilledTable {
   private readonly rows = new Map<number, NumberRow>();
@@ -64,7 +71,9 @@ export class BackfilledTable {
 
   /** Another transaction writes a row, with its entry. @param v `undefined` deletes the row */
   write(id: number, v: number | undefined): void {
-    this.notes.call(() => `another transaction ${v === undefined ? `deletes row ${id}` : `writes row ${id} with v = ${v}`}`);
+    this.notes.call(
+      () => `another transaction ${v === undefined ? `deletes row ${id}` : `writes row ${id} with v = ${v}`}`,
+    );
     this.writtenAt.set(id, ++this.writes);
     this.snapshot = undefined;
     if (v === undefined) {
@@ -91,7 +100,8 @@ export class BackfilledTable {
       this.openBatches === 0,
       'backfill',
       () =>
-        'backfillIndex has returned, and one of its batches is still open. Expected that each batch ends with commit, also one without rows. ' +
+        'backfillIndex has returned, and one of its batches is still open. ' +
+        'Expected that each batch ends with commit, also one without rows. ' +
         'The next change of the table waits for an open batch.',
     );
     for (const [id, { v }] of this.rows) {
@@ -121,13 +131,16 @@ export class BackfilledTable {
       check(
         !isOver,
         'backfill',
-        () => `${call} of a batch was called after its commit, or was not awaited. Expected a new batch after each commit.`,
+        () =>
+          `${call} of a batch was called after its commit, or was not awaited. Expected a new batch after each commit.`,
       );
     this.openBatches++;
     return {
       scan: async ({ start, end, limit }) => {
         checkOpen('scan');
-        const inRange = snapshot.filter(({ key }) => compareBytes(key, start) >= 0 && (end === undefined || compareBytes(key, end) < 0));
+        const inRange = snapshot.filter(
+          ({ key }) => compareBytes(key, start) >= 0 && (end === undefined || compareBytes(key, end) < 0),
+        );
         this.lastRead = inRange.slice(0, limit);
         const found = this.lastRead.map(({ key, value }) => ({ key: key.slice(), value }));
         this.notes.call(() => `a batch reads ${found.length} keys, at most ${limit}`);
@@ -160,7 +173,9 @@ export class BackfilledTable {
   private storedKeys(): readonly KeyValue[] {
     const handle = this.handleOf(0);
     const otherEntry = { key: concatBytes(indexPrefix(TABLE, { id: 1 }), handle), value: handle };
-    return [...this.encodedRows(), otherEntry, ...neighbouringTables(TABLE)].sort((left, right) => compareBytes(left.key, right.key));
+    return [...this.encodedRows(), otherEntry, ...neighbouringTables(TABLE)].sort((left, right) =>
+      compareBytes(left.key, right.key),
+    );
   }
 
   private encodedRows(): readonly KeyValue[] {
@@ -182,14 +197,17 @@ export class BackfilledTable {
     const ids = added.map(({ id }) => id);
     this.meanwhile(ids);
     const isCommitted = ids.every((id) => (this.writtenAt.get(id) ?? 0) <= beganAt);
-    this.notes.result(() => `the batch of ${ids.length} rows from ${ids[0]} on is ${isCommitted ? '' : 'not '}committed`);
+    this.notes.result(
+      () => `the batch of ${ids.length} rows from ${ids[0]} on is ${isCommitted ? '' : 'not '}committed`,
+    );
     if (isCommitted) for (const { id, v } of added) this.entries.set(id, v);
     this.failed = isCommitted ? 0 : this.failed + 1;
     check(
       this.failed < FAILED_MAX,
       'backfill',
       () =>
-        `${FAILED_MAX} batches in a row were not committed, because other transactions write one row all the time. The last batch has ${ids.length} rows.`,
+        `${FAILED_MAX} batches in a row were not committed, because other transactions write one row all the ` +
+        `time. The last batch has ${ids.length} rows.`,
     );
     if (isCommitted) this.checkProgress(ids);
     return isCommitted;
@@ -202,7 +220,8 @@ export class BackfilledTable {
       this.repeated < REPEATED_MAX,
       'backfill',
       () =>
-        `${REPEATED_MAX} batches in a row were committed without a new row. Expected that each batch begins behind the last row of the one before.`,
+        `${REPEATED_MAX} batches in a row were committed without a new row. ` +
+        'Expected that each batch begins behind the last row of the one before.',
     );
   }
 }
@@ -214,6 +233,7 @@ function checkOwnRows(rows: readonly KeyValue[]): void {
     'backfill',
     () =>
       `addEntries got the key 0x${toHex(foreign!.key)}, which belongs to another table or to an index. ` +
-      `Expected only rows of the table: their keys begin with 0x${toHex(rowPrefix(TABLE))}. Check both bounds of the scan.`,
+      `Expected only rows of the table: their keys begin with 0x${toHex(rowPrefix(TABLE))}. ` +
+      'Check both bounds of the scan.',
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: a job survives its node, at whatever step the node dies. Method: the node crashes, or is paused, as soon as the index has a state. Another node finishes the
- * job. A paused node comes back later, with what it knew before.
+ * Goal: a job survives its node, at whatever step the node dies. Method: the node crashes, or is paused, as soon as the
+ * index has a state. Another node finishes the job. A paused node comes back later, with what it knew before.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { type SqlRun, startSql } from '#grader/scenarios/sql/sql-run';
@@ -42,7 +42,8 @@ async function interrupt(
   await run.untilState(owner!, state);
   stop(owner!);
   const expected = change === 'addIndex' ? 'public' : 'absent';
-  const isDone = (): boolean => other!.service!.schema.current.jobs.length === 0 && cluster.stateOn(other!) === expected;
+  const isDone = (): boolean =>
+    other!.service!.schema.current.jobs.length === 0 && cluster.stateOn(other!) === expected;
   const start = context.simulation.now;
   while (!isDone() && context.simulation.now - start < ADOPTED_WITHIN_MS * 1_000) {
     await run.put(other!, 3, Math.round(context.simulation.now) % 5);
@@ -52,8 +53,10 @@ async function interrupt(
     isDone(),
     'adopted jobs',
     () =>
-      `The node that worked on a job ${stop === crash ? 'died' : 'was paused'} when the index was ${state}. ${ADOPTED_WITHIN_MS} ms later, the index should be ` +
-      `${expected}, without a job. It is ${cluster.stateOn(other!)}, and the jobs are ${JSON.stringify(other!.service!.schema.current.jobs)}.`,
+      `The node that worked on a job ${stop === crash ? 'died' : 'was paused'} when the index was ${state}. ` +
+      `${ADOPTED_WITHIN_MS} ms later, the index should be ` +
+      `${expected}, without a job. It is ${cluster.stateOn(other!)}, and the jobs are ` +
+      `${JSON.stringify(other!.service!.schema.current.jobs)}.`,
   );
 }
 
@@ -113,14 +116,17 @@ async function dropMeanwhile({ cluster }: SqlRun): Promise<void> {
   let removal: IndexJob;
   await runWithPause(cluster, 'backfill', (job) => {
     removal = { ...job, kind: 'dropIndex' };
-    return host.changeSchema((schema) => (findJob(schema, job) === undefined ? schema : replaceJob(schema, job, removal)));
+    return host.changeSchema((schema) =>
+      findJob(schema, job) === undefined ? schema : replaceJob(schema, job, removal),
+    );
   });
   const found = (await host.readSchema()).tables[0]!.indexes[0]?.state ?? 'absent';
   check(
     found === 'backfill',
     'adopted jobs',
     () =>
-      'A node was about to make an index public. Meanwhile, another node replaced the job by one that drops the index. Then the first node continued. Expected the ' +
+      'A node was about to make an index public. Meanwhile, another node replaced the job by one that drops the ' +
+      'index. Then the first node continued. Expected the ' +
       `index to be still in the state backfill, found ${found}.`,
   );
   await upkeep.run(removal!);
@@ -131,8 +137,15 @@ function finishMeanwhile({ cluster }: SqlRun, state: string): Promise<void> {
   return runWithPause(cluster, state, (job) => cluster.nodes[1]!.service!.upkeep.run(job));
 }
 
-/** The first node adds an index. It has read that the index has a state. Before it does the next step, `meanwhile` happens. */
-async function runWithPause(cluster: SqlCluster, state: string, meanwhile: (job: IndexJob) => Promise<void>): Promise<void> {
+/**
+ * The first node adds an index. It has read that the index has a state. Before it does the next step, `meanwhile`
+ * happens.
+ */
+async function runWithPause(
+  cluster: SqlCluster,
+  state: string,
+  meanwhile: (job: IndexJob) => Promise<void>,
+): Promise<void> {
   const owner = cluster.nodes[0];
   const { host, code } = owner!.service!;
   const { runIndexJob } = code.load<typeof IndexJobs>('#labs/lab6b/index-jobs');
@@ -158,7 +171,8 @@ async function expectPublic(run: SqlRun, state: string): Promise<void> {
     found === 'public',
     'adopted jobs',
     () =>
-      `A node stopped when the index was ${state}. Another node made the index public. Then the first one continued, and now the index is ${found}.`,
+      `A node stopped when the index was ${state}. Another node made the index public. ` +
+      `Then the first one continued, and now the index is ${found}.`,
   );
   await run.check();
 }

@@ -29,20 +29,28 @@ export const droppedIndex = gradedTest('lab6b', 'dropped-index', {
     check(
       tables[0]!.indexes.length === 0 && jobs.length === 0,
       'dropped indexes',
-      () => `After DROP INDEX, the schema has ${tables[0]!.indexes.length} indexes and ${jobs.length} jobs. Expected none.`,
+      () =>
+        `After DROP INDEX, the schema has ${tables[0]!.indexes.length} indexes and ${jobs.length} jobs. Expected none.`,
     );
     await dropTable(run);
   },
 });
 
-/** At each moment, some transactions are open. Those that began when the index was write-only write entries, however late they commit. */
+/**
+ * At each moment, some transactions are open. Those that began when the index was write-only write entries, however
+ * late they commit.
+ */
 async function insertSlowly(context: ScenarioContext, run: SqlRun, dropped: Promise<void>): Promise<void> {
   let isOver = false;
   void dropped.then(() => (isOver = true));
   const open: Promise<unknown>[] = [];
   for (let id = 1_000; !isOver; id++) {
     const next = { id, v: 1, written: run.cluster.nextWrite() };
-    open.push(run.write(run.cluster.nodes[1]!, (transaction) => transaction.put(next).then(() => context.simulation.sleep(OPEN_MS))));
+    open.push(
+      run.write(run.cluster.nodes[1]!, (transaction) =>
+        transaction.put(next).then(() => context.simulation.sleep(OPEN_MS)),
+      ),
+    );
     await context.simulation.sleep(OPEN_MS / 5);
   }
   await Promise.all(open);

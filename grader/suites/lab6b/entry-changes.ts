@@ -1,6 +1,7 @@
 /**
- * Goal: one write of a row does with the index what its state requires. Method: the change is applied to a small index, which has the entry of the old row or
- * lacks it. Only the result counts: some writes may be left out, because they change nothing.
+ * Goal: one write of a row does with the index what its state requires. Method: the change is applied to a small index,
+ * which has the entry of the old row or lacks it. Only the result counts: some writes may be left out, because they
+ * change nothing.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { similarKeys } from '#grader/scenarios/awkward-data';
@@ -41,7 +42,9 @@ const CHANGES: readonly (readonly [what: string, old: Version, next: Version])[]
 const STATES: readonly IndexState[] = ['delete-only', 'write-only', 'backfill'];
 
 export const entryChanges = gradedTest('lab6b', 'entry-changes', {
-  title: 'A node deletes the entries of old rows in every state, and writes those of new rows in every state but delete-only',
+  title:
+    'A node deletes the entries of old rows in every state, and writes those of new rows in every state ' +
+    'but delete-only',
   points: 9,
   seeds: 1,
   recordsName: true,
@@ -54,7 +57,10 @@ export const entryChanges = gradedTest('lab6b', 'entry-changes', {
     const { entryOf } = code.load<typeof IndexEntries>('#labs/lab6a/index-entries');
     for (const isUnique of [false, true]) {
       for (const state of STATES) {
-        for (const { table, index, what, old, next } of [...numberWrites(state, isUnique), ...similarWrites(state, isUnique)]) {
+        for (const { table, index, what, old, next } of [
+          ...numberWrites(state, isUnique),
+          ...similarWrites(state, isUnique),
+        ]) {
           const given = `The index is ${state}${isUnique ? ' and unique' : ''}. A node ${what}.`;
           notes.call(() => `entryChange: the index is ${state}${isUnique ? ' and unique' : ''}, a node ${what}`);
           const change = entryChange(table, index, { ...(old && { old }), ...(next && { next }) });
@@ -93,7 +99,10 @@ function similarValues(): readonly (readonly [ColumnType, readonly Value[]])[] {
   ];
 }
 
-/** The index has two columns, and is between two others that are in another state. The handle and the columns change in every combination. */
+/**
+ * The index has two columns, and is between two others that are in another state. The handle and the columns change in
+ * every combination.
+ */
 function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
   const index: Index = { id: 5, name: 'by_b_and_a', columns: [1, 0], isUnique, state };
   const otherState = state === 'delete-only' ? 'write-only' : 'delete-only';
@@ -105,12 +114,16 @@ function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
     // Each bit chooses one of two values.
     const rowAt = (bits: number): StoredRow => ({
       handle: handles[i % handles.length]![bits >> 2]!.slice(),
-      row: [values[bits & 1]!, values[(bits >> 1) & 1]!].map((value) => (value instanceof Uint8Array ? value.slice() : value)),
+      row: [values[bits & 1]!, values[(bits >> 1) & 1]!].map((value) =>
+        value instanceof Uint8Array ? value.slice() : value,
+      ),
     });
     return Array.from({ length: 8 }, (_, bits): Write => {
       const [old, next] = [rowAt(0), rowAt(bits)];
       const [from, to] = [old, next].map(({ row, handle }) => `${printRow(row)} with the handle 0x${toHex(handle)}`);
-      const what = `updates a row (a, b) from ${from} to ${to}. The index has the columns b and a, and the table has two more indexes`;
+      const what =
+        `updates a row (a, b) from ${from} to ${to}. The index has the columns b and a, and the table has two ` +
+        'more indexes';
       return { table, index, what, old, next };
     });
   });
@@ -129,17 +142,25 @@ interface Case {
   readonly next: KeyValue | undefined;
 }
 
-function checkResult(given: string, { state, isUnique, hasEntry, old, next }: Case, { deleted, added }: IndexStates.EntryChange): void {
+function checkResult(
+  given: string,
+  { state, isUnique, hasEntry, old, next }: Case,
+  { deleted, added }: IndexStates.EntryChange,
+): void {
   const index = new Map(hasEntry ? [printEntry(old!)] : []);
   // As the server does: it does not delete a unique entry that leads to another row.
-  if (deleted !== undefined && (!isUnique || index.get(toHex(deleted.key)) === toHex(deleted.value))) index.delete(toHex(deleted.key));
+  if (deleted !== undefined && (!isUnique || index.get(toHex(deleted.key)) === toHex(deleted.value)))
+    index.delete(toHex(deleted.key));
   if (added !== undefined) index.set(...printEntry(added));
-  const before = old === undefined ? '' : ` Before, the index ${hasEntry ? 'had' : 'did not have'} the entry of the old row.`;
+  const before =
+    old === undefined ? '' : ` Before, the index ${hasEntry ? 'had' : 'did not have'} the entry of the old row.`;
   const expect = (condition: boolean, expected: string): void =>
     check(
       condition,
       'states of an index',
-      () => `${given}${before} Afterwards, expected ${expected}. entryChange returned ${describeChange({ deleted, added })}.`,
+      () =>
+        `${given}${before} Afterwards, expected ${expected}. ` +
+        `entryChange returned ${describeChange({ deleted, added })}.`,
     );
   const isNext = ([key, value]: readonly [string, string]): boolean =>
     next !== undefined && String(printEntry(next)) === String([key, value]);

@@ -32,7 +32,8 @@ const DONE_WITHIN_MS = 30_000;
 export const everything = gradedTest('lab6b', 'everything', {
   ...STORE_DEFAULTS,
   title:
-    'An index becomes complete while SQL nodes and stores crash and are paused, messages are lost, and regions are split; no update is lost',
+    'An index becomes complete while SQL nodes and stores crash and are paused, messages are lost, and regions ' +
+    'are split; no update is lost',
   points: 7,
   seeds: 3,
   faults: ['loss', 'delay', 'partition', 'crash', 'pause', 'slow store'],
@@ -43,8 +44,15 @@ export const everything = gradedTest('lab6b', 'everything', {
 });
 
 async function simulate(context: ScenarioContext): Promise<void> {
-  const { group, scheduler } = await startTransactions(context, { stores: 3, bounds: [], storage: { readsLocally: true } });
-  const cluster = await SqlCluster.start(context, { scheduler, times: [{ refreshMs: 200 }, { refreshMs: 300 }, { refreshMs: 400 }] });
+  const { group, scheduler } = await startTransactions(context, {
+    stores: 3,
+    bounds: [],
+    storage: { readsLocally: true },
+  });
+  const cluster = await SqlCluster.start(context, {
+    scheduler,
+    times: [{ refreshMs: 200 }, { refreshMs: 300 }, { refreshMs: 400 }],
+  });
   const workload = new RowWorkload(context, cluster, { pauseMs: 250, longPauseMs: 400 });
   const [owner] = cluster.nodes;
   await workload.fill(owner!);
@@ -61,7 +69,12 @@ async function simulate(context: ScenarioContext): Promise<void> {
   cluster.addIndex(owner!).catch(() => undefined);
   await operator.run();
   context.heal();
-  await waitUntil(context, 'All SQL nodes serve again', () => cluster.nodes.every(({ service }) => service !== undefined), DONE_WITHIN_MS);
+  await waitUntil(
+    context,
+    'All SQL nodes serve again',
+    () => cluster.nodes.every(({ service }) => service !== undefined),
+    DONE_WITHIN_MS,
+  );
   // A node that crashed before the schema had the job has done nothing. A node works on its own jobs in the background.
   await untilAnswered(context.simulation, async () => {
     if ((await owner!.service!.host.readSchema()).tables[0]!.indexes.length === 0) await cluster.beginIndex(owner!);

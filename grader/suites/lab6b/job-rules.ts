@@ -43,28 +43,40 @@ export interface Progress {
 }
 
 /** Whether a step of a job may make one schema from the other. @param describe says what has happened before */
-export function checkStep(before: Schema, after: Schema, progress: Progress, describe: (problem: string) => string): void {
-  const expect = (condition: boolean, problem: () => string): void => check(condition, 'steps of a job', () => describe(problem()));
+export function checkStep(
+  before: Schema,
+  after: Schema,
+  progress: Progress,
+  describe: (problem: string) => string,
+): void {
+  const expect = (condition: boolean, problem: () => string): void =>
+    check(condition, 'steps of a job', () => describe(problem()));
   const [from, to] = [stateIn(before), stateIn(after)];
   const [jobs, left] = [jobsIn(before), jobsIn(after)];
   const lost = differencesOf(othersIn(before), othersIn(after));
   expect(
     lost.length === 0,
     () =>
-      `This step has changed what does not belong to its job: ${lost.join(', ')}. The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ` +
-      'Make the new schema from the one that edit gets, not from an older one, and keep all other tables, indexes and jobs.',
+      `This step has changed what does not belong to its job: ${lost.join(', ')}. ` +
+      `The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ` +
+      'Make the new schema from the one that edit gets, not from an older one, and keep all other tables, ' +
+      'indexes and jobs.',
   );
   expect(
     from === to || after.tables.find(({ id }) => id === INDEX.tableId)?.version === after.version,
     () =>
-      'The state of the index has changed, and its table does not have the version of the new schema. So nobody waits for other nodes. Use withIndexState.',
+      'The state of the index has changed, and its table does not have the version of the new schema. ' +
+      'So nobody waits for other nodes. Use withIndexState.',
   );
   expect(new Set(left).size === left.length, () => `The schema has ${listJobs(left)}. Expected each job only once.`);
   // An index that cannot be built goes back, whichever job does it.
   const kinds = [...jobs, ...left, ...(progress.isImpossible && jobs.length > 0 ? (['dropIndex'] as const) : [])];
   expect(from === to || kinds.some((kind) => NEXT[kind][from] === to), () => {
     const next = jobs.map((kind) => NEXT[kind][from]).filter((state) => state !== undefined);
-    return `The index was ${from}, and the schema had ${listJobs(jobs)}. Expected that the index ${next.length > 0 ? `becomes ${next.join(' or ')}, or ` : ''}stays ${from}. This step has made it ${to}.`;
+    return (
+      `The index was ${from}, and the schema had ${listJobs(jobs)}. Expected that the index ` +
+      `${next.length > 0 ? `becomes ${next.join(' or ')}, or ` : ''}stays ${from}. This step has made it ${to}.`
+    );
   });
   expect(
     from === to || to !== 'public' || progress.isFilled,
@@ -73,20 +85,23 @@ export function checkStep(before: Schema, after: Schema, progress: Progress, des
   expect(
     to !== 'public' || !left.includes('addIndex'),
     () =>
-      'The index is public, and the schema still has the job addIndex. A client can drop the index now: then two jobs change its state in opposite directions. ' +
+      'The index is public, and the schema still has the job addIndex. A client can drop the index now: ' +
+      'then two jobs change its state in opposite directions. ' +
       'Remove the job in the same change.',
   );
   expect(
     left.every((kind) => jobs.includes(kind) || (kind === 'dropIndex' && progress.isImpossible && jobs.length > 0)),
     () =>
-      `The schema had ${listJobs(jobs)}. Now it has ${listJobs(left)}. Only an SqlError of the backfill means that the index cannot be built, and only while the schema has the job.`,
+      `The schema had ${listJobs(jobs)}. Now it has ${listJobs(left)}. Only an SqlError of the backfill means ` +
+      'that the index cannot be built, and only while the schema has the job.',
   );
   if (jobs.length === 0 || left.length > 0 || to === 'public' || !hasTable(after)) return;
   expect(to === 'absent', () => `The job was removed when the index was ${to}. So no node continues it.`);
   expect(
     progress.isEmptied,
     () =>
-      'The job was removed, and the entries of the index were not deleted after it had become absent. Entries that are left now stay forever. Before, it is too early ' +
+      'The job was removed, and the entries of the index were not deleted after it had become absent. ' +
+      'Entries that are left now stay forever. Before, it is too early ' +
       'to delete them: a transaction that began when the index was write-only can still add one.',
   );
 }
@@ -98,7 +113,8 @@ function othersIn({ databases, tables, jobs, nextTableId }: Schema): ReadonlyMap
     const isOwn = table.id === INDEX.tableId;
     others.set(`table ${table.id}`, printFields({ ...table, version: isOwn ? 0 : version }));
     for (const index of indexes)
-      if (!isOwn || index.id !== INDEX.indexId) others.set(`index ${index.id} of table ${table.id}`, printFields(index));
+      if (!isOwn || index.id !== INDEX.indexId)
+        others.set(`index ${index.id} of table ${table.id}`, printFields(index));
   }
   for (const job of jobs) if (!isOwnJob(job)) others.set(`the job ${printFields(job)}`, '');
   return others;

@@ -1,6 +1,7 @@
 /**
- * Goal: a job is right whatever happens between two of its steps. Method: one node works on a job, on a schema in memory. During one of its calls, something else
- * happens: another node works on the job, a client drops the index or the table, or the call fails. Each call gets its turn. Every change of the schema is checked.
+ * Goal: a job is right whatever happens between two of its steps. Method: one node works on a job, on a schema in
+ * memory. During one of its calls, something else happens: another node works on the job, a client drops the index or
+ * the table, or the call fails. Each call gets its turn. Every change of the schema is checked.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
@@ -75,7 +76,8 @@ const DISTURBANCES: readonly Omit<Disturbance, 'at'>[] = [
   { what: 'another index of the table becomes public', happen: changeOtherIndex },
   {
     what: 'a client creates another table',
-    happen: (schema) => schema.replace((old) => withTable(old, { ...numbersTable(old.version + 1), id: 9, name: 'other' })),
+    happen: (schema) =>
+      schema.replace((old) => withTable(old, { ...numbersTable(old.version + 1), id: 9, name: 'other' })),
   },
 ];
 
@@ -86,16 +88,19 @@ const FAILURES: readonly BackfillFailure[] = [
 
 export const jobSteps = gradedTest('lab6b', 'job-steps', {
   title:
-    'Each step of a job fits the newest schema, also if another node has worked on the job, or a client has dropped the index or the table',
+    'Each step of a job fits the newest schema, also if another node has worked on the job, or a client has ' +
+    'dropped the index or the table',
   points: 8,
   seeds: 1,
   recordsName: true,
   references: f1('section 3'),
   docsAnchor: 'jobs',
   async run(context) {
-    for (const job of [INDEX, REMOVAL]) await context.part(async (part) => void (await complete(await loadCode(part), job)));
+    for (const job of [INDEX, REMOVAL])
+      await context.part(async (part) => void (await complete(await loadCode(part), job)));
     for (const disturbance of DISTURBANCES)
-      for (const job of [INDEX, REMOVAL]) await context.part(async (part) => disturbEachCall(await loadCode(part), job, disturbance));
+      for (const job of [INDEX, REMOVAL])
+        await context.part(async (part) => disturbEachCall(await loadCode(part), job, disturbance));
     for (const failure of FAILURES)
       await context.part(async (part) => {
         const code = await loadCode(part);
@@ -117,7 +122,12 @@ async function disturbEachCall(
   }
 }
 
-async function complete(code: ScriptedCode, job: IndexJob, disturbance?: Disturbance, failure?: BackfillFailure): Promise<SharedSchema> {
+async function complete(
+  code: ScriptedCode,
+  job: IndexJob,
+  disturbance?: Disturbance,
+  failure?: BackfillFailure,
+): Promise<SharedSchema> {
   const schema = new SharedSchema(job, code.subject('job'), disturbance, failure);
   await work(code, schema, job);
   // A node continues all jobs that it finds.
@@ -132,11 +142,15 @@ async function work(code: ScriptedCode, schema: SharedSchema, job: IndexJob, att
   schema.pendingError = undefined;
   if (error !== undefined && error !== pendingError && !['SqlError', 'Unavailable'].includes(error.name)) throw error;
   check(pendingError === undefined || error === pendingError, 'steps of a job', () =>
-    schema.describe(`A call of the host has failed: ${String(pendingError)}. Expected that runIndexJob rejects with this error.`),
+    schema.describe(
+      `A call of the host has failed: ${String(pendingError)}. Expected that runIndexJob rejects with this error.`,
+    ),
   );
   const isLeft = jobsIn(schema.current).includes(job.kind);
   if (error !== undefined && isLeft && attempts > 1) return work(code, schema, job, attempts - 1);
-  check(!isLeft, 'steps of a job', () => schema.describe(`runIndexJob has returned, and the schema still has the job ${job.kind}.`));
+  check(!isLeft, 'steps of a job', () =>
+    schema.describe(`runIndexJob has returned, and the schema still has the job ${job.kind}.`),
+  );
 }
 
 async function errorOf(code: ScriptedCode, schema: SharedSchema, job: IndexJob): Promise<Error | undefined> {
@@ -154,9 +168,13 @@ async function expectFailure(code: ScriptedCode, failure: BackfillFailure): Prom
   const schema = new SharedSchema(INDEX, code.subject('job'), undefined, failure);
   const error = await errorOf(code, schema, INDEX);
   check((error as { code?: number } | undefined)?.code === failure.code, 'unique indexes', () =>
-    schema.describe(`The index cannot be built. Expected that runIndexJob drops it, and rejects with the SqlError ${failure.code}.`),
+    schema.describe(
+      `The index cannot be built. Expected that runIndexJob drops it, and rejects with the SqlError ${failure.code}.`,
+    ),
   );
   check(stateIn(schema.current) === 'absent' && jobsIn(schema.current).length === 0, 'unique indexes', () =>
-    schema.describe('The index cannot be built. Expected that it is dropped before runIndexJob rejects, and that no job is left.'),
+    schema.describe(
+      'The index cannot be built. Expected that it is dropped before runIndexJob rejects, and that no job is left.',
+    ),
   );
 }

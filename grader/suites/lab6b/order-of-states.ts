@@ -24,7 +24,8 @@ const DROPPED: readonly Step[] = [
 
 export const orderOfStates = gradedTest('lab6b', 'order-of-states', {
   title:
-    'An index that is added passes delete-only, write-only and backfill before it is public; one that is dropped passes write-only and delete-only',
+    'An index that is added passes delete-only, write-only and backfill before it is public; ' +
+    'one that is dropped passes write-only and delete-only',
   points: 3,
   seeds: 1,
   recordsName: true,
@@ -39,7 +40,11 @@ export const orderOfStates = gradedTest('lab6b', 'order-of-states', {
         notes.call(() => `${name}('${from}')`);
         const found = next(from as never);
         notes.result(() => `returns ${String(found)}`);
-        check(found === to, 'states of an index', () => `${name}('${from}'): expected ${to ?? 'undefined'}, found ${String(found)}.`);
+        check(
+          found === to,
+          'states of an index',
+          () => `${name}('${from}'): expected ${to ?? 'undefined'}, found ${String(found)}.`,
+        );
       }
     };
     expect('stateAfter', stateAfter, ADDED);

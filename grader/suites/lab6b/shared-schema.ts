@@ -31,7 +31,10 @@ export interface BackfillFailure {
   readonly in: 'addEntries' | 'commit';
 }
 
-/** The schema also has other tables, indexes and jobs, before and after those of the job. Some have the same ids. Other nodes work on these jobs. */
+/**
+ * The schema also has other tables, indexes and jobs, before and after those of the job. Some have the same ids. Other
+ * nodes work on these jobs.
+ */
 function firstSchema(job: IndexJob): Schema {
   const { tableId, indexId } = INDEX;
   const tableOf = (id: number, ...indexes: Table['indexes']): Table => ({
@@ -168,7 +171,8 @@ export class SharedSchema {
   private checkIds(call: string, tableId: number, indexId?: number): void {
     check(tableId === INDEX.tableId && (indexId ?? INDEX.indexId) === INDEX.indexId, 'steps of a job', () =>
       this.describe(
-        `The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ${call} was called for ${indexId === undefined ? '' : `index ${indexId} of `}table ${tableId}.`,
+        `The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ` +
+          `${call} was called for ${indexId === undefined ? '' : `index ${indexId} of `}table ${tableId}.`,
       ),
     );
   }

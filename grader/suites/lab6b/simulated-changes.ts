@@ -9,7 +9,8 @@ import { f1 } from '../references';
 
 export const simulatedChanges = gradedTest('lab6b', 'simulated-changes', {
   title:
-    'While three nodes write, an index is added, dropped and added again: in every snapshot each row has its entry, and each entry its row',
+    'While three nodes write, an index is added, dropped and added again: ' +
+    'in every snapshot each row has its entry, and each entry its row',
   points: 6,
   seeds: 5,
   method: 'simulation',
@@ -21,7 +22,10 @@ export const simulatedChanges = gradedTest('lab6b', 'simulated-changes', {
 
 async function simulate(context: ScenarioContext): Promise<void> {
   const { scheduler } = await UnreplicatedStore.start(context);
-  const cluster = await SqlCluster.start(context, { scheduler, times: [{ refreshMs: 20 }, { refreshMs: 110 }, { refreshMs: 230 }] });
+  const cluster = await SqlCluster.start(context, {
+    scheduler,
+    times: [{ refreshMs: 20 }, { refreshMs: 110 }, { refreshMs: 230 }],
+  });
   const workload = new RowWorkload(context, cluster, { pauseMs: 20, longPauseMs: 300 });
   const [first, second, third] = cluster.nodes;
   await workload.fill(first!);

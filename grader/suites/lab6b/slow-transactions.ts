@@ -1,6 +1,6 @@
 /**
- * Goal: a transaction uses the definition of a table as of its start, also when its node knows a newer one. Method: in each state of the index, transactions begin
- * and write rows. They commit much later.
+ * Goal: a transaction uses the definition of a table as of its start, also when its node knows a newer one. Method: in
+ * each state of the index, transactions begin and write rows. They commit much later.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { type SqlRun, startSql } from '#grader/scenarios/sql/sql-run';
@@ -21,7 +21,8 @@ const EVERY_MS = 60;
 
 export const slowTransactions = gradedTest('lab6b', 'slow-transactions', {
   title:
-    'A transaction that began in an earlier state of the index, and commits late, leaves no row without entry and no entry without row',
+    'A transaction that began in an earlier state of the index, and commits late, leaves no row without entry ' +
+    'and no entry without row',
   points: 9,
   seeds: 2,
   references: f1('section 3'),
@@ -42,8 +43,17 @@ export const slowTransactions = gradedTest('lab6b', 'slow-transactions', {
   },
 });
 
-/** At each moment, some transactions are open. @param i the number of the state: its transactions have their own rows */
-async function writeSlowly(context: ScenarioContext, run: SqlRun, node: SqlNode, state: string, i: number): Promise<void> {
+/**
+ * At each moment, some transactions are open.
+ * @param i the number of the state: its transactions have their own rows
+ */
+async function writeSlowly(
+  context: ScenarioContext,
+  run: SqlRun,
+  node: SqlNode,
+  state: string,
+  i: number,
+): Promise<void> {
   const wait = (): Promise<void> => context.simulation.sleep(OPEN_MS);
   const next = (id: number, v: number): NumberRow => ({ id, v, written: run.cluster.nextWrite() });
   const insert = async (id: number): Promise<void> => {

@@ -21,10 +21,25 @@ const CASES: readonly (readonly [what: string, lease: Partial<SchemaLease>, nowM
   ['uses version 9, which has changed other tables', { version: 9 }, 500, false],
   ['uses version 4', { version: 4 }, 500, true],
   ['uses version 1', { version: 1 }, 500, true],
-  ['uses version 9, and has an open transaction that writes the table as of version 4', { version: 9, older: { 7: 4 } }, 500, true],
-  ['uses version 9, and has an open transaction that writes another table as of version 1', { version: 9, older: { 8: 1 } }, 500, false],
+  [
+    'uses version 9, and has an open transaction that writes the table as of version 4',
+    { version: 9, older: { 7: 4 } },
+    500,
+    true,
+  ],
+  [
+    'uses version 9, and has an open transaction that writes another table as of version 1',
+    { version: 9, older: { 8: 1 } },
+    500,
+    false,
+  ],
   ['uses version 9, and older has version 5 for the table', { version: 9, older: { 7: 5 } }, 500, false],
-  ['uses version 4. Its lease expired 1 ms ago, and a commit that it had started can still take effect', { version: 4 }, 1_001, true],
+  [
+    'uses version 4. Its lease expired 1 ms ago, and a commit that it had started can still take effect',
+    { version: 4 },
+    1_001,
+    true,
+  ],
   ['uses version 4. Its lease expired 300 ms ago', { version: 4 }, 1_300, true],
   ['used version 4. Its lease expired 301 ms ago', { version: 4 }, 1_301, false],
   ['has an open transaction as of version 4. Its lease expired 300 ms ago', { older: { 7: 4 } }, 1_300, true],
@@ -43,7 +58,9 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
     const notes = code.subject('leases');
     const { nodesBehind } = code.load<typeof NodesBehind>('#labs/lab6b/nodes-behind');
     const find = (leases: readonly SchemaLease[], nowMs: number): string => {
-      notes.call(() => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${JSON.stringify(leases)}, ${nowMs} ms)`);
+      notes.call(
+        () => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${JSON.stringify(leases)}, ${nowMs} ms)`,
+      );
       const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS })
         .map(({ node }) => node)
         .sort();
@@ -55,7 +72,9 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
       check(
         found === expected,
         'waiting for nodes',
-        () => `Version 5 of the schema has changed a table. Node a ${what}. Expected nodesBehind to return ${expected}, found ${found}.`,
+        () =>
+          `Version 5 of the schema has changed a table. Node a ${what}. ` +
+          `Expected nodesBehind to return ${expected}, found ${found}.`,
       );
     }
     const several = CASES.slice(0, 6).map(([, changed], i) => ({ ...CURRENT, ...changed, node: 'abcdef'[i]! }));
@@ -78,7 +97,12 @@ function checkDrawn(nodesBehind: typeof NodesBehind.nodesBehind, draws: Draws): 
     const version = draws.between(8, 13);
     const tables = draws.some([1, 10, 11, 300], draws.below(4));
     const older = Object.fromEntries(tables.map((id) => [id, version - draws.between(1, 3)]));
-    return { node: 'abcd'[i]!, version, older, expiresAtMs: times.nowMs - times.commitMs + draws.oneOf([-60_000, -1, 0, 1, 60_000]) };
+    return {
+      node: 'abcd'[i]!,
+      version,
+      older,
+      expiresAtMs: times.nowMs - times.commitMs + draws.oneOf([-60_000, -1, 0, 1, 60_000]),
+    };
   });
   const behind = leases
     .filter(({ expiresAtMs }) => times.nowMs <= expiresAtMs + times.commitMs)
@@ -93,7 +117,9 @@ function checkDrawn(nodesBehind: typeof NodesBehind.nodesBehind, draws: Draws): 
     found === expected,
     'waiting for nodes',
     () =>
-      `Version ${table.version} of the schema has changed table ${table.id}. nowMs is ${times.nowMs}, and commitMs is ${times.commitMs}. ` +
-      `Expected nodesBehind to return ${expected}, found ${found}. The leases:\n${leases.map((lease) => `  ${JSON.stringify(lease)}`).join('\n')}`,
+      `Version ${table.version} of the schema has changed table ${table.id}. ` +
+      `nowMs is ${times.nowMs}, and commitMs is ${times.commitMs}. ` +
+      `Expected nodesBehind to return ${expected}, found ${found}. The leases:\n` +
+      `${leases.map((lease) => `  ${JSON.stringify(lease)}`).join('\n')}`,
   );
 }

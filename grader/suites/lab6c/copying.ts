@@ -24,7 +24,12 @@ const TRANSACTIONS = 20;
 /** No round has this number. */
 const LONG_FEED = 1_000_000;
 const CHOICE: Purpose = purpose('changes: copying');
-const FAULTS: readonly TargetFault[] = ['conflict', 'lost before the commit', 'lost after the commit', 'position not read'];
+const FAULTS: readonly TargetFault[] = [
+  'conflict',
+  'lost before the commit',
+  'lost after the commit',
+  'position not read',
+];
 
 export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   ...DEFAULTS,
@@ -51,11 +56,15 @@ async function withFaults(context: ScenarioContext): Promise<void> {
 /** A copier that seemed to have crashed still works. */
 async function withAnotherCopier(context: ScenarioContext): Promise<void> {
   const { choices } = context.simulation;
-  await copyAll(context, (transaction) => (choices.choose(CHOICE, 0, transaction, 4) === 0 ? 'another copier' : undefined));
+  await copyAll(context, (transaction) =>
+    choices.choose(CHOICE, 0, transaction, 4) === 0 ? 'another copier' : undefined,
+  );
 }
 
 async function longFeed(context: ScenarioContext): Promise<void> {
-  const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>('#labs/lab6c/copy-changes');
+  const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>(
+    '#labs/lab6c/copy-changes',
+  );
   const transactions = longHistory(12);
   const target = new ModelTarget(transactions);
   const last = transactions.at(-1)!.commitTimestamp;
@@ -68,7 +77,8 @@ async function longFeed(context: ScenarioContext): Promise<void> {
       target.position === found.resolved,
       'copied once',
       () =>
-        `copyChanges got ${found.transactions.length} transactions, and the resolved timestamp ${found.resolved}. Expected this position, found ${target.position}.`,
+        `copyChanges got ${found.transactions.length} transactions, and the resolved timestamp ` +
+        `${found.resolved}. Expected this position, found ${target.position}.`,
     );
   }
 }
@@ -76,7 +86,9 @@ async function longFeed(context: ScenarioContext): Promise<void> {
 /** After a fault, another copier begins, at the position of the target or before it. */
 async function copyAll(context: ScenarioContext, faultOf: (transaction: number) => TargetFault): Promise<void> {
   const { simulation } = context;
-  const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>('#labs/lab6c/copy-changes');
+  const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>(
+    '#labs/lab6c/copy-changes',
+  );
   const first = drawFirstTimestamp(context);
   const { history } = randomHistory(context, TRANSACTIONS, first);
   const target = new ModelTarget(history, faultOf);
@@ -89,7 +101,9 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
     const to = from + 25n + draw(2, 50);
     const resolved = to > end ? end : to;
     const transactions = history.filter(({ commitTimestamp }) => commitTimestamp > from && commitTimestamp <= resolved);
-    const what = `copyChanges: ${transactions.length} transactions after ${printTimestamp(from < 0n ? 0n : from)}; resolved ${printTimestamp(resolved)}`;
+    const what =
+      `copyChanges: ${transactions.length} transactions after ${printTimestamp(from < 0n ? 0n : from)}; ` +
+      `resolved ${printTimestamp(resolved)}`;
     const isDone = await tracedCall({ simulation, actor: 'copier' }, { call: () => what }, () =>
       copied(target, () => copy(target, { transactions, resolved })),
     );
@@ -98,7 +112,9 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
       !isDone || target.position === expected,
       'copied once',
       () =>
-        `The target had all changes up to ${printTimestamp(position)}, and was given those up to ${printTimestamp(resolved)}. Expected the position ${printTimestamp(expected)}, found ${printTimestamp(target.position)}.`,
+        `The target had all changes up to ${printTimestamp(position)}, and was given those up to ` +
+        `${printTimestamp(resolved)}. Expected the position ${printTimestamp(expected)}, found ` +
+        `${printTimestamp(target.position)}.`,
     );
   }
 }
@@ -110,7 +126,9 @@ async function copied(target: ModelTarget, copy: () => Promise<void>): Promise<b
     await copy();
   } catch (error) {
     if (target.failures.includes(error as Error)) return false;
-    check(target.failures.length === before, 'copied once', () => describeHidden(target, `another one: ${String(error)}`));
+    check(target.failures.length === before, 'copied once', () =>
+      describeHidden(target, `another one: ${String(error)}`),
+    );
     throw error;
   }
   check(target.failures.length === before, 'copied once', () => describeHidden(target, 'no error'));
@@ -118,7 +136,10 @@ async function copied(target: ModelTarget, copy: () => Promise<void>): Promise<b
 }
 
 function describeHidden({ failures }: ModelTarget, found: string): string {
-  return `A call of the target has failed: ${String(failures.at(-1))}. Expected that copyChanges rejects with this error, found ${found}.`;
+  return (
+    `A call of the target has failed: ${String(failures.at(-1))}. ` +
+    `Expected that copyChanges rejects with this error, found ${found}.`
+  );
 }
 
 export const copies = gradedTest('lab6c', 'copies', {
@@ -138,13 +159,21 @@ function copiedRecord(key: string, kind: WriteKind, start: bigint, commit: bigin
   return { ...record, value: encodeWrite({ kind, startTimestamp: start, origin: 1 }) };
 }
 
-const COPIED = [committedPut('a', '1', 4n, 5n)[0]!, copiedRecord('a', WriteKind.Put, 4n, 5n), copiedRecord('b', WriteKind.Delete, 6n, 7n)];
+const COPIED = [
+  committedPut('a', '1', 4n, 5n)[0]!,
+  copiedRecord('a', WriteKind.Put, 4n, 5n),
+  copiedRecord('b', WriteKind.Delete, 6n, 7n),
+];
 
 async function leftOut(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, [...COPIED, ...committedPut('c', '1', 8n, 9n)]);
   const feed = region.feed({ skipsCopies: true });
   const property = 'copies';
-  await feed.expectNext({ changes: ['"c"="1" at 9'], property, why: 'The feed skips copies. The records of "a" and "b" have an origin.' });
+  await feed.expectNext({
+    changes: ['"c"="1" at 9'],
+    property,
+    why: 'The feed skips copies. The records of "a" and "b" have an origin.',
+  });
   region.lastTimestamp = 120n;
   await region.apply(
     committedPut('a', '2', 110n, 111n)[0]!,
@@ -161,7 +190,9 @@ async function leftOut(context: ScenarioContext): Promise<void> {
 async function included(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, COPIED);
   const changes = ['"a"="1" at 5', '"b" deleted at 7'];
-  await region.feed().expectNext({ changes, property: 'copies', why: 'The feed does not skip copies. All records have an origin.' });
+  await region
+    .feed()
+    .expectNext({ changes, property: 'copies', why: 'The feed does not skip copies. All records have an origin.' });
 }
 
 async function inBothDirections(context: ScenarioContext): Promise<void> {

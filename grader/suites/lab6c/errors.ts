@@ -24,16 +24,26 @@ async function hostFails(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, committedPut('a', '1', 5n, 6n));
   for (const call of CALLS)
     for (const fault of ['timestamp()', 'read()'] as const)
-      for (const error of [new Unavailable('the cluster does not answer'), new TypeKVError('DiskError', 'the disk cannot be read')]) {
+      for (const error of [
+        new Unavailable('the cluster does not answer'),
+        new TypeKVError('DiskError', 'the disk cannot be read'),
+      ]) {
         const feed = await feedBefore(call, region);
         region.fault = { call: fault, error };
-        await feed.expectSameError(error, `In the ${call} call of a feed, ${fault} of the host fails with ${String(error)}.`);
+        await feed.expectSameError(
+          error,
+          `In the ${call} call of a feed, ${fault} of the host fails with ${String(error)}.`,
+        );
       }
 }
 
 /** Each access to the data fails once. */
 async function diskFails(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(context, [...committedPut('a', '1', 5n, 6n), ...committedPut('b', '1', 7n, 8n), lockedBy('c', 9n)]);
+  const region = await FeedRegion.start(context, [
+    ...committedPut('a', '1', 5n, 6n),
+    ...committedPut('b', '1', 7n, 8n),
+    lockedBy('c', 9n),
+  ]);
   for (const call of CALLS) {
     const feed = await feedBefore(call, region);
     await feed.next();
@@ -41,7 +51,9 @@ async function diskFails(context: ScenarioContext): Promise<void> {
     for (let access = 1; access <= accesses; access++) {
       const failing = await feedBefore(call, region);
       region.fault = access;
-      await failing.expectError(`In the ${call} call of a feed, the disk fails at access ${access} of ${accesses} to the data.`);
+      await failing.expectError(
+        `In the ${call} call of a feed, the disk fails at access ${access} of ${accesses} to the data.`,
+      );
     }
   }
 }

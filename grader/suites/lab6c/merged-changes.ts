@@ -20,51 +20,86 @@ const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('low watermarks')
 
 export const oneOrder = gradedTest('lab6c', 'one-order', {
   ...DEFAULTS,
-  title: 'The changes of all regions become one sequence of whole transactions, in the order of their commit timestamps',
+  title:
+    'The changes of all regions become one sequence of whole transactions, in the order of their commit timestamps',
   points: 8,
   docsAnchor: 'one-order',
   async run(context) {
-    for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges]) await context.part(part);
+    for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges])
+      await context.part(part);
   },
 });
 
 async function wholeTransactions(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
-  const left = [change('b', '2', 7n, 8n), change('a', undefined, 7n, 8n), change('a', '1', 1n, 5n), change('c', '3', 9n, 12n)];
+  const left = [
+    change('b', '2', 7n, 8n),
+    change('a', undefined, 7n, 8n),
+    change('a', '1', 1n, 5n),
+    change('c', '3', 9n, 12n),
+  ];
   const right = [change('x', '1', 7n, 8n), change('y', '1', 2n, 3n)];
   merger.add(keys('', 'm'), left, 12n);
-  merger.expectTake([], 0n, 'order of changes', 'Only the keys before "m" are known up to 12. Nothing is known of the others.');
+  merger.expectTake(
+    [],
+    0n,
+    'order of changes',
+    'Only the keys before "m" are known up to 12. Nothing is known of the others.',
+  );
   merger.add(keys('m', ''), right, 9n);
   const complete = transactionsOf([...left.slice(0, 3), ...right]);
   merger.expectTake(complete, 9n, 'order of changes', 'The keys before "m" are known up to 12, the others up to 9.');
   merger.expectTake([], 9n, 'order of changes', 'Nothing was added since the last call.');
   merger.add(keys('m', ''), [], 20n);
-  merger.expectTake(transactionsOf([left[3]!]), 12n, 'order of changes', 'The keys before "m" are known up to 12, the others up to 20.');
+  merger.expectTake(
+    transactionsOf([left[3]!]),
+    12n,
+    'order of changes',
+    'The keys before "m" are known up to 12, the others up to 20.',
+  );
 }
 
 /** As texts, 10 would come before 9. As a `number`, a large timestamp equals the next ones. */
 async function orderOfNumbers(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
-  const changes = [10n, 9n, 100n, LARGE + 2n, LARGE + 1n, LARGE + 3n].map((commit) => change('a', `${commit}`, commit - 1n, commit));
+  const changes = [10n, 9n, 100n, LARGE + 2n, LARGE + 1n, LARGE + 3n].map((commit) =>
+    change('a', `${commit}`, commit - 1n, commit),
+  );
   merger.add({}, changes, LARGE + 2n);
   const complete = changes.filter(({ commitTimestamp }) => commitTimestamp <= LARGE + 2n);
-  merger.expectTake(transactionsOf(complete), LARGE + 2n, 'order of changes', 'All keys are known up to 1700000000000.2.');
+  merger.expectTake(
+    transactionsOf(complete),
+    LARGE + 2n,
+    'order of changes',
+    'All keys are known up to 1700000000000.2.',
+  );
 }
 
 async function laterStart(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context, keys('b', 'y'), 10n);
   merger.expectResolvedIn(keys('b', 'm'), 10n, 'The feed begins at 10.');
   merger.add(keys('b', 'm'), [change('b', '1', 4n, 15n)], 20n);
-  merger.expectTake([], 10n, 'order of changes', 'The feed begins at 10. Nothing is known of the keys from "m" to "y".');
+  merger.expectTake(
+    [],
+    10n,
+    'order of changes',
+    'The feed begins at 10. Nothing is known of the keys from "m" to "y".',
+  );
   merger.add(keys('m', 'y'), [], 18n);
-  merger.expectTake(transactionsOf([change('b', '1', 4n, 15n)]), 18n, 'order of changes', 'The keys from "m" to "y" are known up to 18.');
+  merger.expectTake(
+    transactionsOf([change('b', '1', 4n, 15n)]),
+    18n,
+    'order of changes',
+    'The keys from "m" to "y" are known up to 18.',
+  );
 }
 
 async function orderOfBytes(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
   const changes = awkwardKeys().map((key) => ({ ...change('', '1', 4n, 5n), key }));
   merger.add({}, [...changes].reverse(), 10n);
-  const why = 'One transaction has written keys that differ as bytes. As text, some of them are equal, or have another order.';
+  const why =
+    'One transaction has written keys that differ as bytes. As text, some of them are equal, or have another order.';
   merger.expectTake(transactionsOf(changes), 10n, 'order of changes', why);
 }
 
@@ -99,12 +134,21 @@ export const ranges = gradedTest('lab6c', 'ranges', {
 async function split(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
   merger.add({}, [change('a', '1', 4n, 5n)], 10n);
-  merger.expectResolvedIn(keys('m', ''), 10n, 'One region had all keys, and is known up to 10. Then it was split at "m".');
+  merger.expectResolvedIn(
+    keys('m', ''),
+    10n,
+    'One region had all keys, and is known up to 10. Then it was split at "m".',
+  );
   merger.add(keys('m', ''), [change('x', '1', 11n, 12n)], 20n);
   merger.expectResolvedIn(keys('', 'm'), 10n, 'Only the keys from "m" on are known up to 20.');
   merger.add(keys('', 'm'), [change('a', '2', 11n, 12n)], 15n);
   const all = [change('a', '1', 4n, 5n), change('x', '1', 11n, 12n), change('a', '2', 11n, 12n)];
-  merger.expectTake(transactionsOf(all), 15n, 'ranges of regions', 'The keys before "m" are known up to 15, the others up to 20.');
+  merger.expectTake(
+    transactionsOf(all),
+    15n,
+    'ranges of regions',
+    'The keys before "m" are known up to 15, the others up to 20.',
+  );
 }
 
 async function joined(context: ScenarioContext): Promise<void> {
@@ -114,7 +158,11 @@ async function joined(context: ScenarioContext): Promise<void> {
   merger.expectResolvedIn({}, 0n, 'Only the keys from "m" on are known up to 20.');
   merger.add({}, [early, late], 16n);
   merger.expectTake(transactionsOf([early, late]), 16n, 'ranges of regions', 'The change of "x" was added twice.');
-  merger.expectResolvedIn(keys('m', ''), 20n, 'The keys from "m" on were known up to 20, and an answer for all keys was only up to 16.');
+  merger.expectResolvedIn(
+    keys('m', ''),
+    20n,
+    'The keys from "m" on were known up to 20, and an answer for all keys was only up to 16.',
+  );
 }
 
 /** The first request for all keys had no answer for long. In the meantime, other requests were answered. */
@@ -124,7 +172,12 @@ async function lateAnswer(context: ScenarioContext): Promise<void> {
   merger.add({}, changes, 20n);
   merger.expectTake(transactionsOf(changes), 20n, 'ranges of regions', 'All keys are known up to 20.');
   merger.add({}, changes, 10n);
-  merger.expectTake([], 20n, 'ranges of regions', 'An answer came late. It has the changes up to 10, which were taken before.');
+  merger.expectTake(
+    [],
+    20n,
+    'ranges of regions',
+    'An answer came late. It has the changes up to 10, which were taken before.',
+  );
 }
 
 const CHOICE: Purpose = purpose('changes: ranges and answers');
@@ -169,7 +222,12 @@ async function randomRanges(context: ScenarioContext): Promise<void> {
     const resolved = known.reduce((min, each) => (each < min ? each : min));
     const complete = history.filter(({ commitTimestamp }) => commitTimestamp <= resolved);
     const texts = bounds.map((_, i) => `${printKeys(between(i, i))} up to ${printTimestamp(known[i])}`);
-    merger.expectTake(complete.slice(taken), resolved, 'ranges of regions', `These keys are known: ${texts.join(', ')}.`);
+    merger.expectTake(
+      complete.slice(taken),
+      resolved,
+      'ranges of regions',
+      `These keys are known: ${texts.join(', ')}.`,
+    );
     taken = complete.length;
   };
   for (let step = 0; step < STEPS; step++) {
@@ -181,7 +239,9 @@ async function randomRanges(context: ScenarioContext): Promise<void> {
     const resolved = from + BigInt(draw(80));
     const changes = history
       .flatMap((transaction) => transaction.changes)
-      .filter(({ key, commitTimestamp }) => contains(range, key) && commitTimestamp > from && commitTimestamp <= resolved);
+      .filter(
+        ({ key, commitTimestamp }) => contains(range, key) && commitTimestamp > from && commitTimestamp <= resolved,
+      );
     waiting.push({ range, units, changes: shapes.shuffled(changes), resolved });
     if (draw(4) > 0) add(waiting.splice(draw(waiting.length), 1)[0]!);
     if (draw(3) === 0) take();

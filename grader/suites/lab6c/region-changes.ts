@@ -60,9 +60,13 @@ async function history(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, HISTORY);
   await region.feed({ from: 20n }).expectNext({
     changes: ['"a"="a2" at 22', '"a"="a3" at 24', '"b"="b1" at 25', '"c" deleted at 27', '"g"="" at 32'],
-    why: 'The first call of a feed from 20. The region has versions of "a", "b", "c" and "g" after 20; "d" was rolled back, "e" only locked, and "f" is not committed.',
+    why:
+      'The first call of a feed from 20. The region has versions of "a", "b", "c" and "g" after 20; ' +
+      '"d" was rolled back, "e" only locked, and "f" is not committed.',
   });
-  await region.feed({ from: 32n }).expectNext({ changes: [], why: 'The first call of a feed from 32. Nothing was committed after 32.' });
+  await region
+    .feed({ from: 32n })
+    .expectNext({ changes: [], why: 'The first call of a feed from 32. Nothing was committed after 32.' });
 }
 
 async function manyKeys(context: ScenarioContext): Promise<void> {
@@ -71,7 +75,9 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
     MANY_KEYS.flatMap((key) => committedPut(key, 'x', 5n, 6n)),
   );
   const changes = MANY_KEYS.map((key) => `"${key}"="x" at 6`);
-  await region.feed().expectNext({ changes, why: `The first call of a feed from 0. ${quantity(MANY, 'key')} were written at 6.` });
+  await region
+    .feed()
+    .expectNext({ changes, why: `The first call of a feed from 0. ${quantity(MANY, 'key')} were written at 6.` });
 }
 
 async function largeTimestamps(context: ScenarioContext): Promise<void> {
@@ -89,7 +95,10 @@ async function largeTimestamps(context: ScenarioContext): Promise<void> {
 }
 
 /** One transaction that writes all awkward keys. */
-function awkwardTransaction(start: bigint, commit: bigint): { readonly batch: WriteBatch; readonly changes: readonly string[] } {
+function awkwardTransaction(
+  start: bigint,
+  commit: bigint,
+): { readonly batch: WriteBatch; readonly changes: readonly string[] } {
   const values = awkwardValues();
   const written = awkwardKeys().map((key, i) => ({ key, value: values[i] ?? bytesOf(`v${i}`) }));
   return {
@@ -103,7 +112,9 @@ const ANY_BYTES = 'Keys and values are any bytes: some keys are equal as text, o
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const { batch, changes } = awkwardTransaction(5n, 6n);
   const region = await FeedRegion.start(context, batch);
-  await region.feed().expectNext({ changes, why: `The first call of a feed from 0. Transaction 5 has committed at 6. ${ANY_BYTES}` });
+  await region
+    .feed()
+    .expectNext({ changes, why: `The first call of a feed from 0. Transaction 5 has committed at 6. ${ANY_BYTES}` });
 }
 
 export const laterChanges = gradedTest('lab6c', 'later-changes', {
@@ -112,7 +123,8 @@ export const laterChanges = gradedTest('lab6c', 'later-changes', {
   points: 8,
   docsAnchor: 'following',
   async run(context) {
-    for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage, anyBytesLater, manyChanges]) await context.part(part);
+    for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage, anyBytesLater, manyChanges])
+      await context.part(part);
     for (const actor of [0, 1, 2]) await context.part((part) => followRandomRegion(part, actor, {}));
   },
 });
@@ -152,11 +164,17 @@ async function oldValue(context: ScenarioContext): Promise<void> {
   await feed.next();
   region.lastTimestamp = 120n;
   await region.apply(committed('a', WriteKind.Put, 90n, 120n), unlocked('a'));
-  await feed.expectNext({ changes: ['"a"="1" at 120'], why: 'The value of "a" was stored before the feed began, and committed at 120.' });
+  await feed.expectNext({
+    changes: ['"a"="1" at 120'],
+    why: 'The value of "a" was stored before the feed began, and committed at 120.',
+  });
 }
 
 async function noChanges(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(context, [...committedPut('a', '1', 5n, 6n), ...committedPut('a', '2', 7n, 8n)]);
+  const region = await FeedRegion.start(context, [
+    ...committedPut('a', '1', 5n, 6n),
+    ...committedPut('a', '2', 7n, 8n),
+  ]);
   const feed = region.feed();
   await feed.next();
   await region.apply(rolledBack('b', 110n), committed('c', WriteKind.Lock, 111n, 112n));
@@ -166,7 +184,9 @@ async function noChanges(context: ScenarioContext): Promise<void> {
   );
   await feed.expectNext({
     changes: [],
-    why: 'Since the last call, "b" was rolled back, "c" was only locked, and garbage collection has deleted an old version of "a".',
+    why:
+      'Since the last call, "b" was rolled back, "c" was only locked, and garbage collection has deleted an old ' +
+      'version of "a".',
   });
 }
 
@@ -183,7 +203,8 @@ async function garbage(context: ScenarioContext): Promise<void> {
   // A feed that knows the value from the batches may return it.
   const found = changes.map(describeChangeAt).filter((change) => change !== '"a"="1" at 111');
   const why =
-    'Since the last call, "a" was written at 111 and at 113. Then garbage collection has deleted the version of 111, with its value. That is no delete of the key.';
+    'Since the last call, "a" was written at 111 and at 113. ' +
+    'Then garbage collection has deleted the version of 111, with its value. That is no delete of the key.';
   compareChanges(['"a"="2" at 113'], found, 'changes of a region', why);
 }
 
@@ -220,11 +241,15 @@ export const fewReads = gradedTest('lab6c', 'few-reads', {
   points: 4,
   docsAnchor: 'following',
   async run(context) {
-    for (const lockCount of [SOME, 0]) for (const from of [0n, 95n]) await context.part((part) => countReads(part, lockCount, from));
+    for (const lockCount of [SOME, 0])
+      for (const from of [0n, 95n]) await context.part((part) => countReads(part, lockCount, from));
   },
 });
 
-/** With locks, a feed from 95 stays at its start, and its first call finds no change. Neither means that the next call is the first one. */
+/**
+ * With locks, a feed from 95 stays at its start, and its first call finds no change. Neither means that the next call
+ * is the first one.
+ */
 async function countReads(context: ScenarioContext, lockCount: number, from: bigint): Promise<void> {
   const keys = MANY_KEYS.slice(0, SOME);
   const locks = keys.slice(0, lockCount).map((key) => lockedBy(key, 90n));
@@ -240,7 +265,8 @@ async function countReads(context: ScenarioContext, lockCount: number, from: big
       reads <= READS_MAX,
       'needless reads',
       () =>
-        `The region has ${quantity(SOME, 'key')} and ${quantity(lockCount, 'lock')}. Since the last call of a feed from ${from}, ${what}. ` +
+        `The region has ${quantity(SOME, 'key')} and ${quantity(lockCount, 'lock')}. ` +
+        `Since the last call of a feed from ${from}, ${what}. ` +
         `Expected that the next call reads at most ${READS_MAX} records, found ${reads}.`,
     );
   };
@@ -248,6 +274,10 @@ async function countReads(context: ScenarioContext, lockCount: number, from: big
   await expectFewReads('nothing has happened');
   const start = region.allocate();
   await expectFewReads('one key was locked', storedValue('b', '1', start), lockedBy('b', start));
-  await expectFewReads('one key was committed and unlocked', committed('b', WriteKind.Put, start, region.allocate()), unlocked('b'));
+  await expectFewReads(
+    'one key was committed and unlocked',
+    committed('b', WriteKind.Put, start, region.allocate()),
+    unlocked('b'),
+  );
   for (let call = 0; call < IDLE_CALLS; call++) await expectFewReads('nothing has happened');
 }

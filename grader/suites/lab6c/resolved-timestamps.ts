@@ -25,9 +25,19 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
   title: 'The resolved timestamp is held back by the oldest lock, and never decreases',
   points: 10,
   async run(context) {
-    for (const part of [earlierLocks, laterLocks, repeatedLocks, changedTwice, lateLock, withoutLocks, similarLocks, manyLocks])
+    for (const part of [
+      earlierLocks,
+      laterLocks,
+      repeatedLocks,
+      changedTwice,
+      lateLock,
+      withoutLocks,
+      similarLocks,
+      manyLocks,
+    ])
       await context.part(part);
-    for (const actor of [3, 4, 5, 6, 7]) await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
+    for (const actor of [3, 4, 5, 6, 7])
+      await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
   },
 });
 
@@ -44,13 +54,21 @@ async function laterLocks(context: ScenarioContext): Promise<void> {
   const feed = region.feed();
   await feed.next();
   region.lastTimestamp = 120n;
-  await region.apply(storedValue('a', '1', 110n), lockedBy('a', 110n), storedValue('b', '1', 110n), lockedBy('b', 110n));
+  await region.apply(
+    storedValue('a', '1', 110n),
+    lockedBy('a', 110n),
+    storedValue('b', '1', 110n),
+    lockedBy('b', 110n),
+  );
   await feed.expectResolved(110n, 'Transaction 110 has locked "a" and "b".');
   region.lastTimestamp = 130n;
   await region.apply(committed('a', WriteKind.Put, 110n, 130n), unlocked('a'));
   await feed.expectResolved(110n, 'Transaction 110 has committed "a". Its lock of "b" is still there.');
   await region.apply(committed('b', WriteKind.Put, 110n, 130n), unlocked('b'));
-  await feed.expectResolved(region.lastTimestamp + 1n, 'Transaction 110 has committed all of its keys, and there are no other locks.');
+  await feed.expectResolved(
+    region.lastTimestamp + 1n,
+    'Transaction 110 has committed all of its keys, and there are no other locks.',
+  );
 }
 
 async function repeatedLocks(context: ScenarioContext): Promise<void> {
@@ -71,7 +89,10 @@ async function changedTwice(context: ScenarioContext): Promise<void> {
   region.lastTimestamp = 120n;
   await region.apply(committed('a', WriteKind.Delete, 90n, 110n), unlocked('a'));
   await region.apply(lockedBy('a', 115n));
-  await feed.expectResolved(115n, 'Since the last call, transaction 90 has unlocked "a", and then transaction 115 has locked it.');
+  await feed.expectResolved(
+    115n,
+    'Since the last call, transaction 90 has unlocked "a", and then transaction 115 has locked it.',
+  );
   region.lastTimestamp = 130n;
   await region.apply(rolledBack('a', 115n), unlocked('a'));
   await region.apply(lockedBy('a', 122n), lockedBy('b', 122n));
@@ -79,27 +100,39 @@ async function changedTwice(context: ScenarioContext): Promise<void> {
   await region.apply(committed('b', WriteKind.Delete, 122n, 125n), unlocked('b'));
   await feed.expectResolved(
     region.lastTimestamp + 1n,
-    'Since the last call, transaction 115 was rolled back. Then transaction 122 has locked "a" and "b", and has committed both. No lock is left.',
+    'Since the last call, transaction 115 was rolled back. ' +
+      'Then transaction 122 has locked "a" and "b", and has committed both. No lock is left.',
   );
 }
 
-/** The transaction began before the timestamp that is already resolved. It commits after it, because the lock came later. */
+/**
+ * The transaction began before the timestamp that is already resolved. It commits after it, because the lock came
+ * later.
+ */
 async function lateLock(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context);
   const feed = region.feed({ from: 80n });
   const { resolved } = await feed.next();
   await region.apply(storedValue('a', '1', 70n), lockedBy('a', 70n));
-  await feed.expectResolved(resolved, `After the resolved timestamp ${resolved}, a slow client has locked "a" for transaction 70.`);
+  await feed.expectResolved(
+    resolved,
+    `After the resolved timestamp ${resolved}, a slow client has locked "a" for transaction 70.`,
+  );
   const other = region.feed({ from: resolved });
   await other.expectResolved(resolved, `Another feed begins at ${resolved}. The region has a lock of transaction 70.`);
 }
 
 async function withoutLocks(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, committedPut('a', '1', 5n, 6n));
-  await region.feed().expectResolved(region.lastTimestamp + 1n, 'The region has no locks. The host has just allocated a timestamp.');
+  await region
+    .feed()
+    .expectResolved(region.lastTimestamp + 1n, 'The region has no locks. The host has just allocated a timestamp.');
 }
 
-/** Two keys that are easy to confuse have locks. One feed finds them in the applied batches, and a later feed in its first scan. */
+/**
+ * Two keys that are easy to confuse have locks. One feed finds them in the applied batches, and a later feed in its
+ * first scan.
+ */
 async function similarLocks(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context);
   const feed = region.feed();
@@ -108,11 +141,14 @@ async function similarLocks(context: ScenarioContext): Promise<void> {
     const [older, newer] = [region.lastTimestamp + 10n, region.lastTimestamp + 20n];
     region.lastTimestamp += 30n;
     await region.apply(lockedBy(one, older), lockedBy(other, newer));
-    const why = `Transaction ${older} has locked ${printDistinctly(one)}, and transaction ${newer} has locked another key, ${printDistinctly(other)}.`;
+    const why =
+      `Transaction ${older} has locked ${printDistinctly(one)}, and transaction ${newer} has locked another key, ` +
+      `${printDistinctly(other)}.`;
     const later = region.feed();
     for (const each of [feed, later]) await each.expectResolved(older, why);
     await region.apply(unlocked(one), rolledBack(one, older));
-    for (const each of [feed, later]) await each.expectResolved(newer, `${why} Then transaction ${older} was rolled back.`);
+    for (const each of [feed, later])
+      await each.expectResolved(newer, `${why} Then transaction ${older} was rolled back.`);
     await region.apply(unlocked(other), rolledBack(other, newer));
   }
 }
@@ -120,7 +156,10 @@ async function similarLocks(context: ScenarioContext): Promise<void> {
 async function manyLocks(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, [...MANY_KEYS.map((key) => lockedBy(key, 60n)), lockedBy('z', 50n)]);
   const feed = region.feed();
-  await feed.expectResolved(50n, `Transaction 60 has locked ${MANY} keys, and transaction 50 has locked the last key, "z".`);
+  await feed.expectResolved(
+    50n,
+    `Transaction 60 has locked ${MANY} keys, and transaction 50 has locked the last key, "z".`,
+  );
   await region.apply(unlocked('z'), ...MANY_KEYS.slice(0, -1).map(unlocked));
   await feed.expectResolved(60n, 'All keys were unlocked, except the last one of transaction 60.');
 }
@@ -191,7 +230,9 @@ async function commitDuring(
   region.plan(moment, async () => void (commit = await end()));
   const { changes } = await feed.next();
   await region.endPlan();
-  const why = `A transaction has committed "a" during the ${call} call of next(): ${moment}. This call did not return the change, so the next one must.`;
+  const why =
+    `A transaction has committed "a" during the ${call} call of next(): ${moment}. ` +
+    'This call did not return the change, so the next one must.';
   if (changes.length === 0) await feed.expectNext({ changes: [`"a"="1" at ${commit}`], why });
   await feed.expectResolved(
     region.lastTimestamp + 1n,

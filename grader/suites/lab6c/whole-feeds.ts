@@ -5,9 +5,17 @@ import { ALL_FAULTS } from '#grader/scenarios/store/faults';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { spanner } from '#grader/suites/references';
 
-type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'coveragePoints'> & Partial<Pick<SimulatedTest, 'faults'>>;
+type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'coveragePoints'> &
+  Partial<Pick<SimulatedTest, 'faults'>>;
 
-const DEFAULTS: FeedSimulation = { clients: 4, untilMs: 2_500, options: {}, crashOneOf: 0, readerCrashOneOf: 0, changesRegions: false };
+const DEFAULTS: FeedSimulation = {
+  clients: 4,
+  untilMs: 2_500,
+  options: {},
+  crashOneOf: 0,
+  readerCrashOneOf: 0,
+  changesRegions: false,
+};
 
 const EARLY = { usesAsyncCommit: true, usesOnePhaseCommit: true };
 
@@ -36,7 +44,9 @@ export const twoPhases = feedTest(
 export const earlyCommits = feedTest(
   'early-commits',
   {
-    title: 'The copy equals the source, too, if the stores choose the commit timestamps: with async commit and one-phase commit',
+    title:
+      'The copy equals the source, too, if the stores choose the commit timestamps: ' +
+      'with async commit and one-phase commit',
     points: 6,
     seeds: 4,
     coveragePoints: ['a transaction was aborted'],
@@ -58,7 +68,9 @@ export const changedRegions = feedTest(
 export const everything = feedTest(
   'everything',
   {
-    title: 'The copy equals the source while clients, stores, the scheduler and the reader crash, regions change, and all faults occur',
+    title:
+      'The copy equals the source while clients, stores, the scheduler and the reader crash, regions change, and ' +
+      'all faults occur',
     points: 6,
     seeds: 8,
     faults: ALL_FAULTS,

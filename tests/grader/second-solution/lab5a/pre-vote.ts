@@ -16,7 +16,12 @@ export function startPreVote(state: RaftState): void {
   const { log, term } = state;
   becomeFollower(state, term, 0);
   state.preVotes = new Set();
-  const question = { term: term + 1, index: lastIndex(log), logTerm: lastTerm(log), context: contextOf(++state.preVoteRound) };
+  const question = {
+    term: term + 1,
+    index: lastIndex(log),
+    logTerm: lastTerm(log),
+    context: contextOf(++state.preVoteRound),
+  };
   for (const to of others(state).toReversed()) state.messages.push(makeMessage(MessageType.MsgPreVote, to, question));
   countYes(state, state.config.id);
 }
@@ -37,14 +42,20 @@ export function ignoresCampaign(state: RaftState, message: Message): boolean {
 
 export function checkTermWithPreVote(state: RaftState, message: Message): boolean {
   const { msgType, reject } = message;
-  return msgType === MessageType.MsgPreVote || (msgType === MessageType.MsgPreVoteResp && !reject) || checkTerm(state, message);
+  return (
+    msgType === MessageType.MsgPreVote ||
+    (msgType === MessageType.MsgPreVoteResp && !reject) ||
+    checkTerm(state, message)
+  );
 }
 
 export function handlePreVote(state: RaftState, { from, term, index, logTerm, context }: Message): void {
   // Choice: the page also accepts "a yes for the node's own term, if it could still vote for the sender in this term".
   const couldStillVote = term === state.term && (state.vote === from || (state.vote === 0 && state.leader === 0));
   const agrees = (term > state.term || couldStillVote) && isUpToDate(state.log, index, logTerm);
-  state.messages.push(makeMessage(MessageType.MsgPreVoteResp, from, { term: agrees ? term : state.term, reject: !agrees, context }));
+  state.messages.push(
+    makeMessage(MessageType.MsgPreVoteResp, from, { term: agrees ? term : state.term, reject: !agrees, context }),
+  );
 }
 
 export function handlePreVoteResponse(state: RaftState, message: Message): void {

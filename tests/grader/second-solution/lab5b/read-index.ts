@@ -14,7 +14,8 @@ export function readIndex(state: RaftState, context: Uint8Array): void {
 }
 
 export function handleReadIndex(state: RaftState, message: Message): void {
-  if (state.role === 'leader' && message.context) state.reads.waiting.push({ from: message.from, context: message.context });
+  if (state.role === 'leader' && message.context)
+    state.reads.waiting.push({ from: message.from, context: message.context });
 }
 
 export function handleReadIndexResponse(state: RaftState, message: Message): void {
@@ -45,7 +46,8 @@ function beginRound(state: RaftState): void {
 
 function endRoundIfAnswered(state: RaftState): void {
   const { reads, members, config } = state;
-  if (reads.confirming.length === 0 || members.filter((member) => reads.answered.has(member)).length < quorum(state)) return;
+  if (reads.confirming.length === 0 || members.filter((member) => reads.answered.has(member)).length < quorum(state))
+    return;
   if (config.lease) extendLease(state);
   confirm(state, reads.confirming.splice(0));
 }

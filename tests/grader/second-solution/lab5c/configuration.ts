@@ -1,7 +1,13 @@
 // Pure functions on configurations: who votes, what a majority is, and what a change leads to.
 import { TypeKVError } from '#kit/errors';
 import { ascending } from '#kit/raft/conf-state';
-import { type ConfChangeSingle, ConfChangeTransition, ConfChangeType, type ConfChangeV2, type ConfStateV2 } from '#kit/wire/raft';
+import {
+  type ConfChangeSingle,
+  ConfChangeTransition,
+  ConfChangeType,
+  type ConfChangeV2,
+  type ConfStateV2,
+} from '#kit/wire/raft';
 
 export function isVoter({ voters, votersOutgoing }: ConfStateV2, node: number): boolean {
   return [voters, votersOutgoing].some((group) => group.includes(node));
@@ -21,12 +27,17 @@ export function changeConfiguration(confState: ConfStateV2, { transition, change
   const leaves = isAuto && changes.length === 0;
   const enters = !isAuto || changes.length > 1;
   const isJoint = confState.votersOutgoing.length > 0;
-  if (leaves !== isJoint) throw new TypeKVError('ConfChangeRefused', `the configuration is ${isJoint ? 'already' : 'not'} joint`);
+  if (leaves !== isJoint)
+    throw new TypeKVError('ConfChangeRefused', `the configuration is ${isJoint ? 'already' : 'not'} joint`);
 
   // Choice: the page defines the result. It is computed from the last change of each node, not by editing four lists.
   const voters = nodesWith(ConfChangeType.AddNode, confState.voters, changes);
   if (voters.length === 0) throw new TypeKVError('ConfChangeRefused', 'the configuration would have no voters');
-  const learning = nodesWith(ConfChangeType.AddLearnerNode, [...confState.learners, ...confState.learnersNext], changes);
+  const learning = nodesWith(
+    ConfChangeType.AddLearnerNode,
+    [...confState.learners, ...confState.learnersNext],
+    changes,
+  );
   const votersOutgoing = enters ? [...confState.voters] : [];
   return {
     voters,

@@ -31,7 +31,8 @@ export function mayCampaignJoint({ config, confState, log }: RaftState): boolean
 export function proposeConfChangeV2(state: RaftState, change: ConfChangeV2): { index: number; term: number } {
   // A node that accepts no proposals gets its `NotLeader` from `propose`, whatever the change is.
   if (acceptsProposals(state)) {
-    if (awaitsChange(state)) throw new TypeKVError('ConfChangeRefused', `entry ${state.pendingConfIndex} is not applied yet`);
+    if (awaitsChange(state))
+      throw new TypeKVError('ConfChangeRefused', `entry ${state.pendingConfIndex} is not applied yet`);
     // Throws if the change is impossible.
     changeConfiguration(state.confState, change);
   }
@@ -54,7 +55,10 @@ export function applyConfChangeV2(state: RaftState, change: ConfChangeV2): void 
   const { confState, members, progress, log } = state;
   // Choice: the progress is a new map with the present members, instead of additions and deletions.
   state.progress = new Map(
-    members.map((id) => [id, progress.get(id) ?? { match: 0, next: lastIndex(log) + 1, probing: true, inflight: [], active: true }]),
+    members.map((id) => [
+      id,
+      progress.get(id) ?? { match: 0, next: lastIndex(log) + 1, probing: true, inflight: [], active: true },
+    ]),
   );
   if (!isVoter(confState, state.transferTarget)) state.transferTarget = 0;
   if (isVoter(confState, state.config.id)) return;
@@ -63,7 +67,8 @@ export function applyConfChangeV2(state: RaftState, change: ConfChangeV2): void 
 }
 
 export function maybeLeaveJoint(state: RaftState): void {
-  if (state.confState.autoLeave && acceptsProposals(state) && !awaitsChange(state)) proposeConfChangeV2(state, ConfChangeV2.create());
+  if (state.confState.autoLeave && acceptsProposals(state) && !awaitsChange(state))
+    proposeConfChangeV2(state, ConfChangeV2.create());
 }
 
 export function saveConfState({ members, confState }: RaftState): ConfState {

@@ -3,8 +3,9 @@ import type { Ready } from '#kit/raft/ready';
 import type { ReplicatorHost } from '#kit/store/replicator-host';
 import { type HardState, MessageType } from '#kit/wire/raft';
 
-// Choice: the design is free. This one never advances a ready before it is on disk, so it needs no queues. An entry leaves with the ready
-// that writes it, and whatever its responses cause is in a later ready. So each commit index in a ready is true when the ready is taken.
+// Choice: the design is free. This one never advances a ready before it is on disk, so it needs no queues. An entry
+// leaves with the ready that writes it, and whatever its responses cause is in a later ready. So each commit index in a
+// ready is true when the ready is taken.
 export class Replicator {
   readonly #host: ReplicatorHost;
   #durable: Pick<HardState, 'term' | 'vote'>;

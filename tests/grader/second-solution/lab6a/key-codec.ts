@@ -7,7 +7,8 @@ import type { Table } from '#kit/sql/table';
 import { formatTime, parseTime } from '#kit/sql/times';
 import type { Row, Value } from '#kit/sql/value';
 
-// Choice: the page prescribes the order, not the bytes. The two markers are the highest bytes, and nothing has a fixed length.
+// Choice: the page prescribes the order, not the bytes. The two markers are the highest bytes, and nothing has a fixed
+// length.
 const NULL = 0xfe;
 const PRESENT = 0xff;
 

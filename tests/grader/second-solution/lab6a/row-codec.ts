@@ -5,14 +5,18 @@ import type { Value } from '#kit/sql/value';
 
 // Choice: "you choose the format". A row is JSON: a list of cells, each with the id of its column.
 type Cell = readonly [column: number, ...Content];
-type Content = ['null'] | ['integer' | 'double' | 'text' | 'binary', string] | ['decimal', unscaled: string, scale: number];
+type Content =
+  | ['null']
+  | ['integer' | 'double' | 'text' | 'binary', string]
+  | ['decimal', unscaled: string, scale: number];
 
 export function encodeRow(row: readonly (Value | undefined)[]): Uint8Array {
   const cells = row.flatMap((value, column): Cell[] => (value === undefined ? [] : [[column, ...contentOf(value)]]));
   return bytesOf(JSON.stringify(cells));
 }
 
-// Choice: a missing column may come back as "undefined, or nothing". It is a hole in the array, or is cut off at its end.
+// Choice: a missing column may come back as "undefined, or nothing". It is a hole in the array, or is cut off at its
+// end.
 export function decodeRow(bytes: Uint8Array): (Value | undefined)[] {
   const row: (Value | undefined)[] = [];
   for (const [column, ...content] of JSON.parse(textOf(bytes)) as Cell[]) row[column] = valueOf(content);

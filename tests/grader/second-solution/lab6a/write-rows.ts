@@ -8,7 +8,11 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 import { entryOf, isUniqueEntry } from '#labs/lab6a/index-entries';
 import { encodeRow } from '#labs/lab6a/row-codec';
 
-export async function insertRow(transaction: SqlTransaction, table: Table, next: StoredRow): Promise<RowConflict | undefined> {
+export async function insertRow(
+  transaction: SqlTransaction,
+  table: Table,
+  next: StoredRow,
+): Promise<RowConflict | undefined> {
   return writeRow(transaction, table, undefined, next);
 }
 
@@ -36,9 +40,11 @@ async function writeRow(
   if (conflict) return conflict;
   const before = old ? entriesOf(table, old) : [];
   const after = entriesOf(table, next);
-  // Choice: the writes have no order. Puts come before deletes and entries before the row; a key that is put is never deleted.
+  // Choice: the writes have no order. Puts come before deletes and entries before the row; a key that is put is never
+  // deleted.
   for (const { key, value } of after) {
-    if (!before.some((entry) => equalBytes(entry.key, key) && equalBytes(entry.value, value))) transaction.put(key, value);
+    if (!before.some((entry) => equalBytes(entry.key, key) && equalBytes(entry.value, value)))
+      transaction.put(key, value);
   }
   transaction.put(rowKey(table, next.handle), encodeRow(next.row));
   for (const { key } of before) if (!after.some((entry) => equalBytes(entry.key, key))) transaction.delete(key);
@@ -55,7 +61,8 @@ async function findConflict(
 ): Promise<RowConflict | undefined> {
   const uniqueIndexes = table.indexes.filter((index) => isUniqueEntry(index, next.row));
   const lookups = [undefined, ...uniqueIndexes].map(async (index) => {
-    const keyOf = (stored: StoredRow): Uint8Array => (index ? entryOf(table, index, stored).key : rowKey(table, stored.handle));
+    const keyOf = (stored: StoredRow): Uint8Array =>
+      index ? entryOf(table, index, stored).key : rowKey(table, stored.handle);
     const key = keyOf(next);
     if (old && equalBytes(keyOf(old), key)) return undefined;
     const value = await transaction.get(key);

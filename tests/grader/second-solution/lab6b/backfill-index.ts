@@ -11,7 +11,8 @@ import { rangeOfPrefix } from '#kit/store/key-range';
  */
 export const BATCH_ROWS_MAX = 256;
 
-// Choice: the page gives only a maximum. Batches begin small, triple after a success, and shrink to a quarter after a conflict.
+// Choice: the page gives only a maximum. Batches begin small, triple after a success, and shrink to a quarter after a
+// conflict.
 const FIRST_BATCH_ROWS = 20;
 
 export async function backfillIndex(host: SchemaHost, table: Table, index: Index): Promise<void> {

@@ -1,6 +1,14 @@
 // Adds and drops indexes step by step, and takes over the jobs of dead nodes.
 import { SqlError } from '#kit/sql/errors';
-import { type IndexJob, type Schema, type SchemaJob, findJob, indexOf, replaceJob, withIndexState } from '#kit/sql/schema';
+import {
+  type IndexJob,
+  type Schema,
+  type SchemaJob,
+  findJob,
+  indexOf,
+  replaceJob,
+  withIndexState,
+} from '#kit/sql/schema';
 import type { SchemaHost } from '#kit/sql/schema-host';
 import type { Index, IndexState, Table } from '#kit/sql/table';
 import { backfillIndex } from '#labs/lab6b/backfill-index';
@@ -24,8 +32,15 @@ export async function runIndexJob(host: SchemaHost, job: IndexJob): Promise<void
 }
 
 /** Edits the schema, unless the job is gone or its index has left `state`. `undefined` stands for an absent index. */
-function changeIfStill(host: SchemaHost, job: IndexJob, state: IndexState | undefined, edit: (schema: Schema) => Schema): Promise<void> {
-  return host.changeSchema((schema) => (findJob(schema, job) && indexOf(schema, job)?.index.state === state ? edit(schema) : schema));
+function changeIfStill(
+  host: SchemaHost,
+  job: IndexJob,
+  state: IndexState | undefined,
+  edit: (schema: Schema) => Schema,
+): Promise<void> {
+  return host.changeSchema((schema) =>
+    findJob(schema, job) && indexOf(schema, job)?.index.state === state ? edit(schema) : schema,
+  );
 }
 
 function nextSchema(schema: Schema, job: IndexJob, state: IndexState | undefined): Schema {

@@ -13,7 +13,12 @@ const AFTER = {
   public: undefined,
 } as const;
 
-const BEFORE = { public: 'write-only', backfill: 'write-only', 'write-only': 'delete-only', 'delete-only': 'absent' } as const;
+const BEFORE = {
+  public: 'write-only',
+  backfill: 'write-only',
+  'write-only': 'delete-only',
+  'delete-only': 'absent',
+} as const;
 
 export function stateAfter(state: IndexState | 'absent'): IndexState | undefined {
   return AFTER[state];
@@ -28,7 +33,8 @@ export interface EntryChange {
   readonly added?: KeyValue;
 }
 
-// Choice: an entry that stays the same is not left alone. It is deleted in `delete-only`, and written again in the other states.
+// Choice: an entry that stays the same is not left alone. It is deleted in `delete-only`, and written again in the
+// other states.
 export function entryChange(table: Table, index: Index, { old, next }: RowChange): EntryChange {
   const deleted = old && entryOf(table, index, old);
   const added = next && index.state !== 'delete-only' ? entryOf(table, index, next) : undefined;

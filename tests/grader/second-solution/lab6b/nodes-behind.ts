@@ -8,7 +8,9 @@ export function nodesBehind(
   { nowMs, commitMs }: { readonly nowMs: number; readonly commitMs: number },
 ): readonly SchemaLease[] {
   const mayCommit = leases.filter(({ expiresAtMs }) => nowMs <= expiresAtMs + commitMs);
-  const behind = mayCommit.filter(({ version, older }) => Math.min(version, older[table.id] ?? version) < table.version);
+  const behind = mayCommit.filter(
+    ({ version, older }) => Math.min(version, older[table.id] ?? version) < table.version,
+  );
   // Choice: the page gives the result no order. The node that can be awaited longest comes first.
   return behind.sort((left, right) => right.expiresAtMs - left.expiresAtMs);
 }

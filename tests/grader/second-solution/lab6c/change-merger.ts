@@ -35,21 +35,29 @@ export class ChangeMerger {
   }
 
   #resolvedAt(key: Uint8Array): bigint {
-    return this.#marks.reduce((latest, { range, resolved }) => (resolved > latest && contains(range, key) ? resolved : latest), this.#from);
+    return this.#marks.reduce(
+      (latest, { range, resolved }) => (resolved > latest && contains(range, key) ? resolved : latest),
+      this.#from,
+    );
   }
 
   add(range: KeyRange, found: RegionChanges): void {
     const { changes, resolved } = found;
     for (const change of changes) if (change.commitTimestamp > this.#resolvedAt(change.key)) this.#waiting.push(change);
     if (resolved <= this.resolvedIn(range)) return;
-    this.#marks = [...this.#marks.filter((mark) => mark.resolved > resolved || !covers(range, mark.range)), { range, resolved }];
+    this.#marks = [
+      ...this.#marks.filter((mark) => mark.resolved > resolved || !covers(range, mark.range)),
+      { range, resolved },
+    ];
   }
 
   take(): ResolvedChanges {
     const resolved = this.resolvedIn(this.#range);
     const complete = this.#waiting.filter(({ commitTimestamp }) => commitTimestamp <= resolved);
     this.#waiting = this.#waiting.filter(({ commitTimestamp }) => commitTimestamp > resolved);
-    complete.sort((left, right) => Number(left.commitTimestamp - right.commitTimestamp) || compareBytes(left.key, right.key));
+    complete.sort(
+      (left, right) => Number(left.commitTimestamp - right.commitTimestamp) || compareBytes(left.key, right.key),
+    );
     const transactions: { startTimestamp: bigint; commitTimestamp: bigint; changes: Change[] }[] = [];
     for (const change of complete) {
       const { startTimestamp, commitTimestamp } = change;

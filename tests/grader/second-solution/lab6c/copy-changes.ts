@@ -15,11 +15,17 @@ export async function copyChanges(target: CopyTarget, found: ResolvedChanges): P
   } while (left.length > 0);
 }
 
-async function copyGroup(transaction: CopyTransaction, group: readonly ChangedTransaction[], through: bigint): Promise<void> {
+async function copyGroup(
+  transaction: CopyTransaction,
+  group: readonly ChangedTransaction[],
+  through: bigint,
+): Promise<void> {
   const position = await transaction.position();
   if (position >= through) return;
   transaction.setPosition(through);
-  for (const { key, value } of group.filter(({ commitTimestamp }) => commitTimestamp > position).flatMap(({ changes }) => changes)) {
+  for (const { key, value } of group
+    .filter(({ commitTimestamp }) => commitTimestamp > position)
+    .flatMap(({ changes }) => changes)) {
     if (value) transaction.put(key, value);
     else transaction.delete(key);
   }

@@ -29,7 +29,8 @@ export class RegionFeed {
     try {
       for await (const operation of this.#hasScanned ? applied.flat() : contentAsPuts(reader)) {
         if (operation.cf === 'lock') this.#trackLock(operation);
-        const change = operation.cf === 'write' && operation.type === 'put' ? await this.#changeOf(operation, reader) : undefined;
+        const change =
+          operation.cf === 'write' && operation.type === 'put' ? await this.#changeOf(operation, reader) : undefined;
         if (change) changes.push(change);
       }
     } finally {
@@ -57,7 +58,8 @@ export class RegionFeed {
   }
 }
 
-// Choice: the first call is no special case. The records and locks of the region are replayed as if they had just been written.
+// Choice: the first call is no special case. The records and locks of the region are replayed as if they had just been
+// written.
 async function* contentAsPuts(reader: StorageReader): AsyncGenerator<WriteOperation> {
   for (const cf of ['write', 'lock']) {
     const iterator = reader.iterator(cf);
