@@ -1,5 +1,4 @@
 import type { StoreCalls } from '#cluster/services/store-methods';
-import type { Store } from '#cluster/store/store';
 import { ReadBarrier } from '#cluster/transactions/read-barrier';
 import {
   type TransactionServiceOptions,
@@ -17,7 +16,7 @@ import { versionOf } from '#kit/store/region';
 import { RegionRefusal } from '#kit/store/region-errors';
 import { ChangedKey, type ChangesRequest, ChangesResponse } from '#kit/wire/kvrpc';
 
-import { RegionAccess } from '#cluster/store/service/region-access';
+import { RegionAccess, type RegionHost } from '#cluster/store/service/region-access';
 import { RegionFeeds } from './region-feeds';
 
 export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
@@ -27,7 +26,7 @@ export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;
  * for prewrites that are choosing a commit timestamp.
  */
 export function callsWithChanges(
-  store: Store,
+  store: RegionHost,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,
   storage: TransactionServiceOptions = {},
 ): CallsWithChanges {

@@ -1,7 +1,6 @@
 import { RegionFeed } from '#labs/lab6c/region-feed';
 import type { WriteFollower } from '#cluster/store/applied-writes';
-import { RegionAccess } from '#cluster/store/service/region-access';
-import type { Store } from '#cluster/store/store';
+import { RegionAccess, type RegionHost } from '#cluster/store/service/region-access';
 import type { ReadBarrier } from '#cluster/transactions/read-barrier';
 import type { RegionFeedHost, RegionRead } from '#kit/changes/region-feed-host';
 import type { KeyRange } from '#kit/engine';
@@ -14,7 +13,7 @@ import type { ChangePosition } from './change-position';
 import { FeedSession } from './feed-session';
 
 export interface RegionFeedsEnvironment {
-  readonly store: Store;
+  readonly store: RegionHost;
   readonly barrier: ReadBarrier;
   readonly timestamp: () => Promise<bigint>;
 }

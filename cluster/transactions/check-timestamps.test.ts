@@ -11,7 +11,7 @@ const MUTATIONS = [{ op: wire.Op.Put, key: KEY, value: bytesOf('v') }];
 
 async function locked(lockTtl = 9) {
   const store = await MemoryStore.started();
-  const calls = transactionCalls(store.asStore());
+  const calls = transactionCalls(store);
   await calls.kvPrewrite(
     wire.PrewriteRequest.create({ mutations: MUTATIONS, primaryLock: KEY, startVersion: 5n, lockTtl }),
   );

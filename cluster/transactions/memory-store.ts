@@ -1,15 +1,16 @@
-import { checkEpoch } from '#labs/lab3b/epoch';
 import { AppliedWrites, type WriteFollower } from '#cluster/store/applied-writes';
 import type { CommandAnswer } from '#cluster/services/command-answer';
-import type { LeaderSnapshot, Store } from '#cluster/store/store';
+import type { RegionHost } from '#cluster/store/service/region-access';
+import type { LeaderSnapshot } from '#cluster/store/store';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { describeMvccRecord } from '#kit/mvcc/describe-mvcc';
 import { lockKey } from '#kit/mvcc/keys';
 import { refusal, success } from '#kit/store/command';
 import { contains } from '#kit/store/key-range';
-import { epochNotMatch, regionNotFound, staleCommand } from '#kit/store/region-errors';
+import { epochNotMatch, keyNotInRegion, regionNotFound, staleCommand } from '#kit/store/region-errors';
 import { rangeOf } from '#kit/store/snapshot-data';
+import type { RegionError } from '#kit/wire/error';
 import type { Region } from '#kit/wire/meta';
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
@@ -17,13 +18,15 @@ import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
  * An unreplicated store in memory, on which a command takes effect at once. For tests, simulations and SQL without a
  * cluster.
  */
-export class MemoryStore {
+export class MemoryStore implements RegionHost {
   readonly engine = new MemEngine();
   /** In ascending order of keys. */
   regions: Region[];
-  readonly commands: RaftCmdRequest[] = [];
   /** Called before each command. It may change the store, or throw. */
   before: (command: RaftCmdRequest) => void = () => undefined;
+  /** The commands so far. They are recorded only after `recordCommands`, because the list grows without bound. */
+  readonly commands: RaftCmdRequest[] = [];
+  private isRecording = false;
   term = 1;
   private readonly writes = new AppliedWrites();
 
@@ -42,18 +45,16 @@ export class MemoryStore {
     return store;
   }
 
-  /** For the services of a store, which use only `execute`, `leaderSnapshot`, `regionOf` and `peer`. */
-  asStore(): Store {
-    return this as unknown as Store;
+  recordCommands(): void {
+    this.isRecording = true;
   }
 
   async execute(command: RaftCmdRequest): Promise<CommandAnswer> {
-    this.commands.push(command);
+    if (this.isRecording) this.commands.push(command);
     this.before(command);
     const { regionId = 0, term = 0 } = command.header!;
     const region = this.peer(regionId)?.region;
-    const refused = region === undefined ? regionNotFound(regionId) : checkEpoch(region, command);
-    const error = refused?.epochNotMatch === undefined ? refused : epochNotMatch(this.regions);
+    const error = region === undefined ? regionNotFound(regionId) : this.rangeError(region, command);
     if (error !== undefined) return { response: refusal(this.term, error), reader: undefined };
     if (term !== 0 && term < this.term) return { response: refusal(this.term, staleCommand()), reader: undefined };
     if (command.requests[0]?.cmdType === CmdType.Snap)
@@ -69,6 +70,17 @@ export class MemoryStore {
     await this.engine.write(batch, { sync: true });
     this.writes.written();
     return { response: success(this.term, []), reader: undefined };
+  }
+
+  /**
+   * Checks the version and the keys of a command. It does not call `checkEpoch` of lab3b, because SQL in memory must
+   * work with a solution that has no lab3.
+   */
+  private rangeError(region: Region, { header, requests }: RaftCmdRequest): RegionError | undefined {
+    if (header?.regionEpoch?.version !== region.regionEpoch!.version) return epochNotMatch(this.regions);
+    const keys = requests.flatMap(({ put, delete: remove }) => (put ?? remove)?.key ?? []);
+    const outside = keys.find((key) => !contains(rangeOf(region), key));
+    return outside && keyNotInRegion(outside, region);
   }
 
   leaderSnapshot(regionId: number): LeaderSnapshot | undefined {

@@ -21,7 +21,7 @@ async function started(...timestamps: readonly (bigint | Error)[]) {
     if (answer instanceof Error) throw answer;
     return answer;
   };
-  const calls = transactionCalls(store.asStore(), { timestamp });
+  const calls = transactionCalls(store, { timestamp });
   const prewrite = async (keys: string, some: Partial<PrewriteRequest>) => {
     const mutations = [...keys].map((key) => ({ op: Op.Put, key: bytesOf(key), value: bytesOf('v') }));
     const request = { mutations, primaryLock: bytesOf('a'), startVersion: 5n, lockTtl: 9, ...some };

@@ -18,7 +18,8 @@ async function started(
   storage?: TransactionServiceOptions,
 ): Promise<{ store: MemoryStore; calls: TransactionCalls }> {
   const store = await MemoryStore.started(bounds);
-  return { store, calls: transactionCalls(store.asStore(), undefined, storage) };
+  store.recordCommands();
+  return { store, calls: transactionCalls(store, undefined, storage) };
 }
 
 function prewriteOf(keys: readonly (string | Uint8Array)[], some: Partial<PrewriteRequest> = {}): PrewriteRequest {

@@ -6,9 +6,8 @@ import { kvBatchRollback } from '#labs/lab4c/batch-rollback';
 import { kvCheckTxnStatus } from '#labs/lab4c/check-txn-status';
 import { kvScan } from '#labs/lab4c/scan';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
-import { RegionAccess } from '#cluster/store/service/region-access';
+import { RegionAccess, type RegionHost } from '#cluster/store/service/region-access';
 import { endingAt } from '#cluster/store/service/region-storage';
-import type { Store } from '#cluster/store/store';
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { KeyRange, WriteBatch } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
@@ -138,7 +137,7 @@ export type TransactionCalls = Pick<StoreCalls, Exclude<Method, 'coprocessor'>> 
  * that contains its first key.
  */
 export function transactionCalls(
-  store: Store,
+  store: RegionHost,
   scheduler?: Pick<SchedulerClient, 'timestamp'>,
   storage: TransactionServiceOptions = {},
 ): TransactionCalls {

@@ -4,13 +4,12 @@ import { GarbageCollector } from '#cluster/client/transactions/garbage-collector
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
 import { DurableBound } from '#cluster/scheduler/durable-bound';
 import { TimestampOracle } from '#cluster/scheduler/timestamp-oracle';
+import { MemoryStore } from '#cluster/transactions/memory-store';
 import type { transactionCalls } from '#cluster/transactions/transaction-service';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { composeTimestamp } from '#kit/timestamp';
 import type { SqlRuntime } from '#sql/catalogue/schema-node';
 import { sqlCoprocessor } from '#sql/coprocessor/coprocessor';
-
-import { MemoryRegion } from './memory-region';
 
 /**
  * How far ahead the timestamp oracle reserves timestamps. Nothing is persisted in memory mode, so the window can be
@@ -29,17 +28,17 @@ export async function memoryOptions(
   now: () => number,
   coprocessor = sqlCoprocessor(EMPTY_BYTES),
 ): Promise<TransactionOptions> {
-  const store = await MemoryRegion.started();
+  const store = await MemoryStore.started();
   const oracle = new TimestampOracle(new DurableBound<number>(0, async () => undefined), TIMESTAMPS_AHEAD_MS, now);
   const timestamp = async (): Promise<bigint> => composeTimestamp(await oracle.allocate());
-  const service = calls(store.asStore(), { timestamp }, { coprocessor }) as unknown as Record<
+  const service = calls(store, { timestamp }, { coprocessor }) as unknown as Record<
     string,
     (request: unknown) => Promise<never>
   >;
   const connection: StoreConnection = {
     call: async (_, method, request) => ({ kind: 'answered', response: await service[method]!(request) }),
   };
-  const requests = new RegionRequests({ connection, regions: async () => store.region, runtime });
+  const requests = new RegionRequests({ connection, regions: async (key) => store.regionWith(key), runtime });
   return { requests, timestamp, runtime, usesOnePhaseCommit: true };
 }
 

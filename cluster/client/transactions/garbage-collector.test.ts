@@ -128,7 +128,7 @@ test('a second collection writes nothing, and a region that is split in between 
     };
     await all.collector.collect();
     expect(await all.cluster.store.records('write')).toHaveLength(5);
-    all.cluster.store.commands.length = 0;
+    all.cluster.store.recordCommands();
     await all.collector.collect();
   };
   await all.cluster.clock.run(run());

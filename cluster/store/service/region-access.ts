@@ -7,8 +7,15 @@ import type { Context } from '#kit/wire/kvrpc';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdResponse, RaftRequestHeader } from '#kit/wire/raft-command';
 
+import type { Peer } from '../peer';
+import type { Store } from '../store';
 import { RegionReader } from './region-storage';
-import type { Store } from '#cluster/store/store';
+
+/** The methods of a store that its services use. `Store` implements them with Raft, and `MemoryStore` without. */
+export interface RegionHost extends Pick<Store, 'execute' | 'leaderSnapshot' | 'regionOf'> {
+  /** The store's peer of a region; `undefined` if it has none. */
+  peer(regionId: number): Pick<Peer, 'region' | 'followWrites'> | undefined;
+}
 
 /** A snapshot of a region, and the term in which it was current. */
 export interface RegionSnapshot {
@@ -19,7 +26,7 @@ export interface RegionSnapshot {
 
 /** Reads and writes the regions of a store through their logs, for the services of clients. */
 export class RegionAccess {
-  constructor(private readonly store: Store) {}
+  constructor(private readonly store: RegionHost) {}
 
   /**
    * The header for the commands of a request. Without a context, the request is for the region on this store that

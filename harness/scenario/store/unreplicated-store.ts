@@ -31,7 +31,7 @@ export class UnreplicatedStore {
         '#cluster/transactions/transaction-service',
       );
       const memory = await StoreClass.started();
-      return { memory, ...simulatedCalls(calls(memory.asStore(), scheduler.clientOf(interfaces))) };
+      return { memory, ...simulatedCalls(calls(memory, scheduler.clientOf(interfaces))) };
     });
     const scheduler = timestampScheduler(context, () => ({
       newestRegions: () => node.service!.memory.regions,

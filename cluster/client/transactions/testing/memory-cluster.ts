@@ -41,7 +41,7 @@ export class MemoryCluster implements StoreConnection {
     storage?: TransactionServiceOptions,
   ) {
     this.service = callsWithChanges(
-      store.asStore(),
+      store,
       hasScheduler ? { timestamp: () => this.storeTimestamp() } : undefined,
       storage,
     );
