@@ -1,11 +1,11 @@
 /**
  * Goal: if one-phase commit or async commit is not possible, the transaction falls back to two-phase commit, or its
- * client correctly reports that it failed.
+ * client correctly reports that it failed. Method: production stores in the simulation.
  */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
+import { SteppedTransactions } from '#harness/scenario/testing/stepped-transactions';
 
-import { MemoryCluster } from './testing/memory-cluster';
 import { get, put } from './testing/sample-transactions';
 import type { TransactionOptions } from './transaction-options';
 
@@ -16,7 +16,7 @@ const PROTOCOLS: Record<string, Partial<TransactionOptions>> = {
 };
 
 describe.each(Object.entries(PROTOCOLS))('%s', (_, options) => {
-  async function commitTwice(cluster: MemoryCluster): Promise<void> {
+  async function commitTwice(cluster: SteppedTransactions): Promise<void> {
     const client = cluster.client(options);
     for (const value of ['old', 'new']) {
       const writer = await client.begin();
@@ -30,20 +30,19 @@ describe.each(Object.entries(PROTOCOLS))('%s', (_, options) => {
   }
 
   test('on a store without a scheduler, the second of two values stays', async () => {
-    const cluster = await MemoryCluster.started([], false);
-    await cluster.clock.run(commitTwice(cluster));
-    await cluster.clock.finish();
-    expect(await cluster.store.records('lock')).toEqual([]);
+    const cluster = await SteppedTransactions.started([], false);
+    await cluster.run(commitTwice(cluster));
+    expect(await cluster.countLocks()).toBe(0);
   });
 
   test.each([[[]], [['m']]])(
     'if the scheduler answers a store only sometimes, the transaction commits; regions begin at %j',
     async (bounds) => {
-      const cluster = await MemoryCluster.started(bounds);
+      const cluster = await SteppedTransactions.started(bounds);
       let calls = 0;
-      cluster.storeTimestamp = () =>
-        ++calls % 2 === 0 ? cluster.timestamp() : Promise.reject(new Unavailable('no answer'));
-      await cluster.clock.run(commitTwice(cluster));
+      cluster.storeTimestamp = (allocate) =>
+        ++calls % 2 === 0 ? allocate() : Promise.reject(new Unavailable('no answer'));
+      await cluster.run(commitTwice(cluster));
     },
   );
 
@@ -51,7 +50,7 @@ describe.each(Object.entries(PROTOCOLS))('%s', (_, options) => {
     'an aborted transaction never takes effect, also if its first request arrives after the end of the lock that ' +
       'it waited for',
     async () => {
-      const cluster = await MemoryCluster.started();
+      const cluster = await SteppedTransactions.started();
       const run = async (): Promise<void> => {
         const [crashed, writer] = [
           await cluster.client({ lockTtlMs: 20_000 }).begin(),
@@ -73,12 +72,12 @@ describe.each(Object.entries(PROTOCOLS))('%s', (_, options) => {
           expect(await get(await cluster.client().begin(), 'a')).not.toBe('aborted');
         }
       };
-      await cluster.clock.run(run());
+      await cluster.run(run());
     },
   );
 
   test('if a store refuses a request, the commit is rejected, and no lock stays', async () => {
-    const cluster = await MemoryCluster.started(['m']);
+    const cluster = await SteppedTransactions.started(['m']);
     cluster.fault = ({ method, request }) => {
       if (method === 'kvPrewrite' && request.context?.regionId === 2) throw new RequestRefused('no');
       return undefined;
@@ -88,8 +87,7 @@ describe.each(Object.entries(PROTOCOLS))('%s', (_, options) => {
       put(transaction, 'az');
       return transaction.commit();
     };
-    await expect(cluster.clock.run(run())).rejects.toThrow(RequestRefused);
-    await cluster.clock.finish();
-    expect(await cluster.store.records('lock')).toEqual([]);
+    await expect(cluster.run(run())).rejects.toThrow(RequestRefused);
+    expect(await cluster.countLocks()).toBe(0);
   });
 });

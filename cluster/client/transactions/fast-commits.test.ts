@@ -1,11 +1,11 @@
 /**
- * Goal: async commit and one-phase commit have the same outcomes as two-phase commit. Method: a cluster in memory whose
- * messages can be lost or late.
+ * Goal: async commit and one-phase commit have the same outcomes as two-phase commit. Method: production stores in the
+ * simulation, whose clients' messages can be lost or late.
  */
 import { bytesOf } from '#kit/bytes';
+import { type ClientCall, SteppedTransactions } from '#harness/scenario/testing/stepped-transactions';
 
 import type { ClientTransaction } from './client-transaction';
-import { MemoryCluster, type SentCall } from './testing/memory-cluster';
 import type { TransactionOptions } from './transaction-options';
 
 const PROTOCOLS: Record<string, Partial<TransactionOptions>> = {
@@ -14,8 +14,8 @@ const PROTOCOLS: Record<string, Partial<TransactionOptions>> = {
 };
 
 async function begun(options: Partial<TransactionOptions>, bounds: readonly string[] = []) {
-  const cluster = await MemoryCluster.started(bounds);
-  const run = <Result>(work: () => Promise<Result>): Promise<Result> => cluster.clock.run(work());
+  const cluster = await SteppedTransactions.started(bounds);
+  const run = <Result>(work: () => Promise<Result>): Promise<Result> => cluster.run(work());
   const begin = (): Promise<ClientTransaction> => run(() => cluster.client(options).begin());
   const write = async (...keys: readonly string[]) => {
     const transaction = await begin();
@@ -29,7 +29,7 @@ async function begun(options: Partial<TransactionOptions>, bounds: readonly stri
   return { cluster, run, begin, write, valueOf };
 }
 
-function isPrewrite({ method }: SentCall): boolean {
+function isPrewrite({ method }: ClientCall): boolean {
   return method === 'kvPrewrite';
 }
 
@@ -54,13 +54,11 @@ test.each(Object.entries(PROTOCOLS))(
     const { cluster, begin, run } = await begun(options);
     const writer = await begin();
     writer.put(bytesOf('a'), bytesOf('1'));
-    const allocate = cluster.timestamp.bind(cluster);
     let reader: Promise<Uint8Array | undefined> | undefined;
     // Provoke a race: the store's commit timestamp is allocated, but before the store receives it, a reader gets a
     // later timestamp and reads.
-    cluster.timestamp = async () => {
+    cluster.storeTimestamp = async (allocate) => {
       const timestamp = await allocate();
-      cluster.timestamp = allocate;
       reader = cluster
         .client(options)
         .begin()
@@ -135,8 +133,8 @@ describe('with async commit, others decide about the transaction of a crashed cl
     const { cluster, begin, run, valueOf } = await begun(options, ['m']);
     const crashed = await begin();
     for (const key of ['a', 'z']) crashed.put(bytesOf(key), bytesOf('1'));
-    const isOfZ = ({ request }: SentCall): boolean =>
-      'mutations' in request && request.mutations.some(({ key }) => key[0] === 'z'.charCodeAt(0));
+    const isOfZ = ({ request }: ClientCall): boolean =>
+      'mutations' in request && request.mutations.some(({ key }) => key.at(-1) === 'z'.charCodeAt(0));
     cluster.fault = (call) => {
       if (call.method === 'kvBatchRollback') return 'request lost';
       return isOfZ(call) ? { delayMs: 30_000 } : undefined;

@@ -4,14 +4,13 @@
  * sometimes get no timestamp. Other clients read during and after the loss.
  */
 import fc from 'fast-check';
-import { RegionRequests } from '#cluster/client/region-requests';
 import type { StoreConnection } from '#cluster/client/store-connection';
 import { Unavailable } from '#kit/unavailable';
+import { SteppedTransactions } from '#harness/scenario/testing/stepped-transactions';
 
 import type { CommitOutcome } from './commit-outcome';
-import { MemoryCluster } from './testing/memory-cluster';
 import { get, put } from './testing/sample-transactions';
-import { TransactionClient } from './transaction-client';
+import type { TransactionClient } from './transaction-client';
 import type { TransactionOptions } from './transaction-options';
 
 const PROTOCOLS: readonly (readonly [name: string, options: Partial<TransactionOptions>, keys: string])[] = [
@@ -40,7 +39,7 @@ const losses: fc.Arbitrary<Loss> = fc.record({
 const timestamps = fc.constantFrom([true], [false], [true, false], [false, true]);
 
 function lossyClient(
-  cluster: MemoryCluster,
+  cluster: SteppedTransactions,
   options: Partial<TransactionOptions>,
   { what, from, regions, endsAfterMs }: Loss,
 ): TransactionClient {
@@ -57,12 +56,7 @@ function lossyClient(
       return { kind: 'unknown' };
     },
   };
-  const requests = new RegionRequests({
-    connection,
-    regions: async (key) => cluster.store.regionWith(key),
-    runtime: cluster.clock,
-  });
-  return new TransactionClient({ ...cluster.options(options), requests });
+  return cluster.client(options, connection);
 }
 
 /**
@@ -70,7 +64,7 @@ function lossyClient(
  * the loss (first key only), after the commit call, and much later.
  */
 async function run(
-  cluster: MemoryCluster,
+  cluster: SteppedTransactions,
   client: TransactionClient,
   keys: string,
 ): Promise<[CommitOutcome['kind'], ...number[]]> {
@@ -103,14 +97,13 @@ const POSSIBLE = [
 test.each(PROTOCOLS)('%s: all writes stay or none, and the outcome is true', async (_, options, keys) => {
   const outcomes = new Set<string>();
   const property = fc.asyncProperty(losses, timestamps, async (loss, getsTimestamp) => {
-    const cluster = await MemoryCluster.started(['m']);
+    const cluster = await SteppedTransactions.started(['m']);
     let n = 0;
-    cluster.storeTimestamp = () =>
-      getsTimestamp[n++ % getsTimestamp.length]!
-        ? cluster.timestamp()
-        : Promise.reject(new Unavailable('no timestamp'));
-    const found = await cluster.clock.run(run(cluster, lossyClient(cluster, options, loss), keys));
+    cluster.storeTimestamp = (allocate) =>
+      getsTimestamp[n++ % getsTimestamp.length]! ? allocate() : Promise.reject(new Unavailable('no timestamp'));
+    const found = await cluster.run(run(cluster, lossyClient(cluster, options, loss), keys));
     expect(POSSIBLE).toContain(found.join(' '));
+    await cluster.stop();
     outcomes.add(found[0]);
   });
   await fc.assert(property, { numRuns: 100, seed: 1 });
