@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import type { KnownKills } from '#grader/zoo/known-kills';
-import type { Mutant } from '#grader/zoo/mutants';
+import { type Mutant, isGivenCode } from '#grader/zoo/mutants';
 
 import type { ZooResult } from './kill-mutant';
 import { killMutants } from './kill-mutants';
@@ -18,9 +18,11 @@ let pool: GradePool;
 beforeAll(() => (pool = makePool(1)));
 afterAll(() => pool.close());
 
-/** A mutant of lab1 whose patch replaces `before` by `after` in a line of the raw requests. */
-function makeMutant(name: string, before: string, after: string): Mutant {
-  const file = 'reference/lab1/raw-api.ts';
+/**
+ * A mutant whose patch replaces `before` by `after` in a line of `file`. Given code belongs to the production suite.
+ */
+function makeMutant(name: string, before: string, after: string, file = 'reference/lab1/raw-api.ts'): Mutant {
+  const part = isGivenCode(file) ? 'production' : 'lab1';
   const lines = readFileSync(join(PROJECT_ROOT, file), 'utf8').split('\n');
   const at = lines.findIndex((line) => line.includes(before));
   const changed = [`-${lines[at]}`, `+${lines[at]!.replace(before, after)}`];
@@ -32,7 +34,7 @@ function makeMutant(name: string, before: string, after: string): Mutant {
       '\n',
     ),
   );
-  return { id: `lab1/${name}`, part: 'lab1', name, description: '', file: patch };
+  return { id: `${part}/${name}`, part, name, description: '', file: patch };
 }
 
 async function grade(mutants: readonly Mutant[], known: KnownKills | undefined): Promise<ZooResult[]> {
@@ -80,6 +82,15 @@ test('a patch that no longer applies, and a mutant without a known kill, are rep
     'caught.json does not name it. To add it, run: npx typekv zoo lab1 --bug unknown --update',
   );
 });
+
+test('stores load mutated given code, and a mutant of a file that no node loads is reported as broken', async () => {
+  const loaded = makeMutant('loaded', 'listener = listen;', "throw new Error('mutated');", 'cluster/coverage.ts');
+  const unloaded = makeMutant('unloaded', 'createServer(', 'createServer (', 'sql/server.ts');
+  const kill = { test: 'production/everything', seed: 1 };
+  const results = await grade([loaded, unloaded], { [loaded.id]: kill, [unloaded.id]: kill });
+  expect(results[0]).toMatchObject({ caught: true, by: [kill.test] });
+  expect(results[1]!.broken).toContain('No store and no SQL node loads sql/server.ts');
+}, 120_000);
 
 test('an injected mutant leaves nothing in the working tree', () => {
   const names = readdirSync(join(PROJECT_ROOT, 'reference', 'lab1'));

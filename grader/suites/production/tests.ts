@@ -31,6 +31,12 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,
     coveragePoints: [...COVERAGE_POINTS, ...CLUSTER_COVERAGE, ...SQL_COVERAGE, ...FEED_COVERAGE],
+    coverageOfParts: {
+      lab5b: ['a read was answered without the log'],
+      lab5c: ['a region had a learner', 'a region had a joint configuration'],
+      lab6a: [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query/.test(point))],
+      lab6c: FEED_COVERAGE,
+    },
     run: runProduction,
   }),
 ];
