@@ -238,7 +238,10 @@ export class SchedulerGroup {
     }
   }
 
-  /** @throws Unavailable if another store is the scheduler, or none */
+  /**
+   * Passes a call to the scheduler on this member.
+   * @throws Unavailable if this member is not the leader
+   */
   private async call(method: keyof SchedulerCalls, request: never): Promise<unknown> {
     const { leadership } = this;
     if (leadership === undefined) throw new Unavailable('this store is not the scheduler');

@@ -9,7 +9,7 @@ const peer = (storeId: number) => ({ id: 100 + storeId, storeId });
 
 interface Case {
   readonly region: SampleOptions;
-  /** The store of the learner. */
+  /** The id of the store that has the learner. */
   readonly learner?: number;
   readonly down?: readonly number[];
   readonly leaving?: readonly number[];

@@ -6,8 +6,8 @@ export class DurableBound<Value extends number | bigint = number> {
   private writing: Promise<void> | undefined;
 
   /**
-   * @param value the number on disk
-   * @param write completes when the number survives a crash
+   * @param value the bound that is currently on disk
+   * @param write stores a new bound, and completes when it is durable
    */
   constructor(
     private value: Value,

@@ -33,7 +33,7 @@ export class GcSafePoint {
   private async bound(): Promise<DurableBound<bigint>> {
     if (this.loaded !== undefined) return this.loaded;
     const stored = await this.disk.gcSafePoint();
-    // Another call may have loaded it, and raised it, in the meantime.
+    // A concurrent call may have loaded and raised the safe point in the meantime. Keep its value in that case.
     return (this.loaded ??= new DurableBound(stored, (safePoint) => this.disk.putGcSafePoint(safePoint)));
   }
 }

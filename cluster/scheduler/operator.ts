@@ -38,7 +38,7 @@ export interface Operator {
   readonly usesLearners?: boolean;
 }
 
-/** The next step for the region's leader. Empty: wait. */
+/** The scheduler's instruction to the leader of a region. An empty order means that there is nothing to do now. */
 export type RegionOrder = Pick<RegionHeartbeatResponse, 'changePeer' | 'changePeerV2' | 'transferLeader'>;
 
 /** The steps of an operator, in their order. Most operators have only some of them. */

@@ -8,8 +8,8 @@
  *     0x05            the safe point of garbage collection, a timestamp
  *     0x06            the configured number of replicas at the time when a client overrode it
  *
- * The cluster is bootstrapped if it has a store: stores are never deleted, only marked as tombstones. Regions are not
- * on the disk. The disk would only have an old copy of them. Their leaders have the truth, and report it within one
+ * The cluster is bootstrapped if it has a store: stores are never deleted, only marked as tombstones.
+ * Regions are not stored, because the copy would be stale after a restart. Their leaders report them again within one
  * heartbeat interval.
  */
 import { UINT64_BYTES, decodeUint64, encodeIndex, encodeUint64, indexAt, putIndex } from '#kit/codec/uint64';

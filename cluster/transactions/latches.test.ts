@@ -12,7 +12,10 @@ class Requests {
   readonly holding = new Map<string, () => void>();
   readonly started: string[] = [];
 
-  /** @param keys one character per key */
+  /**
+   * Starts a request that acquires latches.
+   * @param keys the keys to latch, one character per key
+   */
   start(name: string, keys: string): void {
     void this.latches.acquire([...keys].map(bytesOf)).then((release) => {
       this.started.push(name);

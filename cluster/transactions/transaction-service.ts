@@ -69,7 +69,7 @@ export interface TransactionServiceOptions {
   readonly barrier?: ReadBarrier;
 }
 
-/** How a store answers a method. */
+/** The handler of one method, with functions that extract the keys from its requests. */
 interface Handler<Method extends keyof StoreMethods> {
   readonly handle: (
     store: MvccStore,

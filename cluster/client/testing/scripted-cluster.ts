@@ -34,7 +34,7 @@ export class ScriptedCluster implements StoreConnection {
   readonly client: KvClient;
   readonly requests: RegionRequests;
   now = 0;
-  /** The duration of each call. */
+  /** The duration of each answered call, in milliseconds. */
   callMs = 1;
 
   /** @param answers one answer per call. The last answer is repeated for all further calls */

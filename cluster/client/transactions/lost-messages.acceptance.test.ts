@@ -21,7 +21,7 @@ const PROTOCOLS: readonly (readonly [name: string, options: Partial<TransactionO
 
 interface Loss {
   readonly what: 'request' | 'answer' | 'request, which arrives later';
-  /** The first request of the client that is lost. */
+  /** The number of the client's first request that is lost, from 1. */
   readonly from: number;
   readonly regions: readonly number[];
   /** The duration of the loss. For comparison, a client retries for 10 s, and its locks expire after 3 s. */

@@ -120,7 +120,7 @@ test('a scan continues as long as it resolves the locks of crashed clients, howe
     cluster.fault = ({ method }) => (method === 'kvScan' ? undefined : { delayMs: 400 });
     const reader = await client.begin();
     put(reader, 'b');
-    // Each request of this scan meets one lock.
+    // With the limit 1, each request of the scan meets only one lock.
     return textOf(await reader.scan({ limit: 1 }));
   };
   expect(await cluster.clock.run(run())).toBe('b=new');

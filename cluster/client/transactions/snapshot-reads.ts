@@ -41,7 +41,7 @@ export interface ComputedPart {
 export class SnapshotReads {
   private readonly entryLimit = new EntryLimit(KEYS_PER_REQUEST_MAX);
 
-  /** @param beganAt see `ClientTransaction` */
+  /** @param beganAt when the start timestamp was requested, in milliseconds of the runtime's clock */
   constructor(
     private readonly options: Required<TransactionOptions>,
     private readonly resolver: LockResolver,
@@ -127,7 +127,10 @@ export class SnapshotReads {
     return parts;
   }
 
-  /** Reads until there are no locks of other transactions. */
+  /**
+   * Retries a read until it meets no lock of another transaction. Then checks that this transaction has not exceeded
+   * its lifetime.
+   */
   private async untilUnlocked(attempt: () => Promise<readonly LockInfo[]>): Promise<void> {
     await this.resolver.untilUnlocked(attempt);
     // Checked after the answer: the versions could have been deleted while the request was in flight.

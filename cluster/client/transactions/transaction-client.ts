@@ -29,7 +29,10 @@ export class TransactionClient {
     this.prefetched = this.options.prefetchesTimestamps ? new PrefetchedTimestamps(this.options) : undefined;
   }
 
-  /** @throws Unavailable if the scheduler does not answer */
+  /**
+   * Begins a transaction with a fresh start timestamp.
+   * @throws Unavailable if the scheduler does not answer
+   */
   async begin(): Promise<ClientTransaction> {
     const beganAt = this.options.runtime.now();
     return new ClientTransaction(this.options, this.resolver, await this.options.timestamp(), beganAt);

@@ -30,7 +30,7 @@ export class MemoryCluster implements StoreConnection {
   readonly clock = new VirtualClock();
   readonly calls: SentCall[] = [];
   fault: (call: SentCall) => CallFault = () => undefined;
-  /** How the store gets its timestamps. */
+  /** Called when the store needs a commit timestamp. Tests replace it to delay the answer or make it fail. */
   storeTimestamp = (): Promise<bigint> => this.timestamp();
   private readonly service: Partial<StoreCalls>;
   private readonly oracle: TimestampOracle;

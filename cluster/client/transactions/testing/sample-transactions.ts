@@ -5,7 +5,7 @@ import type { ClientTransaction } from '../client-transaction';
 import type { TransactionClient } from '../transaction-client';
 import { MemoryCluster } from './memory-cluster';
 
-/** The regions begin at these keys. */
+/** The keys at which the second and third region begin. */
 const BOUNDS = ['e', 'm'];
 
 export const decoder = new TextDecoder();

@@ -49,7 +49,7 @@ export class VirtualClock implements Pick<Runtime, 'now' | 'sleep' | 'random' | 
   }
 }
 
-/** Engines in memory complete every call within microtasks. */
+/** Waits until all pending microtasks have run. That is enough to finish every call of an in-memory engine. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
