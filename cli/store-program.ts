@@ -23,8 +23,8 @@ export interface StoreProgramOptions {
 
 /**
  * How to run a store with the code of a solution. What is implemented decides: without lab3, the cluster has one region
- * and no scheduler; without lab4, it has no transactions; without lab5b, reads go through the log; without lab5c,
- * regions change one peer at a time.
+ * and no scheduler; without lab4, it has no transactions; without lab5a, elections have no pre-vote; without lab5b,
+ * reads go through the log; without lab5c, regions change one peer at a time.
  *
  * @param solution the value of `--solution`
  */
@@ -38,6 +38,7 @@ export function storeProgram(solution: string, { assume, execArgv = [] }: StoreP
   const has = (part: string): boolean => folders[part] !== undefined && !hasStubs(folders[part]);
   return {
     changesRegions: REGION_PARTS.every(has),
+    preVote: has('lab5a'),
     readsWithoutLog: has('lab5b'),
     jointConsensus: has('lab5c'),
     script: join(PROJECT_ROOT, 'cli', 'store-process.ts'),

@@ -34,6 +34,8 @@ export type RaftKind = (typeof RAFT_KINDS)[number];
 export interface RaftParts {
   /** lab3. */
   readonly changesRegions: boolean;
+  /** lab5a. */
+  readonly preVote: boolean;
   /** lab5b. */
   readonly readsWithoutLog: boolean;
   /** lab5c. */
@@ -48,7 +50,7 @@ export function raftFeatures(kind: RaftKind, parts: RaftParts): RaftFeatures {
   const isProduction = kind === 'production';
   const jointConsensus = parts.changesRegions && parts.jointConsensus;
   return {
-    preVote: isProduction,
+    preVote: isProduction && parts.preVote,
     readsWithoutLog: isProduction && parts.readsWithoutLog,
     jointConsensus,
     hasLearners: isProduction && jointConsensus,
@@ -57,6 +59,7 @@ export function raftFeatures(kind: RaftKind, parts: RaftParts): RaftFeatures {
 
 const OF_ONE_REGION = raftFeatures('production', {
   changesRegions: false,
+  preVote: true,
   readsWithoutLog: true,
   jointConsensus: false,
 });

@@ -14,15 +14,7 @@ import type { RaftStorage } from '#kit/raft/storage';
 import type { ConfChange, ConfChangeV2, HardState, Message } from '#kit/wire/raft';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
-import {
-  hasCurrentTerm,
-  isIgnored,
-  PRE_VOTE_MESSAGES,
-  startElection,
-  tick,
-  tickFollower,
-  tickLeader,
-} from './raft/elections';
+import { forgetLeader, hasCurrentTerm, isIgnored, PRE_VOTE_MESSAGES, startElection, tick } from './raft/elections';
 import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/handle-message';
 import { learnCommitted } from './raft/learn-committed';
 import { type Quorum, quorumOf } from './raft/quorum';
@@ -57,15 +49,11 @@ export class RaftNode {
   }
 
   /**
-   * Advances time by one tick, and starts no election: the host decides when to call `campaign`. Only for groups whose
-   * members can change.
-   * @returns whether the election timeout has elapsed, and this node may campaign
+   * A follower stops trusting its leader, as if its election timeout had elapsed, but starts no election. It answers
+   * pre-votes again, and its own round of pre-votes ends. Like `ForgetLeader` of etcd's raft.
    */
-  tickWithoutCampaign(): boolean {
-    const { role, electionElapsed, electionTimeout } = this.#state;
-    const isOver = role !== 'leader' && electionElapsed + 1 >= electionTimeout;
-    this.process(() => (role === 'leader' ? tickLeader(this.#state) : tickFollower(this.#state)));
-    return isOver && this.mayCampaign();
+  forgetLeader(): void {
+    this.process(() => forgetLeader(this.#state));
   }
 
   /** Whether this node may start an election. */
@@ -73,7 +61,7 @@ export class RaftNode {
     return this.#quorum.mayCampaign(this.#state);
   }
 
-  /** Starts an election at once, as if the election timeout had elapsed. Has no effect on a leader. */
+  /** Starts an election, or its round of pre-votes, as if the election timeout had elapsed. A leader ignores it. */
   campaign(): void {
     this.process(() => startElection(this.#state));
   }
@@ -296,11 +284,6 @@ export class RaftNode {
   /** The index and term of the last entry. */
   lastEntry(): { readonly index: number; readonly logTerm: number } {
     return { index: lastIndex(this.#state.log), logTerm: lastTerm(this.#state.log) };
-  }
-
-  /** Whether a majority agrees. @param agrees whether a member does */
-  hasMajority(agrees: (member: number) => boolean): boolean {
-    return this.#quorum.hasMajority(this.#state, agrees);
   }
 
   /** The smallest match index of all members: every member has the log up to it. For leaders only. */

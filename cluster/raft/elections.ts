@@ -1,5 +1,5 @@
 /** Hosts elections: those of part 2aa, and what later parts change about them. */
-import { campaign, checkTerm, tickElection, tickHeartbeat } from '#labs/lab2a/election';
+import { becomeFollower, campaign, checkTerm, tickElection, tickHeartbeat } from '#labs/lab2a/election';
 import { tickTransfer } from '#labs/lab3a/leader-transfer';
 import { ignoresVoteRequest, tickWithoutCampaign } from '#labs/lab3a/membership';
 import { checkTermWithPreVote, ignoresCampaign, startPreVote, tickPreVote } from '#labs/lab5a/pre-vote';
@@ -24,7 +24,7 @@ export function tick(state: RaftState): void {
   else tickElection(state);
 }
 
-export function tickLeader(state: RaftState): void {
+function tickLeader(state: RaftState): void {
   quorumOf(state).prepareTick(state);
   if (state.config.readsWithoutLog) tickWithReads(state);
   else tickHeartbeat(state);
@@ -36,10 +36,20 @@ export function tickLeader(state: RaftState): void {
  * One tick of a node that starts no election. If the node forgets its leader, its round of pre-votes ends: the round
  * began before the node heard from that leader, and so its answers must not count any more.
  */
-export function tickFollower(state: RaftState): void {
+function tickFollower(state: RaftState): void {
   const { leader } = state;
   tickWithoutCampaign(state);
-  if (state.config.preVote === 'none' || leader === 0 || state.leader !== 0) return;
+  if (state.config.preVote !== 'none' && leader !== 0 && state.leader === 0) endPreVoteRound(state);
+}
+
+/** See `RaftNode.forgetLeader`. */
+export function forgetLeader(state: RaftState): void {
+  if (state.role !== 'follower') return;
+  becomeFollower(state, state.term, 0);
+  endPreVoteRound(state);
+}
+
+function endPreVoteRound(state: RaftState): void {
   state.preVoteRound++;
   state.preVotes = new Set();
 }

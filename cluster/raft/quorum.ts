@@ -1,6 +1,6 @@
 import { handleSnapshot, sendSnapshots } from '#labs/lab2c/raft-snapshot';
 import { applyConfChange, mayCampaign } from '#labs/lab3a/membership';
-import { hasMajority, isVoter } from '#labs/lab5c/configuration';
+import { isVoter } from '#labs/lab5c/configuration';
 import { applyConfChangeV2, mayCampaignJoint } from '#labs/lab5c/joint-consensus';
 import type { RaftState } from '#kit/raft/state';
 import { type ConfChange, ConfChangeTransition, type Message } from '#kit/wire/raft';
@@ -27,8 +27,6 @@ export interface Quorum {
   /** Whether the node may follow the order of a leader to start an election. */
   mayTakeOver(state: RaftState): boolean;
   isVoter(state: RaftState, member: number): boolean;
-  /** Whether a majority agrees. @param agrees whether a member does */
-  hasMajority(state: RaftState, agrees: (member: number) => boolean): boolean;
   /** The node handles an event, in which an election or a round of pre-votes may end. */
   deciding(state: RaftState, act: () => void): void;
   /** The node handles an event that may move the commit index. */
@@ -53,7 +51,6 @@ const ONE_MAJORITY: Quorum = {
   mayCampaign: (state) => !state.config.changesMembers || mayCampaign(state),
   mayTakeOver: ({ config }) => config.changesMembers,
   isVoter: () => true,
-  hasMajority: ({ members }, agrees) => 2 * members.filter(agrees).length > members.length,
   deciding: (_, act) => act(),
   committing: (_, act) => act(),
   receiving: (_state, _message, handle) => handle(),
@@ -71,7 +68,6 @@ const JOINT: Quorum = {
   mayCampaign: (state) => mayCampaignJoint(state),
   mayTakeOver: (state) => mayCampaignJoint(state),
   isVoter: ({ confState }, member) => isVoter(confState, member),
-  hasMajority: ({ confState }, agrees) => hasMajority(confState, agrees),
   deciding,
   committing,
   receiving: tellingCommitted,

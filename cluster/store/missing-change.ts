@@ -24,5 +24,6 @@ export function lacksChange(message: RaftMessage, region: Region): boolean {
 function seeksLeader({ message, isTombstone, committed }: RaftMessage): boolean {
   if (message === undefined) return !isTombstone && committed === undefined;
   const { msgType, reject } = message;
-  return msgType === MessageType.MsgRequestVote || (msgType === MessageType.MsgRequestVoteResponse && reject);
+  if (msgType === MessageType.MsgRequestVote || msgType === MessageType.MsgPreVote) return true;
+  return reject && (msgType === MessageType.MsgRequestVoteResponse || msgType === MessageType.MsgPreVoteResp);
 }

@@ -8,6 +8,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { earlyHeartbeats, earlyResponse } from '#cluster/production/early-heartbeats';
+import { flaggedCopyOf } from './legacy-pre-vote';
 import { envelope } from './envelope';
 import { fixFields } from '#cluster/raft/fix-fields';
 import type { SnapshotSender } from './snapshots/snapshot-sender';
@@ -49,6 +50,7 @@ export class Outbox {
   send(message: Message): void {
     if (message.msgType === MessageType.MsgSnapshot) return this.#environment.snapshots.send(this.#peer, message);
     this.sendMarked(message, this.#environment.announcesHibernation(message) ? { hibernates: true } : {});
+    if (message.msgType === MessageType.MsgPreVote) this.sendMarked(flaggedCopyOf(message), { preVote: true });
   }
 
   /** For messages that no ready contains. */

@@ -31,7 +31,8 @@ import { RoleKeeper } from '#cluster/raft/joint/keep-roles';
 import { LogCompaction } from './snapshots/log-compaction';
 import { Outbox } from './outbox';
 import { PendingPeers } from './pending-peers';
-import { PreVote } from './pre-vote';
+import { receiveFlagged, withTransferMark } from './legacy-pre-vote';
+import { ElectionTiming } from '#cluster/production/election-timing';
 import type { RegionHost } from './region-host';
 import type { SnapshotSender } from './snapshots/snapshot-sender';
 import type { StoreConfig } from './store-config';
@@ -96,14 +97,14 @@ export class Peer implements RegionPeer, ChangingPeer {
   readonly #pending: PendingPeers;
   readonly #roles: RoleKeeper;
   readonly #writes = new AppliedWrites();
-  /** Undefined if the peer campaigns without asking first. */
-  readonly #preVote: PreVote | undefined;
+  /** Undefined without PreVote. */
+  readonly #elections: ElectionTiming | undefined;
   /** Undefined if reads go through the log. */
   readonly #reads: WaitingReads | undefined;
 
   constructor(loaded: LoadedPeer, environment: PeerEnvironment) {
     const { config, engine, transport, snapshots, hibernation } = environment;
-    const { electionTicks, storeId, changesRegions } = config;
+    const { electionTicks, storeId } = config;
     const { region, raftState, applyState } = loaded;
     const self = loaded.self ?? peerOnStore(region, storeId);
     assert(
@@ -122,7 +123,8 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.#compaction = new LogCompaction(this, config, (follower) => snapshots.bytesSent(this, follower));
     this.#pending = new PendingPeers(this, electionTicks);
     this.#roles = new RoleKeeper(this);
-    this.#preVote = config.preVote && changesRegions ? new PreVote(this, config) : undefined;
+    const hasPreVote = this.raft.inspect().config.preVote !== 'none';
+    this.#elections = hasPreVote ? new ElectionTiming(this.raft, (message) => this.outbox.send(message)) : undefined;
     this.#reads = config.readsWithoutLog ? new WaitingReads(this, engine, electionTicks) : undefined;
     fixFields(this, ['regionId', 'self', 'raft', 'outbox']);
   }
@@ -156,15 +158,17 @@ export class Peer implements RegionPeer, ChangingPeer {
     if (fromPeer !== undefined) this.outbox.learnSender(fromPeer);
     if (committed !== undefined) this.raft.learnCommitted(committed);
     if (message === undefined || this.isTooEarly(message)) return;
-    if (preVote) return this.#preVote?.receive(message);
+    if (preVote) {
+      const answer = receiveFlagged(this.raft, message);
+      return answer && this.outbox.sendMarked(answer, { preVote });
+    }
     if (early && message.msgType !== MessageType.MsgHeartbeat)
       return this.outbox.sendMessagesOf(() => this.raft.hear(message));
     if (isFromLeader(message)) this.ticksWithoutLeader = 0;
     if (early) return this.outbox.sendMessagesOf(() => this.raft.step(message));
-    if (this.#preVote !== undefined && message.msgType === MessageType.MsgTimeoutNow)
-      return this.#preVote.takeOver(message);
-    this.raft.step(message);
-    this.#preVote?.handled(message);
+    if (this.#elections === undefined) return this.raft.step(message);
+    this.raft.step(withTransferMark(this.raft, message));
+    this.#elections.received(message);
   }
 
   /** An uninitialized peer has no data to which it could apply entries, so its log must not start at the first one. */
@@ -174,8 +178,8 @@ export class Peer implements RegionPeer, ChangingPeer {
 
   /** Advances Raft's time by one tick, and compacts the log if it is long enough. */
   tick(): void {
-    if (this.#preVote === undefined) this.raft.tick();
-    else this.#preVote.tick();
+    if (this.#elections === undefined) this.raft.tick();
+    else this.#elections.tick();
     this.#reads?.tick();
     this.#pending.tick();
     this.#writes.tick();
@@ -197,7 +201,7 @@ export class Peer implements RegionPeer, ChangingPeer {
   /** The store of the leader is silent. Without a pre-vote, the peer waits for its election timeout. */
   leaderIsSilent(): void {
     this.ticksWithoutLeader = Math.max(this.ticksWithoutLeader, this.#environment.config.electionTicks);
-    this.#preVote?.start();
+    this.#elections?.leaderIsSilent();
   }
 
   /** Whether a peer of the region that this peer leads is too far behind to count as a replica. */
@@ -226,6 +230,7 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   send(message: Message): void {
+    this.#elections?.sent(message);
     this.outbox.send(message);
   }
 
@@ -331,6 +336,7 @@ function makeRaftNode(
       heartbeatTicks,
       checkQuorum: true,
       changesMembers,
+      preVote: config.preVote && changesMembers ? 'asks' : 'none',
       jointConsensus,
       readsWithoutLog,
       lease,

@@ -26,6 +26,7 @@ export type Route =
 
 /** The messages that create a peer: a member of the group wants a vote, or leads and sends its log. */
 const CREATING: ReadonlySet<MessageType> = new Set([
+  MessageType.MsgPreVote,
   MessageType.MsgRequestVote,
   MessageType.MsgHeartbeat,
   MessageType.MsgAppend,

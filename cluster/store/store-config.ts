@@ -60,8 +60,8 @@ export interface StoreConfig {
   readonly regionMaxBytes?: number;
 
   /**
-   * Whether a peer asks the members before it campaigns (`PreVote`), so that a store that was away does not end the
-   * term of a leader that works. Default false. Has no effect unless regions can change.
+   * Whether a peer asks the members before it campaigns (PreVote, part lab5a), so that a store that was away does not
+   * end the term of a leader that works. Default false. Has no effect unless regions can change.
    */
   readonly preVote?: boolean;
 

@@ -28,6 +28,7 @@ function storeOnWindows(source: string): StoreProcess {
     script,
     words: [],
     changesRegions: false,
+    preVote: false,
     readsWithoutLog: false,
     jointConsensus: false,
     execArgv: [],

@@ -19,6 +19,8 @@ export interface StoreProgram {
   readonly words: readonly string[];
   /** Whether the code can split and move regions. Otherwise the cluster has one region and no scheduler. */
   readonly changesRegions: boolean;
+  /** Whether the code has PreVote (lab5a). */
+  readonly preVote: boolean;
   /** Whether the code can read without the log (lab5b). */
   readonly readsWithoutLog: boolean;
   /** Whether the code has learners and joint configurations (lab5c). */

@@ -95,6 +95,8 @@ export class GrpcTransport implements Transport {
 const LIVENESS_MESSAGES: readonly (MessageType | undefined)[] = [
   MessageType.MsgHeartbeat,
   MessageType.MsgHeartbeatResponse,
+  MessageType.MsgPreVote,
+  MessageType.MsgPreVoteResp,
   MessageType.MsgRequestVote,
   MessageType.MsgRequestVoteResponse,
   MessageType.MsgTimeoutNow,

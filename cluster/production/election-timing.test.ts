@@ -3,7 +3,7 @@ import { MessageType } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { ALL, StoreCluster, without } from './testing/store-cluster';
+import { ALL, StoreCluster, without } from '#cluster/store/testing/store-cluster';
 
 const REGION = 7;
 
@@ -84,8 +84,8 @@ test('a peer whose term is behind that of the others can still be elected', asyn
   const cluster = await started();
   await cluster.elect(1);
   cluster.passes = () => false;
-  cluster.peer(3, REGION)!.raft.campaign();
-  cluster.peer(3, REGION)!.raft.campaign();
+  const term = termOf(cluster, 3) + 2;
+  cluster.peer(3, REGION)!.raft.step(makeMessage(MessageType.MsgPreVoteResp, 13, { from: 12, term, reject: true }));
   await ticks(cluster, 1);
   cluster.passes = without(1);
   await cluster.until(() => [2, 3].some((storeId) => leads(cluster, storeId)), 60);
@@ -95,8 +95,7 @@ test('a candidate that nobody has refused waits for votes that take long', async
   const cluster = await started({ electionTicks: 20 });
   await cluster.elect(1);
   const late: RaftMessage[] = [];
-  const isVote = ({ message, preVote }: RaftMessage) =>
-    message?.msgType === MessageType.MsgRequestVoteResponse && !preVote;
+  const isVote = ({ message }: RaftMessage) => message?.msgType === MessageType.MsgRequestVoteResponse;
   cluster.passes = (message) => without(1)(message) && !(isVote(message) && late.push(message) > 0);
   await cluster.until(() => late.length > 0, 50);
   await ticks(cluster, 18);
@@ -110,13 +109,12 @@ test('a heartbeat that is handled after the election timeout, and before the ans
   await cluster.elect(1);
   const term = termOf(cluster, 1);
   const answers: RaftMessage[] = [];
-  const isAnswer = ({ message, preVote }: RaftMessage) =>
-    preVote === true && message?.msgType === MessageType.MsgRequestVoteResponse;
+  const isAnswer = ({ message }: RaftMessage) => message?.msgType === MessageType.MsgPreVoteResp;
   cluster.passes = (message) => !(isAnswer(message) && answers.push(message) > 0) && without(1)(message);
   await cluster.until(() => answers.some(({ message }) => !message!.reject), 30);
   cluster.passes = ALL;
   const { toPeer, fromPeer } = answers.find(({ message }) => !message!.reject)!;
-  const heartbeat = { ...answers[0]!, preVote: undefined, fromPeer: { id: 11, storeId: 1 }, toPeer };
+  const heartbeat = { ...answers[0]!, fromPeer: { id: 11, storeId: 1 }, toPeer };
   await cluster.deliver(
     { ...heartbeat, message: makeMessage(MessageType.MsgHeartbeat, toPeer!.id, { from: 11, term }) },
     ...answers,
@@ -131,7 +129,7 @@ test('the leadership can be transferred', async () => {
   await cluster.until(() => leads(cluster, 2), 2);
 });
 
-test('an order to take over that arrives late does not depose the leader', async () => {
+test('an order to take over that arrives late costs one election, and no write', async () => {
   const cluster = await started();
   await cluster.elect(1);
   const late: RaftMessage[] = [];
@@ -143,7 +141,47 @@ test('an order to take over that arrives late does not depose the leader', async
   await cluster.put(REGION, 'a', '1');
   cluster.passes = ALL;
   await cluster.deliver(...late);
-  expect(leads(cluster, 1)).toBe(true);
+  await cluster.until(() => cluster.leader(REGION) !== undefined, 12);
+  await ticks(cluster, 4);
+  expect(await cluster.data(2)).toEqual(['default/a=1']);
+});
+
+test.each([2, 3])(
+  'after a closed connection, the first election succeeds, if store %i notices it first',
+  async (first) => {
+    const cluster = await started();
+    await cluster.elect(1);
+    const term = termOf(cluster, 1);
+    cluster.passes = without(1);
+    for (const storeId of [first, 5 - first]) cluster.store(storeId).disconnected(1);
+    await cluster.settle();
+    await cluster.settle();
+    expect([2, 3].filter((storeId) => leads(cluster, storeId)).map((id) => termOf(cluster, id))).toEqual([term + 1]);
+  },
+);
+
+test('a pre-vote that was ignored is repeated after a heartbeat interval', async () => {
+  const cluster = await started();
+  await cluster.elect(1);
+  cluster.passes = without(3);
+  await cluster.put(REGION, 'a', '1');
+  cluster.passes = without(1);
+  cluster.store(2).disconnected(1);
+  await ticks(cluster, 1);
+  cluster.store(3).disconnected(1);
+  await ticks(cluster, 2);
+  expect(leads(cluster, 2)).toBe(true);
+});
+
+test('without PreVote, a closed connection changes nothing, and the election timeout elects a leader', async () => {
+  const cluster = await started({ profile: 'production', preVote: false });
+  await cluster.elect(1);
+  const term = termOf(cluster, 1);
+  cluster.passes = without(1);
+  for (const storeId of [2, 3]) cluster.store(storeId).disconnected(1);
+  await ticks(cluster, 2);
+  expect([2, 3].map((storeId) => termOf(cluster, storeId))).toEqual([term, term]);
+  await cluster.until(() => [2, 3].some((storeId) => leads(cluster, storeId)), 60);
 });
 
 test('the only member of a region elects itself', async () => {

@@ -1,0 +1,98 @@
+import type { RaftNode } from '#cluster/raft-node';
+import { contextOf, hasContext } from '#kit/raft/context';
+import { type Message, MessageType } from '#kit/wire/raft';
+
+/**
+ * Decides when a peer starts a round of pre-votes. The protocol is that of lab5a; this class only shortens the waits.
+ *
+ * The production profile has a long election timeout, so that a busy leader keeps its term. With that timeout alone,
+ * every failover would take one to two seconds. These rules make it faster:
+ *
+ * 1. If the leader's store is known to be silent, the round starts at once. All followers learn this at about the same
+ *    time and would split the vote, so a peer abandons such a round when a better candidate asks.
+ * 2. The requests of a round are retransmitted at every heartbeat interval. A member ignores them for as long as it
+ *    still trusts the old leader.
+ * 3. A peer that is asked by a member with an older log starts its own round at once: that member cannot win.
+ * 4. The election timer runs twice as fast while there is no leader and no election in progress.
+ *
+ * None of the rules affects safety: Raft allows an election at any time, and the network may duplicate messages.
+ */
+export class ElectionTiming {
+  private ticks = 0;
+  /** The latest `MsgPreVote` to each member, by the member's id. */
+  private readonly requests = new Map<number, Message>();
+  /** The number of the latest round that rule 1 started. */
+  private failoverRound: number | undefined;
+  /** The tick until which the candidate that has this peer's vote gets time to win. */
+  private voteDeadline = 0;
+
+  /** @param send sends a message to another peer of the region */
+  constructor(
+    private readonly raft: RaftNode,
+    private readonly send: (message: Message) => void,
+  ) {}
+
+  /** Advances the time of the Raft node by one tick (rules 2 and 4). */
+  tick(): void {
+    this.ticks++;
+    this.raft.tick();
+    const { leader, config } = this.raft.inspect();
+    if (leader !== 0) return;
+    const requests = this.openRequests();
+    if (requests.length === 0 && !this.isWaitingForVotes()) this.raft.tick();
+    if (this.ticks % config.heartbeatTicks === 0) for (const request of requests) this.send(request);
+  }
+
+  /** Rule 1. A peer that may not campaign only forgets its leader, so that it answers the pre-votes of the others. */
+  leaderIsSilent(): void {
+    this.raft.forgetLeader();
+    this.raft.campaign();
+    this.failoverRound = this.raft.inspect().preVoteRound;
+  }
+
+  /** Called after the Raft node has handled `message` (rules 1 and 3). */
+  received({ msgType, from, term, index, logTerm }: Message): void {
+    const state = this.raft.inspect();
+    const { config } = state;
+    if (msgType === MessageType.MsgRequestVote && state.vote === from)
+      this.voteDeadline = this.ticks + config.electionTicks;
+    if (msgType !== MessageType.MsgPreVote || state.role !== 'follower' || term <= state.term) return;
+    if (state.leader !== 0 && state.electionElapsed < config.electionTicks) return;
+
+    const own = this.raft.lastEntry();
+    const senderLead = logTerm - own.logTerm || index - own.index;
+    const isSenderBetter = senderLead > 0 || (senderLead === 0 && from > config.id);
+    if (isSenderBetter && state.preVoteRound === this.failoverRound) this.raft.forgetLeader();
+    else if (senderLead < 0 && !this.isAsking() && !this.isWaitingForVotes()) this.raft.campaign();
+  }
+
+  /** Called for each message that the Raft node sends. */
+  sent(message: Message): void {
+    if (message.msgType === MessageType.MsgPreVote) this.requests.set(message.to, message);
+  }
+
+  /** The requests of the round in progress to the members that have not agreed yet. */
+  private openRequests(): Message[] {
+    const { term, preVoteRound, preVotes } = this.raft.inspect();
+    const round = contextOf(preVoteRound);
+    for (const [member, request] of this.requests)
+      if (request.term !== term + 1 || !hasContext(request, round)) this.requests.delete(member);
+    return this.raft.mayCampaign() ? [...this.requests.values()].filter(({ to }) => !preVotes.has(to)) : [];
+  }
+
+  private isAsking(): boolean {
+    const { leader, messages } = this.raft.inspect();
+    const isUnsent = messages.some(({ msgType }) => msgType === MessageType.MsgPreVote);
+    return leader === 0 && (isUnsent || this.openRequests().length > 0);
+  }
+
+  /**
+   * Whether an election is in progress that can still succeed. Votes must be synced to disk, which is slow on a busy
+   * machine. A second election would be just as slow, so it is better to wait for the first.
+   */
+  private isWaitingForVotes(): boolean {
+    const { role, votes } = this.raft.inspect();
+    if (role !== 'candidate') return this.ticks < this.voteDeadline;
+    return [...votes.values()].every((isGranted) => isGranted);
+  }
+}
