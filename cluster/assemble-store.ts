@@ -17,7 +17,6 @@ import { GROUP_REGION_ID, groupSize } from './scheduler-group/group-region';
 import type * as GroupFile from './scheduler-group/scheduler-group';
 import type { StoreCalls } from './services/store-methods';
 import type * as KvServiceFile from './store/service/kv-service';
-import { withRegionOfKey } from './store/service/region-of-key';
 import type * as StoreFile from './store/store';
 import type { StoreConfig } from './store/store-config';
 import type { StoreObserver } from './store/store-observer';
@@ -79,11 +78,11 @@ export class AssembledStore {
     private readonly environment: AssemblyEnvironment,
   ) {
     const { Store } = code.load<typeof StoreFile>('#cluster/store/store');
-    const { engine, member, gather } = environment;
+    const { engine, member, collectBatch } = environment;
     this.store = new Store(options.config, {
       ...environment,
       engine: this.isProduction ? this.withVersionCache(engine) : engine,
-      gather: this.isProduction ? gather : undefined,
+      collectBatch: this.isProduction ? collectBatch : undefined,
     });
     this.group = member && this.schedulerGroup(member, Store);
   }
@@ -127,8 +126,7 @@ export class AssembledStore {
    */
   private rawCalls(): Partial<StoreCalls> {
     const { KvService } = this.code.load<typeof KvServiceFile>('#cluster/store/service/kv-service');
-    if (this.isProduction) return withRegionOfKey(new KvService(this.store, RAW_KEYS_END), this.store);
-    const service = new KvService(this.store);
+    const service = this.isProduction ? new KvService(this.store, RAW_KEYS_END, true) : new KvService(this.store);
     return {
       rawGet: (request) => service.rawGet(request),
       rawPut: (request) => service.rawPut(request),

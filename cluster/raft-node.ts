@@ -11,7 +11,7 @@ import { newRaftState } from '#kit/raft/new-state';
 import type { Ready } from '#kit/raft/ready';
 import type { RaftState, RaftStatus } from '#kit/raft/state';
 import type { RaftStorage } from '#kit/raft/storage';
-import type { ConfChange, ConfChangeV2, HardState, Message } from '#kit/wire/raft';
+import { type ConfChange, type ConfChangeV2, type HardState, type Message, MessageType } from '#kit/wire/raft';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
 import { forgetLeader, hasCurrentTerm, isIgnored, PRE_VOTE_MESSAGES, startElection, tick } from './raft/elections';
@@ -19,7 +19,6 @@ import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/han
 import { learnCommitted } from './raft/learn-committed';
 import { type Quorum, quorumOf } from './raft/quorum';
 import { fixFields } from './raft/fix-fields';
-import { earlyAppends } from './production/parallel-writes';
 
 /**
  * Hosts the parts of Raft: passes ticks, messages and proposals to the functions of the parts, and collects their
@@ -75,7 +74,7 @@ export class RaftNode {
   }
 
   /** Handles an early response to a heartbeat: the sender is alive, and may still be working on the appends. */
-  hear(message: Message): void {
+  stepExpedited(message: Message): void {
     this.process(() => {
       if (hasCurrentTerm(this.#state, message) && this.#state.role === 'leader')
         countHeartbeatResponse(this.#state, message);
@@ -202,19 +201,6 @@ export class RaftNode {
     return this.#state.reads.confirmed.length === 0 ? [] : takeReadable(this.#state);
   }
 
-  /**
-   * Handles an event of reads without the log, and takes the messages that it adds: they depend on no entry and no
-   * vote, so they need not wait for the next ready. Only the commit index of a heartbeat must be limited to what is
-   * durable.
-   */
-  takeMessagesOf(event: () => void): Message[] {
-    const { length } = this.#state.messages;
-    event();
-    const { messages, persisted, term, log } = this.#state;
-    if (persisted.term !== term) return [];
-    return messages.splice(length).map((message) => ({ ...message, commit: Math.min(message.commit, log.stable) }));
-  }
-
   /** Takes the messages to send. For hosts that do not use `ready`. */
   takeMessages(): Message[] {
     const messages = this.#state.messages;
@@ -223,13 +209,17 @@ export class RaftNode {
   }
 
   /**
-   * Takes the appends that may leave before the next ready is processed (`earlyAppends`). For hosts that write in
-   * parallel.
+   * Takes the waiting messages from `position` on, so that no ready contains them. See `Outbox` for when that is safe.
    */
-  takeEarlyAppends(): Message[] {
-    const { appends, others } = earlyAppends(this.#state);
-    this.#state.messages = others;
-    return appends;
+  takeMessagesFrom(position: number): Message[] {
+    return this.#state.messages.splice(position);
+  }
+
+  /** Takes the waiting appends, like `takeMessagesFrom`. */
+  takeAppends(): Message[] {
+    const { messages } = this.#state;
+    this.#state.messages = messages.filter(({ msgType }) => msgType !== MessageType.MsgAppend);
+    return messages.filter(({ msgType }) => msgType === MessageType.MsgAppend);
   }
 
   hasReady(): boolean {

@@ -16,7 +16,7 @@ import { versionOf } from '#kit/store/region';
 import { RegionRefusal } from '#kit/store/region-errors';
 import { ChangedKey, type ChangesRequest, ChangesResponse } from '#kit/wire/kvrpc';
 
-import { RegionAccess, type RegionHost } from '#cluster/store/service/region-access';
+import { RegionAccess, type RegionHost } from '#cluster/store/service/kv-service';
 import { RegionFeeds } from './region-feeds';
 
 export type CallsWithChanges = TransactionCalls & Pick<StoreCalls, 'kvChanges'>;

@@ -1,6 +1,6 @@
 import { RegionFeed } from '#labs/lab6c/region-feed';
 import type { WriteFollower } from '#cluster/store/applied-writes';
-import { RegionAccess, type RegionHost } from '#cluster/store/service/region-access';
+import { RegionAccess, type RegionHost } from '#cluster/store/service/kv-service';
 import type { ReadBarrier } from '#cluster/transactions/read-barrier';
 import type { RegionFeedHost, RegionRead } from '#kit/changes/region-feed-host';
 import type { KeyRange } from '#kit/engine';

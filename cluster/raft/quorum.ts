@@ -1,21 +1,9 @@
 import { handleSnapshot, sendSnapshots } from '#labs/lab2c/raft-snapshot';
 import { applyConfChange, mayCampaign } from '#labs/lab3a/membership';
-import { isVoter } from '#labs/lab5c/configuration';
-import { applyConfChangeV2, mayCampaignJoint } from '#labs/lab5c/joint-consensus';
 import type { RaftState } from '#kit/raft/state';
-import { type ConfChange, ConfChangeTransition, type Message } from '#kit/wire/raft';
+import type { ConfChange, Message } from '#kit/wire/raft';
 
-import {
-  committing,
-  confirming,
-  deciding,
-  leaveJoint,
-  prepareQuorumCheck,
-  receiveConfState,
-  recordAnswer,
-  sendSnapshotsJoint,
-  tellingCommitted,
-} from './joint/joint-consensus';
+import { JOINT_QUORUM } from './joint/joint-consensus';
 
 /**
  * Who decides what a majority is. `RaftNode` calls each of these functions at its point of an event. The actions call
@@ -63,24 +51,6 @@ const ONE_MAJORITY: Quorum = {
   settle: () => undefined,
 };
 
-/** Part 5c decides. */
-const JOINT: Quorum = {
-  mayCampaign: (state) => mayCampaignJoint(state),
-  mayTakeOver: (state) => mayCampaignJoint(state),
-  isVoter: ({ confState }, member) => isVoter(confState, member),
-  deciding,
-  committing,
-  receiving: tellingCommitted,
-  recording: recordAnswer,
-  confirming,
-  prepareTick: prepareQuorumCheck,
-  handleSnapshot: (state, message) => receiveConfState(state, () => handleSnapshot(state, message)),
-  sendSnapshots: sendSnapshotsJoint,
-  applyConfChange: (state, change) =>
-    applyConfChangeV2(state, { transition: ConfChangeTransition.Auto, changes: [change], context: change.context }),
-  settle: leaveJoint,
-};
-
 export function quorumOf({ config }: RaftState): Quorum {
-  return config.jointConsensus ? JOINT : ONE_MAJORITY;
+  return config.jointConsensus ? JOINT_QUORUM : ONE_MAJORITY;
 }

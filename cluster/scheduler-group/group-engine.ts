@@ -1,4 +1,4 @@
-import { RegionAccess } from '#cluster/store/service/region-access';
+import { RegionAccess } from '#cluster/store/service/kv-service';
 import type { Store } from '#cluster/store/store';
 import type { Engine, EngineIterator, EngineSnapshot, IteratorRange, WriteBatch } from '#kit/engine';
 import type { RaftRequestHeader } from '#kit/wire/raft-command';

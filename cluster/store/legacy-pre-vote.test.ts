@@ -7,7 +7,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { AdminCmdType } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { envelope } from './envelope';
+import { envelope } from './outbox';
 import { StoreCluster, without } from './testing/store-cluster';
 
 const REGION = 7;

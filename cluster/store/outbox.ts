@@ -1,5 +1,20 @@
+/**
+ * The way of a peer's messages to the network.
+ *
+ * Most messages are part of a ready, and leave after the store has written that ready. Some leave before the write:
+ *
+ * - **Pipelined appends.** A leader sends new entries before it writes them, so that all members write at the same time
+ *   (Raft thesis, section 10.2.1).
+ * - **Expedited heartbeats** and their responses. A round of the store's loop can take longer than an election timeout,
+ *   on a busy machine or with large values. Copies of the heartbeats bypass it, so that the leader keeps its term.
+ * - The messages of **reads without the log**, which depend on no entry and no vote.
+ * - The **last heartbeats** of a leader that was removed.
+ *
+ * `withDurableCommit` is the safety rule for all of them.
+ */
 import { cover } from '#cluster/coverage';
 import type { RaftNode } from '#cluster/raft-node';
+import { fixFields } from '#cluster/raft/fix-fields';
 import { hasPeer } from '#kit/store/region';
 import type { StorePeer } from '#kit/store/store-peer';
 import type { Transport } from '#kit/transport';
@@ -7,11 +22,7 @@ import type { Peer as PeerId } from '#kit/wire/meta';
 import { type Message, MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { earlyHeartbeats, earlyResponse } from '#cluster/production/early-heartbeats';
 import { flaggedCopyOf } from './legacy-pre-vote';
-import { envelope } from './envelope';
-import { fixFields } from '#cluster/raft/fix-fields';
-import type { SnapshotSender } from './snapshots/snapshot-sender';
 
 interface SendingPeer extends StorePeer {
   readonly raft: RaftNode;
@@ -19,21 +30,20 @@ interface SendingPeer extends StorePeer {
 
 export interface OutboxEnvironment {
   readonly transport: Transport;
-  readonly snapshots: SnapshotSender;
-  /** Whether a message says that the region hibernates. */
+  /** The store's `SnapshotSender`. */
+  readonly snapshots: { send(peer: StorePeer, message: Message): void };
+  /** Whether a message announces that the region hibernates. */
   readonly announcesHibernation: (message: Message) => boolean;
 }
 
+/** The flags of the envelope. `early` marks a message that may have overtaken the messages of a ready. */
 type Marks = Pick<RaftMessage, 'preVote' | 'early' | 'hibernates'>;
 
-/**
- * Addresses the messages of a peer to other peers of its region, and sends them. The parts use only `send`, through
- * their peer.
- */
+/** Addresses and sends the messages of one peer. The parts use only `send`, through their peer. */
 export class Outbox {
   readonly #peer: SendingPeer;
   readonly #environment: OutboxEnvironment;
-  /** The senders of messages that the region does not name: it can be outdated. By id. */
+  /** The senders of received messages that are not in this peer's copy of the region, which can be outdated. By id. */
   readonly #senders = new Map<number, PeerId>();
 
   constructor(peer: SendingPeer, environment: OutboxEnvironment) {
@@ -42,7 +52,7 @@ export class Outbox {
     fixFields(this, []);
   }
 
-  /** A message from this peer has arrived, so it can be answered. */
+  /** Remembers the store of a message's sender, so that the peer can reply. */
   learnSender(sender: PeerId): void {
     if (!hasPeer(this.#peer.region, sender.id)) this.#senders.set(sender.id, sender);
   }
@@ -53,51 +63,79 @@ export class Outbox {
     if (message.msgType === MessageType.MsgPreVote) this.sendMarked(flaggedCopyOf(message), { preVote: true });
   }
 
-  /** For messages that no ready contains. */
+  /** Sends a message with these flags in its envelope. Drops it if the receiver's store is not known. */
   sendMarked(message: Message, marks: Marks): void {
     const { region } = this.#peer;
-    const whole = envelope(
-      this.#peer,
-      message,
-      region.peers.find(({ id }) => id === message.to) ?? this.#senders.get(message.to),
-    );
+    const toPeer = region.peers.find(({ id }) => id === message.to) ?? this.#senders.get(message.to);
+    const whole = envelope(this.#peer, message, toPeer);
     if (whole !== undefined) this.#environment.transport.send({ ...whole, ...marks });
   }
 
-  /**
-   * Handles an event of reads without the log, and sends the messages that it adds at once. They are marked as early,
-   * so that they do not make a leader repeat its appends, which may be in flight.
-   */
-  sendMessagesOf(event: () => void): void {
-    for (const message of this.#peer.raft.takeMessagesOf(event)) this.sendMarked(message, { early: true });
-  }
-
-  /** A tick may have made heartbeats, and the store is busy. */
-  sendHeartbeatsEarly(): void {
-    for (const message of earlyHeartbeats(this.#peer.raft.inspect())) {
-      cover('a heartbeat did not wait for the disk');
-      this.send(message);
-    }
-  }
-
-  /** A round begins, in which the store writes the entries of these appends. */
-  sendAppendsEarly(): void {
-    for (const message of this.#peer.raft.takeEarlyAppends()) {
+  /** Sends a leader's appends at the start of the round that writes their entries. */
+  sendPipelinedAppends(): void {
+    const { raft } = this.#peer;
+    const { role, config, log } = raft.inspect();
+    if (role !== 'leader' || !this.#isTermDurable()) return;
+    for (const message of mergeAppends(raft.takeAppends(), config.maxAppendBytes)) {
       if (message.entries.length > 0) cover('an append was sent before its entries were durable');
-      this.send(message);
+      this.send(withDurableCommit(message, log.stable));
     }
   }
 
-  /** The peer has handled a message, and the store is busy. */
-  answerEarly({ message }: RaftMessage): void {
-    const response =
-      message?.msgType === MessageType.MsgHeartbeat ? earlyResponse(this.#peer.raft.inspect(), message) : undefined;
-    if (response === undefined) return;
+  /** Called after a tick during a long round. Sends copies of the tick's heartbeats; the originals follow later. */
+  sendExpeditedHeartbeats(): void {
+    const { role, heartbeatElapsed, members, messages, log } = this.#peer.raft.inspect();
+    if (role !== 'leader' || heartbeatElapsed !== 0 || !this.#isTermDurable()) return;
+    for (const member of members) {
+      const heartbeat = messages.findLast(({ msgType, to }) => msgType === MessageType.MsgHeartbeat && to === member);
+      if (heartbeat === undefined) continue;
+      cover('a heartbeat did not wait for the disk');
+      this.send(withDurableCommit(heartbeat, log.stable));
+    }
+  }
+
+  /** Called after a message was handled during a long round. If it was a heartbeat, sends a copy of the response. */
+  sendExpeditedResponse({ message }: RaftMessage): void {
+    if (message?.msgType !== MessageType.MsgHeartbeat || !this.#isTermDurable()) return;
+    const response = this.#peer.raft.inspect().messages.at(-1);
+    if (response?.msgType !== MessageType.MsgHeartbeatResponse || response.to !== message.from) return;
     cover('a heartbeat response did not wait for the disk');
     this.sendMarked(response, { early: true });
   }
 
-  /** Asks another peer whether this one is outdated, or was removed. Wakes a peer that hibernates. */
+  /**
+   * Runs a step of ReadIndex, and sends the messages that it produces at once. They are marked as `early`, so that a
+   * response does not make the leader repeat appends that are still in flight.
+   */
+  sendMessagesOf(step: () => void): void {
+    const { raft } = this.#peer;
+    const { length } = raft.inspect().messages;
+    step();
+    if (!this.#isTermDurable()) return;
+    for (const message of raft.takeMessagesFrom(length))
+      this.sendMarked(withDurableCommit(message, raft.inspect().log.stable), { early: true });
+  }
+
+  /**
+   * A leader that has removed itself gets no further round. Its last heartbeats tell the others that the removal is
+   * committed. The Raft node may not know yet what the current round has written, but applied entries are durable.
+   */
+  sendLastHeartbeats(): void {
+    const { raft, applyState } = this.#peer;
+    for (const message of raft.takeMessages())
+      if (message.msgType === MessageType.MsgHeartbeat) this.send(withDurableCommit(message, applyState.appliedIndex));
+  }
+
+  /** Every message carries the term, so none may leave before the term is on disk (Raft, figure 2). */
+  #isTermDurable(): boolean {
+    const { term, persisted } = this.#peer.raft.inspect();
+    return persisted.term === term;
+  }
+
+  /**
+   * Sends an envelope without a Raft message. The receiving store replies if this peer's region is outdated, or if this
+   * peer was removed. The envelope also wakes a receiver that hibernates.
+   */
   ask(toPeer: PeerId): void {
     const { region, self } = this.#peer;
     const { id: regionId, regionEpoch, startKey, endKey } = region;
@@ -119,3 +157,50 @@ export class Outbox {
 }
 
 Object.freeze(Outbox.prototype);
+
+/**
+ * Limits the commit index of a message that leaves before the write to the entries that are durable on the sender.
+ *
+ * A leader counts its own copy of an entry towards the quorum as soon as it appends the entry. That is safe only if
+ * nobody learns the resulting commit index before the copy is synced. Otherwise the leader could crash and lose its
+ * copy, and a follower would have applied an entry that no majority has.
+ */
+export function withDurableCommit(message: Message, durableIndex: number): Message {
+  return { ...message, commit: Math.min(message.commit, durableIndex) };
+}
+
+/** Each proposal produces one append per follower. Merges consecutive ones, so that the follower responds only once. */
+export function mergeAppends(appends: readonly Message[], maxBytes: number): Message[] {
+  const merged: Message[] = [];
+  /** For each follower, its last append, and the bytes in it. */
+  const last = new Map<number, { readonly message: Message; bytes: number }>();
+  for (const append of appends) {
+    const bytes = append.entries.reduce((sum, { data }) => sum + data.length, 0);
+    const before = last.get(append.to);
+    const continues = before !== undefined && before.message.index + before.message.entries.length === append.index;
+    if (continues && append.entries.length > 0 && before.bytes + bytes <= maxBytes) {
+      before.message.entries.push(...append.entries);
+      before.message.commit = append.commit;
+      before.bytes += bytes;
+    } else {
+      const message = { ...append, entries: [...append.entries] };
+      last.set(append.to, { message, bytes });
+      merged.push(message);
+    }
+  }
+  return merged;
+}
+
+/**
+ * A Raft message with the region and peers that the transport needs; `undefined` if the receiver's store is not known.
+ * @param toPeer default: the peer of the region with the id in the message
+ */
+export function envelope(
+  { region, self }: StorePeer,
+  message: Message,
+  toPeer: PeerId | undefined = region.peers.find(({ id }) => id === message.to),
+): RaftMessage | undefined {
+  if (toPeer === undefined) return undefined;
+  const { id: regionId, regionEpoch, startKey, endKey } = region;
+  return { regionId, fromPeer: self, toPeer, message, regionEpoch, isTombstone: false, startKey, endKey };
+}

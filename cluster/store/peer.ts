@@ -21,12 +21,11 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import type { CommittedEntry, RaftMessage } from '#kit/wire/raft-server';
 
 import { AppliedWrites, sizeOf, type WriteFollower } from './applied-writes';
-import type { ChangingPeer } from '#cluster/raft/joint/change-roles';
+import { type ChangingPeer, JointRaftNode } from '#cluster/raft/joint/change-roles';
 import { checkChanging, checkPeer, checkUnchanging } from './check-command';
-import { applyWithPart, proposeWithPart } from './command-parts';
+import { applyAdmin, proposeAdmin } from './admin-commands';
 import { fixFields } from '#cluster/raft/fix-fields';
 import type { LoadedPeer } from './disk/load-peers';
-import { JointRaftNode } from '#cluster/raft/joint/joint-raft-node';
 import { RoleKeeper } from '#cluster/raft/joint/keep-roles';
 import { LogCompaction } from './snapshots/log-compaction';
 import { Outbox } from './outbox';
@@ -149,7 +148,8 @@ export class Peer implements RegionPeer, ChangingPeer {
     if (refused !== undefined) return callback.answer(refusal(term, refused));
     if (this.#reads !== undefined && isRead(command) && !isStale(command, term))
       return this.#reads.add({ command, callback });
-    proposeWithPart(this, command, callback, config);
+    if (command.adminRequest === undefined) proposeCommand(this, command, callback);
+    else proposeAdmin(this, command, callback, config);
   }
 
   /** Handles a message for this peer. */
@@ -157,13 +157,13 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.ticksWithoutMessage = 0;
     if (fromPeer !== undefined) this.outbox.learnSender(fromPeer);
     if (committed !== undefined) this.raft.learnCommitted(committed);
-    if (message === undefined || this.isTooEarly(message)) return;
+    if (message === undefined || this.needsSnapshotInstead(message)) return;
     if (preVote) {
       const answer = receiveFlagged(this.raft, message);
       return answer && this.outbox.sendMarked(answer, { preVote });
     }
     if (early && message.msgType !== MessageType.MsgHeartbeat)
-      return this.outbox.sendMessagesOf(() => this.raft.hear(message));
+      return this.outbox.sendMessagesOf(() => this.raft.stepExpedited(message));
     if (isFromLeader(message)) this.ticksWithoutLeader = 0;
     if (early) return this.outbox.sendMessagesOf(() => this.raft.step(message));
     if (this.#elections === undefined) return this.raft.step(message);
@@ -172,7 +172,7 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   /** An uninitialized peer has no data to which it could apply entries, so its log must not start at the first one. */
-  private isTooEarly({ msgType, index }: Message): boolean {
+  private needsSnapshotInstead({ msgType, index }: Message): boolean {
     return !isInitialized(this.region) && msgType === MessageType.MsgAppend && index === 0;
   }
 
@@ -245,7 +245,7 @@ export class Peer implements RegionPeer, ChangingPeer {
 
   applyAdmin(entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]): AppliedAdmin {
     const { jointConsensus } = this.#environment.config;
-    return applyWithPart(this, entry, command, batch, { roles: this.#roles, jointConsensus });
+    return applyAdmin(this, entry, command, batch, { roles: this.#roles, jointConsensus });
   }
 
   installSnapshot(snapshot: Snapshot, batch: WriteOperation[]): Promise<void> {
@@ -296,10 +296,7 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.proposals = [];
     for (const { callback } of proposals) callback.outcomeUnknown();
     this.#reads?.stop();
-    const { appliedIndex } = this.applyState;
-    for (const message of this.raft.takeMessages())
-      if (message.msgType === MessageType.MsgHeartbeat)
-        this.send({ ...message, commit: Math.min(message.commit, appliedIndex) });
+    this.outbox.sendLastHeartbeats();
   }
 
   status(): RaftStatus {

@@ -50,6 +50,7 @@ test('a leader that was cut off does not answer from its data, and says so when 
   cluster.passes = without(1);
   const answers = readOn(cluster, 1);
   await cluster.settle();
+  cluster.peer(3, 7)!.raft.forgetLeader();
   await cluster.elect(2);
   await cluster.put(7, 'k', 'new');
   expect(answers).toEqual([]);

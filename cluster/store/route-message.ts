@@ -84,3 +84,19 @@ function isSenderRemoved({ fromPeer, regionEpoch }: RaftMessage, region: Region)
   const isKnown = isInitialized(region) && fromPeer !== undefined;
   return isKnown && !hasPeer(region, fromPeer.id) && confVerOf({ regionEpoch }) < confVerOf(region);
 }
+
+/**
+ * Whether the sender of a message lacks a change that `region` has, and has no leader from which it will learn of it.
+ * @param region as this store knows it
+ */
+export function hasStaleMembership(message: RaftMessage, region: Region): boolean {
+  return confVerOf(message) < confVerOf(region) && seeksLeader(message);
+}
+
+/** It asks for a vote, or refuses one, or asks whether the others are awake. */
+function seeksLeader({ message, isTombstone, committed }: RaftMessage): boolean {
+  if (message === undefined) return !isTombstone && committed === undefined;
+  const { msgType, reject } = message;
+  if (msgType === MessageType.MsgRequestVote || msgType === MessageType.MsgPreVote) return true;
+  return reject && (msgType === MessageType.MsgRequestVoteResponse || msgType === MessageType.MsgPreVoteResp);
+}

@@ -1,8 +1,22 @@
+/**
+ * The loop of a store. It processes the pending work of all peers in **rounds**: one round writes, sends, applies and
+ * answers (`handleReadies` of part 2b). Work that arrives while the disk is busy is batched into the next round.
+ *
+ * The production profile adds three steps to a round:
+ *
+ * 1. Small writes that have arrived since the last round are batched into one entry per region (`WriteBatcher`).
+ * 2. Leaders send their appends before the round writes the entries (`Outbox.sendPipelinedAppends`).
+ * 3. A round that only advances commit indexes skips the sync (`withoutSyncs`).
+ */
 import { cover } from '#cluster/coverage';
+import type { CommandAnswer } from '#cluster/services/command-answer';
 import { handleReadies } from '#labs/lab2b/handle-readies';
-import type { Engine } from '#kit/engine';
+import type { Engine, WriteBatch, WriteOperation } from '#kit/engine';
+import { TypeKVError } from '#kit/errors';
+import type { RaftState } from '#kit/raft/state';
+import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
+import { CmdType, type RaftCmdRequest, type RaftRequestHeader } from '#kit/wire/raft-command';
 
-import { mustSync, withoutSyncs } from '#cluster/production/parallel-writes';
 import type { Peer } from './peer';
 import type { StoreConfig } from './store-config';
 import type { StorePeers } from './store-peers';
@@ -14,19 +28,16 @@ export interface LoopEnvironment {
   readonly engine: Engine;
   readonly peers: StorePeers;
   /** See `StoreEnvironment`. */
-  readonly gather?: (() => Promise<void>) | undefined;
-  /** Executes the commands that have waited for this round. */
-  readonly gathered: () => void;
+  readonly collectBatch?: (() => Promise<void>) | undefined;
+  /** Passes a command to its peer at once. */
+  readonly execute: (command: RaftCmdRequest) => Promise<CommandAnswer>;
   readonly isStopped: () => boolean;
   readonly failed: (error: unknown) => void;
 }
 
-/**
- * Processes the pending work of all peers of a store, in rounds: one round writes, sends, applies and answers
- * (`handleReadies` of part 2b), for all peers together. Work that arrives while the disk is busy is batched in the next
- * round.
- */
+/** Runs rounds for as long as a peer has pending work. */
 export class StoreLoop {
+  private readonly batcher: WriteBatcher;
   private isRunning = false;
   /** The ticks since the current round began. */
   private roundTicks = 0;
@@ -36,7 +47,16 @@ export class StoreLoop {
   constructor(
     private readonly config: Required<StoreConfig>,
     private readonly environment: LoopEnvironment,
-  ) {}
+  ) {
+    this.batcher = new WriteBatcher(environment.execute);
+  }
+
+  /** Executes a command. A small write waits for the next round. @param bytes the size of its keys and values */
+  executeBatched(command: RaftCmdRequest, bytes: number): Promise<CommandAnswer> {
+    const answer = this.batcher.add(command, bytes);
+    this.start();
+    return answer;
+  }
 
   /** Starts the loop, unless it is running. It ends when no peer has pending work. */
   start(): void {
@@ -64,12 +84,12 @@ export class StoreLoop {
   private async run(): Promise<void> {
     this.isRunning = true;
     try {
-      const { engine, peers, gather, gathered, isStopped } = this.environment;
+      const { engine, peers, collectBatch, isStopped } = this.environment;
       for (;;) {
         this.roundTicks = 0;
-        if (gather !== undefined) await gather();
+        if (collectBatch !== undefined) await collectBatch();
         if (peers.hasRemovals) await peers.finishRemovals(engine);
-        gathered();
+        this.batcher.flush();
         const busy = isStopped() ? [] : peers.takeReady();
         if (busy.length === 0) break;
         await this.processReadies(busy);
@@ -89,9 +109,142 @@ export class StoreLoop {
   private processReadies(busy: readonly Peer[]): Promise<void> {
     const { engine } = this.environment;
     if (this.config.profile === 'course') return handleReadies(engine, busy);
-    for (const peer of busy) peer.outbox.sendAppendsEarly();
+    for (const peer of busy) peer.outbox.sendPipelinedAppends();
     if (busy.some((peer) => mustSync(peer.inspect()))) return handleReadies(engine, busy);
     cover('a round needed no sync');
     return withoutSyncs(engine, (unsynced) => handleReadies(unsynced, busy));
   }
+}
+
+/** Whether the next ready has state that a crash must not undo: entries, a snapshot, a term or a vote. */
+function mustSync({ log, pendingSnapshot, persisted, term, vote }: Readonly<RaftState>): boolean {
+  const hasEntries = log.stable < log.snapshotIndex + log.entries.length;
+  return hasEntries || pendingSnapshot !== undefined || persisted.term !== term || persisted.vote !== vote;
+}
+
+/**
+ * Calls `process` with an engine that syncs no write. A write of commit indexes waits for the next write, with the
+ * entries that they commit: each write costs a round trip to another thread.
+ */
+async function withoutSyncs(engine: Engine, process: (engine: Engine) => Promise<void>): Promise<void> {
+  let waiting: WriteBatch = [];
+  const write = async (batch: WriteBatch): Promise<void> => {
+    const all = [...waiting, ...batch];
+    waiting = all.every(isRaftState) ? all : [];
+    if (waiting.length === 0) await engine.write(all, { sync: false });
+  };
+  await process({ open: () => engine.open(), close: () => engine.close(), snapshot: () => engine.snapshot(), write });
+  if (waiting.length > 0) await engine.write(waiting, { sync: false });
+}
+
+function isRaftState({ cf, key }: WriteOperation): boolean {
+  return cf === RAFT_COLUMN_FAMILY && parseRecordKey(key)?.kind === 'raft state';
+}
+
+/** A write of this size costs much more than its entry in the log. In bytes of keys and values. */
+const SMALL_BYTES = 4 * 1024;
+
+/** The bytes of keys and values, and the writes, of one entry. */
+const BATCH_BYTES_MAX = 64 * 1024;
+const BATCH_WRITES_MAX = 256;
+
+interface Write {
+  readonly command: RaftCmdRequest;
+  readonly answer: (answer: CommandAnswer) => void;
+  readonly fail: (error: unknown) => void;
+}
+
+/** Writes with equal headers. */
+interface Batch {
+  readonly writes: Write[];
+  bytes: number;
+}
+
+/**
+ * Makes one command, and so one entry in the log, of small writes to a region that arrive together. Every replica needs
+ * most of its time for the entries, however little they write.
+ */
+export class WriteBatcher {
+  private batches: Batch[] = [];
+  /** The last batch of each region, by the region's id. */
+  private readonly last = new Map<number, Batch>();
+
+  /** @param execute begins before it returns. See `Store.execute` */
+  constructor(private readonly execute: (command: RaftCmdRequest) => Promise<CommandAnswer>) {}
+
+  /** The write waits for `flush`, if it can be joined with others. @param bytes the size of its keys and values */
+  add(command: RaftCmdRequest, bytes: number): Promise<CommandAnswer> {
+    if (bytes > SMALL_BYTES || !isWrite(command)) return this.execute(command);
+    return new Promise((answer, fail) => {
+      const batch = this.batchFor(command.header!, bytes);
+      batch.writes.push({ command, answer, fail });
+      batch.bytes += bytes;
+    });
+  }
+
+  private batchFor(header: RaftRequestHeader, bytes: number): Batch {
+    const last = this.last.get(header.regionId);
+    const hasRoom =
+      last !== undefined && last.writes.length < BATCH_WRITES_MAX && last.bytes + bytes <= BATCH_BYTES_MAX;
+    if (hasRoom && isSame(last.writes[0]!.command.header!, header)) return last;
+    const batch: Batch = { writes: [], bytes: 0 };
+    this.batches.push(batch);
+    this.last.set(header.regionId, batch);
+    return batch;
+  }
+
+  /** Executes the writes that wait. */
+  flush(): void {
+    if (this.batches.length === 0) return;
+    const { batches } = this;
+    this.batches = [];
+    this.last.clear();
+    for (const { writes } of batches) void this.executeAll(writes);
+  }
+
+  private async executeAll(writes: readonly Write[]): Promise<void> {
+    if (writes.length > 1 && (await this.executeTogether(writes))) return;
+    if (writes.length > 1) cover('a batch of writes was refused, and its writes were repeated one by one');
+    for (const { command, answer, fail } of writes) this.execute(command).then(answer, fail);
+  }
+
+  /**
+   * @returns whether the writes are answered. Otherwise none of them has taken effect: at least one is refused, and
+   *   perhaps only that one
+   */
+  private async executeTogether(writes: readonly Write[]): Promise<boolean> {
+    const { header } = writes[0]!.command;
+    try {
+      const { response } = await this.execute({ header, requests: writes.flatMap(({ command }) => command.requests) });
+      if (response.header?.error !== undefined) return false;
+      cover('writes were batched into one entry');
+      let from = 0;
+      for (const { command, answer } of writes) {
+        const responses = response.responses.slice(from, (from += command.requests.length));
+        answer({ response: { header: response.header, responses }, reader: undefined });
+      }
+    } catch (error) {
+      if (error instanceof TypeKVError) return false;
+      for (const { fail } of writes) fail(error);
+    }
+    return true;
+  }
+}
+
+function isWrite({ header, requests, adminRequest }: RaftCmdRequest): boolean {
+  if (header === undefined || adminRequest !== undefined || requests.length === 0) return false;
+  return requests.every(({ cmdType }) => cmdType === CmdType.Put || cmdType === CmdType.Delete);
+}
+
+/**
+ * Whether a store treats commands with these headers in the same way. Writes do not depend on the members
+ * (`checkEpoch`).
+ */
+function isSame(one: RaftRequestHeader, other: RaftRequestHeader): boolean {
+  return (
+    one.term === other.term &&
+    one.regionEpoch?.version === other.regionEpoch?.version &&
+    one.peer?.id === other.peer?.id &&
+    one.peer?.storeId === other.peer?.storeId
+  );
 }

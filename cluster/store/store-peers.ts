@@ -11,13 +11,12 @@ import { type HardState, MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { type LoadedPeer, withStorage } from './disk/load-peers';
-import type { Remains } from './disk/load-tombstones';
-import { lacksChange } from './missing-change';
+import type { StoredTombstones } from './disk/load-tombstones';
 import { Peer, type PeerEnvironment } from './peer';
 import type { RegionHost, Tombstone } from './region-host';
 import { RegionIndex } from '#cluster/keys/region-index';
 import { RemovedPeers } from './disk/removed-peers';
-import { type KnownRegion, routeMessage } from './route-message';
+import { hasStaleMembership, type KnownRegion, routeMessage } from './route-message';
 
 const NO_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 };
 const NO_LOG = {
@@ -47,9 +46,9 @@ export class StorePeers implements RegionHost {
   }
 
   /** Takes over what a restarted store has on its disk. */
-  load(peers: readonly LoadedPeer[], remains: Remains): void {
+  load(peers: readonly LoadedPeer[], stored: StoredTombstones): void {
     for (const loaded of peers) this.add(new Peer(loaded, this.environment));
-    this.removed.load(this.storeId, remains);
+    this.removed.load(this.storeId, stored);
   }
 
   get(regionId: number): Peer | undefined {
@@ -120,7 +119,7 @@ export class StorePeers implements RegionHost {
       return undefined;
     }
     const region = peer?.region ?? known.tombstone;
-    if (region !== undefined && lacksChange(message, region)) this.answer(message, region.regionEpoch!, false);
+    if (region !== undefined && hasStaleMembership(message, region)) this.answer(message, region.regionEpoch!, false);
     const receiver = route === 'create' ? this.create(message) : route === 'deliver' ? peer : undefined;
     return receiver !== undefined && this.isUsable(message, receiver) ? receiver : undefined;
   }
@@ -224,13 +223,13 @@ export class StorePeers implements RegionHost {
         regionEpoch: tombstone.regionEpoch,
         peers: [peerOnStore(region, this.storeId)!],
       });
-    const early = this.peers.get(region.id);
+    const placeholder = this.peers.get(region.id);
     assert(
-      early === undefined || !isInitialized(early.region),
+      placeholder === undefined || !isInitialized(placeholder.region),
       `region ${region.id} exists before the split that creates it`,
     );
-    if (early !== undefined) this.incoming.delete(early);
-    if (early !== undefined) this.environment.hibernation?.remove(early);
+    if (placeholder !== undefined) this.incoming.delete(placeholder);
+    if (placeholder !== undefined) this.environment.hibernation?.remove(placeholder);
     const peer = new Peer(withStorage(initial, []), this.environment);
     this.add(peer);
     if (campaigns) peer.raft.campaign();

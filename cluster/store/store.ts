@@ -13,13 +13,11 @@ import type { RaftCmdRequest, RaftCmdResponse } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { sizeOf } from './applied-writes';
-import { ArrivedReads } from './arrived-reads';
 import { bootstrap } from './disk/bootstrap';
 import { checkNoRoles, loadPeers } from './disk/load-peers';
-import { NO_REMAINS, loadRemains } from './disk/load-tombstones';
+import { NO_TOMBSTONES, loadTombstones } from './disk/load-tombstones';
 import { Hibernation, leaderStoreOf } from './regions/hibernation';
 import type { CommandAnswer } from '#cluster/services/command-answer';
-import { JoinedWrites } from '#cluster/production/write-batcher';
 import { LargeCommands } from '#cluster/production/large-commands';
 import type { Peer } from './peer';
 import { SchedulerReports } from './regions/scheduler-reports';
@@ -29,6 +27,7 @@ import { StoreLoop } from './store-loop';
 import { StorePeers } from './store-peers';
 import { type StoreConfig, storeConfigWithDefaults } from './store-config';
 import { NOBODY, type StoreObserver } from './store-observer';
+import { ArrivedReads } from './waiting-reads';
 
 export interface StoreEnvironment {
   /** Not open yet. The store opens and closes it. */
@@ -47,7 +46,7 @@ export interface StoreEnvironment {
    * Called before each round. Completes when everything that has already arrived is handled, so that the round
    * processes it together. Default: the round begins at once.
    */
-  readonly gather?: () => Promise<void>;
+  readonly collectBatch?: () => Promise<void>;
 }
 
 /**
@@ -77,9 +76,7 @@ export class Store {
   private readonly reports: SchedulerReports | undefined;
   private readonly hibernation: Hibernation | undefined;
   private readonly largeCommands: LargeCommands;
-  /** Undefined if each write has an entry of its own. */
-  private readonly joinedWrites: JoinedWrites | undefined;
-  private readonly arrivedReads: ArrivedReads;
+  private readonly arrivedReads: ArrivedReads<Peer>;
   private ticks = 0;
 
   /** @throws TypeKVError `InvalidArgument` for an invalid configuration */
@@ -87,7 +84,7 @@ export class Store {
     config: StoreConfig,
     private readonly environment: StoreEnvironment,
   ) {
-    const { engine, runtime, transport, scheduler, gather, observer = NOBODY } = environment;
+    const { engine, runtime, transport, scheduler, collectBatch, observer = NOBODY } = environment;
     const failed = (error: unknown): void => this.fail(error);
     const execute = (command: RaftCmdRequest): Promise<CommandAnswer> => this.execute(command);
     const random = (bound: number): number => runtime.random(bound);
@@ -106,18 +103,16 @@ export class Store {
     };
     this.peers = new StorePeers({ config: this.config, ...ofPeers });
     this.largeCommands = new LargeCommands(LARGE_COMMANDS_MAX * this.config.largeCommandBytes, runtime);
-    this.joinedWrites =
-      this.config.profile === 'production' ? new JoinedWrites((command) => this.executeNow(command)) : undefined;
     this.loop = new StoreLoop(this.config, {
       engine,
       peers: this.peers,
-      gather,
-      gathered: () => this.joinedWrites?.start(),
+      collectBatch,
+      execute: (command) => this.executeNow(command),
       isStopped: () => this.state === 'stopped',
       failed,
     });
-    this.arrivedReads = new ArrivedReads(
-      gather ?? (() => Promise.resolve()),
+    this.arrivedReads = new ArrivedReads<Peer>(
+      collectBatch ?? (() => Promise.resolve()),
       (peers) => this.startReads(peers),
       failed,
     );
@@ -142,7 +137,7 @@ export class Store {
     await bootstrap(engine, this.config);
     const loaded = await loadPeers(engine);
     if (!this.config.jointConsensus) loaded.forEach(checkNoRoles);
-    this.peers.load(loaded, this.config.changesRegions ? await loadRemains(engine) : NO_REMAINS);
+    this.peers.load(loaded, this.config.changesRegions ? await loadTombstones(engine) : NO_TOMBSTONES);
     if (this.peers.hasRemovals) await this.peers.finishRemovals(engine);
     this.state = 'running';
     for (const peer of this.peers.all()) this.peers.changed(peer);
@@ -175,7 +170,7 @@ export class Store {
     this.tickHibernating();
     for (const peer of this.hibernation?.awake() ?? this.peers.all()) {
       peer.tick();
-      if (this.loop.isRoundLong) peer.outbox.sendHeartbeatsEarly();
+      if (this.loop.isRoundLong) peer.outbox.sendExpeditedHeartbeats();
       this.hibernation?.ticked(peer);
       this.reports?.report(peer);
       this.peers.changed(peer);
@@ -248,7 +243,7 @@ export class Store {
     if (peer === undefined) return;
     peer.receive(message);
     this.hibernation?.received(peer, message);
-    if (this.loop.isRoundLong) peer.outbox.answerEarly(message);
+    if (this.loop.isRoundLong) peer.outbox.sendExpeditedResponse(message);
     peer.answerReads();
     this.peers.changed(peer);
   }
@@ -260,12 +255,10 @@ export class Store {
    * @throws TypeKVError `UnknownColumnFamily`, `KeyTooLarge` if no peer could apply it; `NotStarted`; `Stopped`
    */
   execute(command: RaftCmdRequest): Promise<CommandAnswer> {
-    if (this.joinedWrites === undefined || this.state !== 'running') return this.executeNow(command);
+    if (this.config.profile === 'course' || this.state !== 'running') return this.executeNow(command);
     const bytes = sizeOf(command);
     if (bytes >= this.config.largeCommandBytes) return this.largeCommands.run(bytes, () => this.executeNow(command));
-    const answer = this.joinedWrites.run(command, bytes);
-    this.loop.start();
-    return answer;
+    return this.loop.executeBatched(command, bytes);
   }
 
   private executeNow(command: RaftCmdRequest): Promise<CommandAnswer> {

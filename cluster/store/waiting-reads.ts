@@ -115,3 +115,33 @@ export class WaitingReads {
     }
   }
 }
+
+/**
+ * The peers of a store with reads that have just arrived. Reads that arrive together share their heartbeats, and do not
+ * wait for the store's loop.
+ */
+export class ArrivedReads<Peer> {
+  private peers = new Set<Peer>();
+
+  /**
+   * @param collectBatch completes when everything that has already arrived is handled
+   * @param start lets these peers ask Raft
+   */
+  constructor(
+    private readonly collectBatch: () => Promise<void>,
+    private readonly start: (peers: ReadonlySet<Peer>) => void,
+    private readonly failed: (error: unknown) => void,
+  ) {}
+
+  add(peer: Peer): void {
+    const isFirst = this.peers.size === 0;
+    this.peers.add(peer);
+    if (!isFirst) return;
+    const start = (): void => {
+      const { peers } = this;
+      this.peers = new Set();
+      this.start(peers);
+    };
+    this.collectBatch().then(start).catch(this.failed);
+  }
+}

@@ -1,5 +1,5 @@
 import { kvScan } from '#labs/lab4c/scan';
-import { endingAt } from '#cluster/store/service/region-storage';
+import { endingAt } from '#cluster/store/service/region-reader';
 import { AssertionError } from '#kit/assert';
 import type { KeyRange } from '#kit/engine';
 import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';

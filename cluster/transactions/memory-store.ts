@@ -1,6 +1,6 @@
 import { AppliedWrites, type WriteFollower } from '#cluster/store/applied-writes';
 import type { CommandAnswer } from '#cluster/services/command-answer';
-import type { RegionHost } from '#cluster/store/service/region-access';
+import type { RegionHost } from '#cluster/store/service/kv-service';
 import type { LeaderSnapshot } from '#cluster/store/store';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { MemEngine } from '#kit/engines/mem-engine';

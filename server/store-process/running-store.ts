@@ -112,7 +112,7 @@ export async function runStore(
       failed,
       observer: observers(watch, eventLog.regions),
       // Collect a batch until the I/O events of this turn of the event loop have been handled.
-      gather: () => new Promise<void>((resolve) => setImmediate(resolve)),
+      collectBatch: () => new Promise<void>((resolve) => setImmediate(resolve)),
       scheduler: scheduler?.client,
       member: member && {
         ...member,

@@ -2,18 +2,19 @@
  * The command that changes the roles of several peers at once (`ChangePeerV2`), through a joint configuration of the
  * region's Raft group (part 5c).
  */
-import type { RaftNode } from '#cluster/raft-node';
+import { RaftNode } from '#cluster/raft-node';
 import type { WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
+import type { Ready } from '#kit/raft/ready';
 import type { Callback } from '#kit/store/callback';
-import { encodeCommand, refusal } from '#kit/store/command';
+import { commandOf, encodeCommand, refusal } from '#kit/store/command';
 import { putRegion } from '#kit/store/records';
 import { peerOnStore } from '#kit/store/region';
 import { adminRefused, notLeader } from '#kit/store/region-errors';
 import { isJoint, isLearner, withChangedRoles } from '#kit/store/roles';
 import type { AppliedAdmin, StorePeer } from '#kit/store/store-peer';
 import type { Peer, Region } from '#kit/wire/meta';
-import { ConfChangeTransition, ConfChangeType, type ConfChangeV2 } from '#kit/wire/raft';
+import { ConfChangeTransition, ConfChangeType, type ConfChangeV2, type Entry, EntryType } from '#kit/wire/raft';
 import {
   AdminCmdType,
   type ChangePeerRequest,
@@ -88,4 +89,28 @@ export function applyChangeRoles(
 function confChangeOf({ changes }: ChangePeerV2Request, context: Uint8Array): ConfChangeV2 {
   const singles = changes.map(({ changeType, peer }) => ({ changeType, nodeId: peer!.id }));
   return { transition: ConfChangeTransition.Auto, changes: singles, context };
+}
+
+/**
+ * The Raft node of a region whose peers have roles (part 5c). Part 2b applies a command from the data of each entry,
+ * and part 5c has the command inside of its own data. So the entries to apply are shown as the commands that they
+ * contain. Those to persist stay as they are.
+ */
+export class JointRaftNode extends RaftNode {
+  override ready(): Ready {
+    const ready = super.ready();
+    if (!ready.committedEntries.some(isChange)) return ready;
+    return {
+      ...ready,
+      committedEntries: ready.committedEntries.map((entry) => (isChange(entry) ? asCommand(entry) : entry)),
+    };
+  }
+}
+
+function isChange({ entryType }: Entry): boolean {
+  return entryType === EntryType.EntryConfChangeV2;
+}
+
+function asCommand(entry: Entry): Entry {
+  return { ...entry, entryType: EntryType.EntryConfChange, data: commandOf(entry) };
 }

@@ -4,9 +4,10 @@
  */
 import { becomeFollower, campaign } from '#labs/lab2a/election';
 import { termAt } from '#labs/lab2a/log';
-import { sendSnapshots } from '#labs/lab2c/raft-snapshot';
+import { handleSnapshot, sendSnapshots } from '#labs/lab2c/raft-snapshot';
 import { hasMajority, isVoter } from '#labs/lab5c/configuration';
 import {
+  applyConfChangeV2,
   countVotesJoint,
   maybeCommitJoint,
   mayCampaignJoint,
@@ -15,15 +16,33 @@ import {
   saveConfState,
 } from '#labs/lab5c/joint-consensus';
 import type { RaftState } from '#kit/raft/state';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { type ConfChange, ConfChangeTransition, type Message, MessageType } from '#kit/wire/raft';
 
 import { learnCommitted } from '#cluster/raft/learn-committed';
+
+/** The `Quorum` of a node with `jointConsensus`. */
+export const JOINT_QUORUM = {
+  mayCampaign: (state: RaftState): boolean => mayCampaignJoint(state),
+  mayTakeOver: (state: RaftState): boolean => mayCampaignJoint(state),
+  isVoter: ({ confState }: RaftState, member: number): boolean => isVoter(confState, member),
+  deciding,
+  committing,
+  receiving: tellingCommitted,
+  recording: recordAnswer,
+  confirming,
+  prepareTick: prepareQuorumCheck,
+  handleSnapshot: handleSnapshotJoint,
+  sendSnapshots: sendSnapshotsJoint,
+  applyConfChange: (state: RaftState, change: ConfChange): void =>
+    applyConfChangeV2(state, { transition: ConfChangeTransition.Auto, changes: [change], context: change.context }),
+  settle: leaveJoint,
+};
 
 /**
  * An earlier part handles an answer: a vote, a pre-vote, or the response to a heartbeat. It may count a majority of all
  * members itself. We add phantom members so that its count never succeeds, and the joint quorum decides instead.
  */
-export function recordAnswer(state: RaftState, record: () => void): void {
+function recordAnswer(state: RaftState, record: () => void): void {
   const { members } = state;
   state.members = [...members, ...members.map((id) => -id)];
   record();
@@ -38,7 +57,7 @@ export function recordAnswer(state: RaftState, record: () => void): void {
  * The others still need its vote. It refuses, because its log is longer, and it never campaigns. (In raft-rs, votes
  * carry the commit index for the same reason.)
  */
-export function tellingCommitted(state: RaftState, message: Message, handle: () => void): void {
+function tellingCommitted(state: RaftState, message: Message, handle: () => void): void {
   const { config, log, messages } = state;
   const { length } = messages;
   // What is committed does not depend on the term of the message.
@@ -55,7 +74,7 @@ function isRefusal({ msgType, reject }: Message): boolean {
 }
 
 /** The node handles an event. An election may end, or a round of pre-votes. */
-export function deciding(state: RaftState, act: () => void): void {
+function deciding(state: RaftState, act: () => void): void {
   const { preVoteRound, preVotes } = state;
   const { size } = preVotes;
   act();
@@ -74,7 +93,7 @@ function countPreVotes(state: RaftState): void {
  * The node handles an event. If it leads afterwards, only part 5c has moved its commit index, and the messages have
  * that index.
  */
-export function committing<Result>(state: RaftState, act: () => Result): Result {
+function committing<Result>(state: RaftState, act: () => Result): Result {
   const { committed } = state.log;
   const { length } = state.messages;
   const result = act();
@@ -99,7 +118,7 @@ function isEmptyAppend({ msgType, entries }: Message): boolean {
 /**
  * The next tick of a leader may check its quorum. It counts all members as active if a majority is, and otherwise none.
  */
-export function prepareQuorumCheck({ config, electionElapsed, progress, confState }: RaftState): void {
+function prepareQuorumCheck({ config, electionElapsed, progress, confState }: RaftState): void {
   if (electionElapsed + 1 < config.electionTicks) return;
   const isActive = hasMajority(confState, (node) => node === config.id || progress.get(node)?.active === true);
   for (const ofMember of progress.values()) ofMember.active = isActive;
@@ -110,7 +129,7 @@ export function prepareQuorumCheck({ config, electionElapsed, progress, confStat
  * the answers of all members if the voters have a majority, and otherwise none. A new round is recognized by its
  * number: lab5b may replace the set of answers, or clear it.
  */
-export function confirming(state: RaftState, act: () => void): void {
+function confirming(state: RaftState, act: () => void): void {
   const { reads, confState, members } = state;
   const { answered, round } = reads;
   const isConfirmed = (): boolean =>
@@ -126,22 +145,22 @@ export function confirming(state: RaftState, act: () => void): void {
 }
 
 /** The node handles a snapshot. If it replaces the log, it also replaces the configuration. */
-export function receiveConfState(state: RaftState, handle: () => void): void {
+function handleSnapshotJoint(state: RaftState, message: Message): void {
   const { pendingSnapshot: before } = state;
-  handle();
+  handleSnapshot(state, message);
   const { pendingSnapshot } = state;
   if (pendingSnapshot !== undefined && pendingSnapshot !== before)
     restoreConfState(state, pendingSnapshot.metadata!.confState!);
 }
 
 /** Sends snapshots as part 2c does. They have the configuration, too. */
-export function sendSnapshotsJoint(state: RaftState): void {
+function sendSnapshotsJoint(state: RaftState): void {
   const { length } = state.messages;
   sendSnapshots(state);
   for (const { snapshot } of state.messages.slice(length)) snapshot!.metadata!.confState = saveConfState(state);
 }
 
 /** A leader leaves a joint configuration by itself, as soon as it can. */
-export function leaveJoint(state: RaftState): void {
+function leaveJoint(state: RaftState): void {
   if (state.role === 'leader') committing(state, () => maybeLeaveJoint(state));
 }

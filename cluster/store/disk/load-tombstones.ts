@@ -7,16 +7,16 @@ import { lastApplied } from './last-applied';
 import { type Tombstone, hasKeys } from '#cluster/store/region-host';
 
 /** The records on a store's disk that belong to regions without an initialized peer on this store. */
-export interface Remains {
+export interface StoredTombstones {
   /** The regions of removed peers. The keys of a tombstone's range are not deleted yet; usually the range is empty. */
   readonly tombstones: readonly Tombstone[];
   /** The hard states of uninitialized peers, by region id. They have voted. */
   readonly hardStates: ReadonlyMap<number, HardState>;
 }
 
-export const NO_REMAINS: Remains = { tombstones: [], hardStates: new Map() };
+export const NO_TOMBSTONES: StoredTombstones = { tombstones: [], hardStates: new Map() };
 
-export async function loadRemains(engine: Engine): Promise<Remains> {
+export async function loadTombstones(engine: Engine): Promise<StoredTombstones> {
   const reader = engine.snapshot();
   try {
     const tombstones: Tombstone[] = [];

@@ -5,7 +5,7 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import type { HardState } from '#kit/wire/raft';
 
 import { type Removal, deleteRegion } from './delete-region';
-import type { Remains } from './load-tombstones';
+import type { StoredTombstones } from './load-tombstones';
 import { type Tombstone, hasKeys } from '#cluster/store/region-host';
 
 /**
@@ -20,7 +20,7 @@ export class RemovedPeers {
   private removals: Removal[] = [];
 
   /** Takes over what a restarted store has on its disk. */
-  load(storeId: number, { tombstones, hardStates }: Remains): void {
+  load(storeId: number, { tombstones, hardStates }: StoredTombstones): void {
     for (const tombstone of tombstones) this.tombstones.set(tombstone.id, tombstone);
     for (const [regionId, hardState] of hardStates) this.hardStates.set(regionId, hardState);
     this.removals = unfinishedRemovals(storeId, tombstones, hardStates);

@@ -1,10 +1,20 @@
+/**
+ * Turns the requests of clients into commands of a store.
+ *
+ * `KvService` runs lab1's handlers on a `RegionStorage`. The batch that a handler writes becomes a command, and a read
+ * gets a snapshot of the region. `RegionAccess` executes these commands; the services for transactions use it too.
+ */
 import { rawDelete, rawGet, rawPut, rawScan } from '#labs/lab1/raw-api';
 import { EMPTY_BYTES, compareBytes, printBytes } from '#kit/bytes';
+import type { WriteBatch } from '#kit/engine';
 import { TypeKVError, errorText } from '#kit/errors';
-import type { Storage } from '#kit/storage';
-import { RegionRefusal } from '#kit/store/region-errors';
+import type { Storage, StorageReader } from '#kit/storage';
+import { readCommand, writeCommand } from '#kit/store/command';
+import { versionOf } from '#kit/store/region';
+import { RegionRefusal, epochNotMatch, regionNotFound } from '#kit/store/region-errors';
 import type { RegionError } from '#kit/wire/error';
 import type {
+  Context,
   RawDeleteRequest,
   RawDeleteResponse,
   RawGetRequest,
@@ -14,10 +24,11 @@ import type {
   RawScanRequest,
   RawScanResponse,
 } from '#kit/wire/kvrpc';
-import type { RaftRequestHeader } from '#kit/wire/raft-command';
+import type { Region } from '#kit/wire/meta';
+import type { RaftCmdResponse, RaftRequestHeader } from '#kit/wire/raft-command';
 
-import { RegionAccess } from './region-access';
-import { type RegionReader, RegionStorage, endingAt } from './region-storage';
+import { RegionReader, endingAt } from './region-reader';
+import type { Peer } from '#cluster/store/peer';
 import type { Store } from '#cluster/store/store';
 
 /**
@@ -27,17 +38,21 @@ import type { Store } from '#cluster/store/store';
 export class KvService {
   private readonly regions: RegionAccess;
 
-  /** @param end the end of the raw keys. Writes from there on are refused, and scans end before it. Default: no end */
+  /**
+   * @param end the end of the raw keys. Writes from there on are refused, and scans end before it. Default: no end
+   * @param namesRegionOfKey see `withRegionOfKey`
+   */
   constructor(
-    store: Store,
+    private readonly store: Store,
     private readonly end?: Uint8Array,
+    private readonly namesRegionOfKey = false,
   ) {
     this.regions = new RegionAccess(store);
   }
 
   rawGet(request: RawGetRequest): Promise<RawGetResponse> {
     const refused = (regionError: RegionError): RawGetResponse => ({
-      regionError,
+      regionError: this.withRegionOfKey(regionError, request.key),
       error: '',
       value: EMPTY_BYTES,
       notFound: false,
@@ -52,7 +67,11 @@ export class KvService {
   }
 
   rawScan(request: RawScanRequest): Promise<RawScanResponse> {
-    const refused = (regionError: RegionError): RawScanResponse => ({ regionError, error: '', kvs: [] });
+    const refused = (regionError: RegionError): RawScanResponse => ({
+      regionError: this.withRegionOfKey(regionError, request.startKey),
+      error: '',
+      kvs: [],
+    });
     const check = (reader: RegionReader): void => reader.checkStart(request.startKey);
     return this.reading(
       this.regions.headerOf(request.context, request.startKey),
@@ -80,7 +99,7 @@ export class KvService {
     const storage = new RegionStorage((batch) => this.regions.write(header, batch), undefined);
     return orRefused(
       () => write(storage),
-      (regionError) => ({ regionError, error: '' }) as unknown as Response,
+      (regionError) => ({ regionError: this.withRegionOfKey(regionError, key), error: '' }) as unknown as Response,
     );
   }
 
@@ -105,6 +124,19 @@ export class KvService {
         reader.close();
       }
     }, refused);
+  }
+
+  /**
+   * A region that has split refuses a request with its new range, but the key may now be in the other half. If this
+   * store has that half, the error names it too, as in TinyKV. Clients without a scheduler, such as those of earlier
+   * releases, cannot find the new region otherwise.
+   */
+  private withRegionOfKey(error: RegionError, key: Uint8Array): RegionError {
+    const named = error.epochNotMatch?.currentRegions;
+    if (!this.namesRegionOfKey || named === undefined) return error;
+    const region = this.store.peer(this.store.regionOf(key))?.region;
+    if (region === undefined || named.some(({ id }) => id === region.id)) return error;
+    return { ...error, epochNotMatch: { currentRegions: [...named, region] } };
   }
 }
 
@@ -131,4 +163,127 @@ async function orRefused<Response>(
     if (error instanceof RegionRefusal) return refused(error.regionError);
     throw error;
   }
+}
+
+/** The replicated data of one region as a `Storage`, for lab1's handlers. Created for each request. */
+export class RegionStorage implements Storage {
+  readonly #replicate: (batch: WriteBatch) => Promise<void>;
+  readonly #snapshot: StorageReader | undefined;
+
+  /**
+   * @param replicate proposes a batch and completes when it is applied
+   * @param snapshot the region's data as of now; `undefined` for a write request. Its owner closes it
+   */
+  constructor(replicate: (batch: WriteBatch) => Promise<void>, snapshot: StorageReader | undefined) {
+    this.#replicate = replicate;
+    this.#snapshot = snapshot;
+  }
+
+  start(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  stop(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  write(batch: WriteBatch): Promise<void> {
+    return this.#replicate(batch);
+  }
+
+  reader(): StorageReader {
+    if (this.#snapshot === undefined)
+      throw new TypeKVError(
+        'InvalidArgument',
+        'a handler of a write request called reader(): only gets and scans may read',
+      );
+    return this.#snapshot;
+  }
+}
+
+/** The methods of a store that its services use. `Store` implements them with Raft, and `MemoryStore` without. */
+export interface RegionHost extends Pick<Store, 'execute' | 'leaderSnapshot' | 'regionOf'> {
+  /** The store's peer of a region; `undefined` if it has none. */
+  peer(regionId: number): Pick<Peer, 'region' | 'followWrites'> | undefined;
+}
+
+/** A snapshot of a region, and the term in which it was current. */
+export interface RegionSnapshot {
+  /** Sees only the data of the region. The receiver closes it. */
+  readonly reader: RegionReader;
+  readonly term: number;
+}
+
+/** Reads and writes the regions of a store through their logs, for the services of clients. */
+export class RegionAccess {
+  constructor(private readonly store: RegionHost) {}
+
+  /**
+   * The header for the commands of a request. Without a context, the request is for the region on this store that
+   * contains `key`.
+   */
+  headerOf(context: Context | undefined, key: Uint8Array): RaftRequestHeader {
+    const { regionId = 0, peer, regionEpoch, term = 0 } = context ?? {};
+    if (regionId !== 0) return { regionId, peer, regionEpoch, term };
+    const found = this.store.regionOf(key);
+    return { regionId: found, peer, regionEpoch: this.store.peer(found)?.region.regionEpoch, term };
+  }
+
+  /**
+   * A snapshot that sees every write that was acknowledged before the call.
+   * @throws RegionRefusal; Unavailable
+   */
+  async snapshot(header: RaftRequestHeader): Promise<RegionSnapshot> {
+    const { reader, response } = await this.store.execute(readCommand(header));
+    checkAccepted(response);
+    if (reader === undefined) throw new TypeKVError('InvalidArgument', 'a read was answered without a reader');
+    try {
+      return { reader: new RegionReader(reader, regionOf(header, response)), term: response.header!.currentTerm };
+    } catch (error) {
+      reader.close();
+      throw error;
+    }
+  }
+
+  /**
+   * Without the log: see `leaderSnapshot` of a store. `undefined` if there is none, or if the region has changed since
+   * the header was made.
+   */
+  leaderSnapshot({ regionId, regionEpoch }: RaftRequestHeader): RegionSnapshot | undefined {
+    const snapshot = this.store.leaderSnapshot(regionId);
+    if (snapshot === undefined) return undefined;
+    const { reader, region, term } = snapshot;
+    if (regionEpoch === undefined || versionOf(region) === versionOf({ regionEpoch }))
+      return { reader: new RegionReader(reader, region), term };
+    reader.close();
+    return undefined;
+  }
+
+  /**
+   * Completes when the batch is applied.
+   * @throws RegionRefusal if it is not, and never will be; Unavailable if that is not known
+   */
+  async write(header: RaftRequestHeader, batch: WriteBatch): Promise<void> {
+    const { response } = await this.store.execute(writeCommand(header, batch));
+    checkAccepted(response);
+  }
+}
+
+function checkAccepted({ header }: RaftCmdResponse): void {
+  if (header?.error !== undefined) throw new RegionRefusal(header.error);
+}
+
+/**
+ * The region that the reader of a response may see: the one in the response. A split may have been applied between the
+ * read and its answer. Then the other half may have newer data on another store, and the sender does not know where the
+ * read has to end: it must look up the region again.
+ *
+ * @throws RegionRefusal
+ */
+function regionOf({ regionId, regionEpoch }: RaftRequestHeader, { responses }: RaftCmdResponse): Region {
+  const region = responses[0]?.snap?.region;
+  if (region === undefined) throw new RegionRefusal(regionNotFound(regionId));
+  if (regionEpoch !== undefined && versionOf(region) !== versionOf({ regionEpoch }))
+    throw new RegionRefusal(epochNotMatch([region]));
+  return region;
 }

@@ -4,7 +4,7 @@ import type { Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import type { Message } from '#kit/wire/raft';
 
-import { envelope } from '#cluster/store/envelope';
+import { envelope } from '#cluster/store/outbox';
 import { openSnapshot } from './open-snapshot';
 
 /**

@@ -120,14 +120,14 @@ export class StoreCluster {
       hibernateTicks: 0,
       ...this.config,
     };
-    const gather = (): Promise<void> => Promise.resolve();
+    const collectBatch = (): Promise<void> => Promise.resolve();
     running.store = new Store(config, {
       engine: running.engine,
       runtime,
       transport,
       scheduler: this.scheduler(),
       failed,
-      gather,
+      collectBatch,
     });
     await running.store.start();
   }

@@ -56,6 +56,7 @@ export async function startProduction(context: ScenarioContext): Promise<Product
     values[context.simulation.choices.choose(SETTING, 0, ++draws, values.length)]!;
   const raft = raftFeatures(oneOf('production', 'production', 'production', 'basic'), {
     changesRegions: true,
+    preVote: context.hasPart('lab5a'),
     readsWithoutLog: context.hasPart('lab5b'),
     jointConsensus: context.hasPart('lab5c'),
   });

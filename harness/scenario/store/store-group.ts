@@ -37,7 +37,7 @@ const NOTICED = purpose('store: does it notice a closed connection');
  * The time for which a store of the production profile collects work before a round. In a process, this is one turn of
  * the event loop.
  */
-const GATHER_MS = 0.5;
+const COLLECT_BATCH_MS = 0.5;
 
 /** A store that runs in the simulation, and its service for clients. */
 export interface KvStoreService extends SimulatedCalls {
@@ -142,7 +142,7 @@ export class StoreGroup {
       observer: new IncarnationObserver(simulation, storeId, this.watched, this.hasManyRegions, () =>
         interfaces.isAlive(),
       ),
-      gather: () => runtime.sleep(GATHER_MS),
+      collectBatch: () => runtime.sleep(COLLECT_BATCH_MS),
       member: this.replicated?.memberOn(interfaces),
     });
     const { store, group } = assembled;

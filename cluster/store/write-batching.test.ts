@@ -4,8 +4,8 @@ import { success, writeCommand } from '#kit/store/command';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 import type { CommandAnswer } from '#cluster/services/command-answer';
-import { JoinedWrites } from './write-batcher';
-import { headerOf, putOf, StoreCluster, without } from '#cluster/store/testing/store-cluster';
+import { WriteBatcher } from './store-loop';
+import { headerOf, putOf, StoreCluster, without } from './testing/store-cluster';
 
 const REGION = 7;
 
@@ -111,13 +111,13 @@ test('a leader that was replaced before the entry was committed refuses each of 
 
 test('an entry has at most 64 KiB of small writes, and larger writes have their own', async () => {
   const sizes: number[] = [];
-  const joined = new JoinedWrites((command) => {
+  const batcher = new WriteBatcher((command) => {
     sizes.push(command.requests.length);
     return Promise.resolve({ response: success(1, []), reader: undefined });
   });
   const write = (bytes: number): Promise<CommandAnswer> => {
     const put = { type: 'put' as const, cf: 'default', key: bytesOf('k'), value: new Uint8Array(bytes - 1) };
-    return joined.run(writeCommand({ regionId: REGION, term: 0 }, [put]), bytes);
+    return batcher.add(writeCommand({ regionId: REGION, term: 0 }, [put]), bytes);
   };
   const answers = [
     write(5_000),
@@ -125,7 +125,7 @@ test('an entry has at most 64 KiB of small writes, and larger writes have their 
     ...Array.from({ length: 300 }, () => write(1)),
   ];
   expect(sizes).toEqual([1]);
-  joined.start();
+  batcher.flush();
   await Promise.all(answers);
   expect(sizes).toEqual([1, 16, 256, 48]);
 });

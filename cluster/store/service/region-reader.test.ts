@@ -1,7 +1,8 @@
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 
-import { RegionReader, RegionStorage } from './region-storage';
+import { RegionStorage } from './kv-service';
+import { RegionReader } from './region-reader';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { WatchedEngine } from '#cluster/store/testing/watched-engine';
 

@@ -1,11 +1,8 @@
 import type { WriteBatch, WriteOptions } from '#kit/engine';
-import { makeEntry, makeMessage } from '#kit/raft/message';
-import type { RaftState } from '#kit/raft/state';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { earlyAppends } from './parallel-writes';
-import { ALL, putOf, StoreCluster } from '#cluster/store/testing/store-cluster';
+import { ALL, putOf, StoreCluster } from './testing/store-cluster';
 
 const REGION = 7;
 
@@ -71,44 +68,4 @@ test('proposals that arrive together are written in one round, and leave in one 
   await cluster.settle();
   await Promise.all(answers);
   expect(appends).toEqual([10, 10]);
-});
-
-function leaderWith(messages: Message[], stable: number): RaftState {
-  const config = { maxAppendBytes: 10 };
-  return { role: 'leader', term: 2, persisted: { term: 2 }, log: { stable }, config, messages } as unknown as RaftState;
-}
-
-function append(index: number, bytes: number, commit = 0): Message {
-  return makeMessage(MessageType.MsgAppend, 2, {
-    index,
-    commit,
-    entries: [makeEntry(2, index + 1, new Uint8Array(bytes))],
-  });
-}
-
-test('an early append says of no entry that it is committed before the leader has written it', () => {
-  const { appends } = earlyAppends(leaderWith([append(5, 1, 5)], 3));
-  expect(appends.map(({ commit }) => commit)).toEqual([3]);
-});
-
-test(
-  'appends with a gap between them, and those that are too large together, stay apart; ' +
-    'other messages stay where they are',
-  () => {
-    const heartbeat = makeMessage(MessageType.MsgHeartbeat, 2);
-    const { appends, others } = earlyAppends(
-      leaderWith([append(1, 4), append(2, 4), heartbeat, append(3, 4), append(8, 1)], 3),
-    );
-    expect(appends.map(({ index, entries }) => [index, entries.length])).toEqual([
-      [1, 2],
-      [3, 1],
-      [8, 1],
-    ]);
-    expect(others).toEqual([heartbeat]);
-  },
-);
-
-test('a leader whose term is not durable yet sends nothing early', () => {
-  const state = { ...leaderWith([append(1, 1)], 3), term: 3 };
-  expect(earlyAppends(state)).toEqual({ appends: [], others: state.messages });
 });

@@ -22,7 +22,7 @@ import type { StoreConfig } from './store-config';
 type CommandPeer = RegionPeer & ChangingPeer;
 
 /** The peer leads, and its region has the epoch of the command. */
-export function proposeWithPart(
+export function proposeAdmin(
   peer: CommandPeer,
   command: RaftCmdRequest,
   callback: Callback,
@@ -46,7 +46,7 @@ export function proposeWithPart(
 }
 
 /** The admin command of a committed entry takes effect. Part 2b itself applies all others. */
-export function applyWithPart(
+export function applyAdmin(
   peer: CommandPeer,
   entry: Entry,
   { adminRequest }: RaftCmdRequest,

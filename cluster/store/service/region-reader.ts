@@ -1,48 +1,12 @@
 import { equalBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import { TypeKVError } from '#kit/errors';
-import type { EngineIterator, EngineSnapshot, IteratorRange, KeyRange, WriteBatch } from '#kit/engine';
-import type { Storage, StorageReader } from '#kit/storage';
+import type { EngineIterator, EngineSnapshot, IteratorRange, KeyRange } from '#kit/engine';
+import type { StorageReader } from '#kit/storage';
 import { contains, intersection } from '#kit/store/key-range';
 import { RegionRefusal, keyNotInRegion } from '#kit/store/region-errors';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
-
-/** The replicated data of one region as a `Storage`, for lab1's handlers. Created for each request. */
-export class RegionStorage implements Storage {
-  readonly #replicate: (batch: WriteBatch) => Promise<void>;
-  readonly #snapshot: StorageReader | undefined;
-
-  /**
-   * @param replicate proposes a batch and completes when it is applied
-   * @param snapshot the region's data as of now; `undefined` for a write request. Its owner closes it
-   */
-  constructor(replicate: (batch: WriteBatch) => Promise<void>, snapshot: StorageReader | undefined) {
-    this.#replicate = replicate;
-    this.#snapshot = snapshot;
-  }
-
-  start(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  stop(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  write(batch: WriteBatch): Promise<void> {
-    return this.#replicate(batch);
-  }
-
-  reader(): StorageReader {
-    if (this.#snapshot === undefined)
-      throw new TypeKVError(
-        'InvalidArgument',
-        'a handler of a write request called reader(): only gets and scans may read',
-      );
-    return this.#snapshot;
-  }
-}
 
 /**
  * A reader that sees only the data of one region. The engine below it also has the store's own records, in the column

@@ -1,6 +1,6 @@
 import type { WriteBatch } from '#kit/engine';
 
-import { putOf, StoreCluster } from '#cluster/store/testing/store-cluster';
+import { putOf, StoreCluster } from './testing/store-cluster';
 
 const REGION = 7;
 
