@@ -1,10 +1,10 @@
 /**
- * The two profiles of a store.
+ * The two profiles of a store (decision 12 in `docs/decisions`).
  *
  * - `course`: the plain store with which the labs are graded. Its traces are frozen, because replay files and recorded
  *   seeds depend on them.
- * - `production`: the store of `typekv cluster`. It adds the optimizations in `production/`, and is tested by
- *   `typekv soak --part production`.
+ * - `production`: the store of `typekv cluster`. It adds batching, pipelined appends, expedited heartbeats and the
+ *   optimizations in `production/`. `typekv soak --part production` tests it.
  *
  * The features of Raft are a separate choice: they depend on the parts that a solution has.
  */
@@ -26,7 +26,7 @@ export interface ProductionConfig extends RaftFeatures {
   readonly electionTicks?: number;
 }
 
-/** The Raft of the paper, or with what production systems add. */
+/** `basic` is the Raft of the paper. `production` adds PreVote, ReadIndex and learners. */
 export const RAFT_KINDS = ['basic', 'production'] as const;
 export type RaftKind = (typeof RAFT_KINDS)[number];
 
@@ -43,8 +43,8 @@ export interface RaftParts {
 }
 
 /**
- * A basic cluster understands learners and joint configurations, if its code does: it may continue with the data of
- * another one. It does not make new ones.
+ * The features that a cluster uses. A basic cluster creates no learners and no joint configurations. It still
+ * understands them if the solution has lab5c, because it may start on the data of a production cluster.
  */
 export function raftFeatures(kind: RaftKind, parts: RaftParts): RaftFeatures {
   const isProduction = kind === 'production';
@@ -65,12 +65,13 @@ const OF_ONE_REGION = raftFeatures('production', {
 });
 
 /**
- * The election timeout of stores with pre-votes. On a busy machine, a process can wait for a second until it runs
- * again. The end of a process is noticed sooner: its connections end (`Store.disconnected`).
+ * The election timeout of stores with PreVote, in ticks. It is long because a process on a busy machine can be
+ * descheduled for a second. A crashed leader is still noticed quickly, because its connections close
+ * (`Store.disconnected`).
  */
 const PATIENT_ELECTION_TICKS = 20;
 
-/** @param features default: those of production systems that a cluster with one region can use */
+/** @param features default: the production features that do not need lab5c */
 export function productionConfig(features: RaftFeatures = OF_ONE_REGION): ProductionConfig {
   return { profile: 'production', ...(features.preVote && { electionTicks: PATIENT_ELECTION_TICKS }), ...features };
 }

@@ -181,7 +181,7 @@ class LeasedGroup extends Group {
 }
 
 function leased(): LeasedGroup {
-  // At their start, nodes do not know what they have promised.
+  // A node that has just started does not know its earlier lease promises.
   const clock = { ms: 0 };
   const group = new LeasedGroup(clock);
   group.wait(1000);

@@ -19,7 +19,7 @@ function from(sender: number, msgType: MessageType, fields: Partial<Message> = {
   return makeMessage(msgType, 1, { from: sender, term: 1, ...fields });
 }
 
-/** Node 1, which leads term 1 by the vote of node 2; entry 1 is what it began its term with. */
+/** Node 1, elected in term 1 with the vote of node 2. Entry 1 is its no-op. */
 function makeLeader(config: Partial<RaftConfig> = {}): RaftNode {
   const node = makeNode(config);
   node.campaign();
@@ -28,7 +28,7 @@ function makeLeader(config: Partial<RaftConfig> = {}): RaftNode {
   return node;
 }
 
-/** Does what the node wants done. @returns what it sends */
+/** Processes all readies of the node. @returns the messages that it sends */
 function settle(node: RaftNode): Message[] {
   const sent: Message[] = [];
   while (node.hasReady()) {
@@ -78,7 +78,7 @@ describe('a leader that has discarded what a follower needs', () => {
     acknowledge(node, 2, 2);
     settle(node);
     node.compact(2);
-    // Node 3 has got no append; now it is heard of.
+    // Node 3 has received no append. Now it responds to a heartbeat.
     node.step(from(3, MessageType.MsgHeartbeatResponse));
     return node;
   }
@@ -89,7 +89,7 @@ describe('a leader that has discarded what a follower needs', () => {
     expect(others).toEqual([]);
   });
 
-  test('sends none where nobody asks it to', () => {
+  test('sends none unless it is configured to', () => {
     expect(
       settle(discarding({ sendsSnapshots: false })).filter(({ msgType }) => msgType === MessageType.MsgSnapshot),
     ).toEqual([]);
@@ -120,7 +120,7 @@ describe('the log', () => {
     expect(kept(node)).toBe(1);
   });
 
-  test('keeps what is asked for too early until its time has come', () => {
+  test('defers a compaction until its index is applied', () => {
     const node = makeLeader();
     node.compact(2);
     acknowledge(node, 2, 1);
@@ -203,7 +203,7 @@ test('without replication, append responses and appends reach no function of par
   expect(follower.takeMessages()).toEqual([]);
 });
 
-test('a message of a later part, or of a type that nobody knows, changes nothing', () => {
+test('a message of a later part, or of an unknown type, changes nothing', () => {
   const node = makeLeader();
   for (const msgType of [MessageType.MsgTimeoutNow, MessageType.MsgTransferLeader, 99]) node.step(from(2, msgType));
   expect(node.hasReady()).toBe(false);

@@ -73,7 +73,10 @@ export class RaftNode {
     this.process(() => this.#quorum.receiving(this.#state, message, handle));
   }
 
-  /** Handles an early response to a heartbeat: the sender is alive, and may still be working on the appends. */
+  /**
+   * Handles a heartbeat response that bypassed the follower's disk. It proves that the follower is alive. Unlike
+   * `step`, it does not repeat appends, because the follower may still be writing them.
+   */
   stepExpedited(message: Message): void {
     this.process(() => {
       if (hasCurrentTerm(this.#state, message) && this.#state.role === 'leader')
@@ -82,8 +85,8 @@ export class RaftNode {
   }
 
   /**
-   * Runs `act`, which handles one event. If it made this node a leader, the new term starts (`startTerm`). The reads
-   * that wait for it continue. Fills in the sender and the term of all messages that were sent.
+   * Runs `act`, which handles one event, and then the steps that any event can cause: a new leader starts its term, a
+   * leader sends snapshots, and waiting reads continue. Fills in the sender and the term of all new messages.
    */
   private process(act: () => void): void {
     const { role, term } = this.#state;
@@ -127,7 +130,10 @@ export class RaftNode {
     return result;
   }
 
-  /** Runs an action that can move the commit index, apart from an event. */
+  /**
+   * Runs a call of the host that can move the commit index, but cannot change the role: a proposal or a membership
+   * change.
+   */
   private committed<Result>(act: () => Result): Result {
     return this.stamped(() => this.#quorum.committing(this.#state, act));
   }
@@ -154,11 +160,11 @@ export class RaftNode {
   }
 
   /**
-   * The host applies the entry of `change`: the members change. The host calls it directly before the `advance` for
-   * that entry, so that the members and the applied index belong together.
+   * Changes the members, because the host applies the entry of `change`. The host calls it directly before the
+   * `advance` for that entry, so that the members always match the applied index.
    *
-   * Has no effect if a snapshot has arrived since `ready`: the entry comes before it, and the members are already those
-   * of the snapshot.
+   * Has no effect if a snapshot has arrived since `ready`: the snapshot is newer than the entry, and has already set
+   * the members.
    */
   applyConfChange(change: ConfChange): void {
     if (this.#state.pendingSnapshot !== undefined) return;
@@ -189,8 +195,8 @@ export class RaftNode {
   }
 
   /**
-   * The host wants to read without the log. `takeReadable` returns `context` when it may. If this node does not lead,
-   * or stops leading, or if messages are lost, that can be never: the host must ask again after some time.
+   * Starts a read without the log (ReadIndex). `takeReadable` returns `context` when the read is safe. That may never
+   * happen, if this node is not the leader or if messages are lost. So the host needs a timeout.
    */
   readIndex(context: Uint8Array): void {
     this.process(() => readIndex(this.#state, context));

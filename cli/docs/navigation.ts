@@ -52,6 +52,8 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/decisions/0008-one-import-pattern.md',
       'docs/decisions/0009-results-keep-the-field-rule.md',
       'docs/decisions/0010-names-of-draws-are-identity.md',
+      'docs/decisions/0011-an-adapter-for-joint-consensus.md',
+      'docs/decisions/0012-two-profiles-one-assembly.md',
     ],
   },
 ];

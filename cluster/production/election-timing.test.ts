@@ -46,7 +46,7 @@ test('a store that restarts and does not hear the leader yet does not end its te
   await cluster.elect(1);
   const term = termOf(cluster, 1);
   await cluster.restart(3);
-  // It speaks, but the leader has not connected to it.
+  // Store 3 can send, but the leader has not reconnected to it yet.
   cluster.passes = ({ fromPeer, toPeer }: RaftMessage) => !(fromPeer!.storeId === 1 && toPeer!.storeId === 3);
   await ticks(cluster, 60);
   expect(termOf(cluster, 1)).toBe(term);

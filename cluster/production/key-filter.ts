@@ -1,11 +1,8 @@
-/** 4 MB. With up to three million keys, 1 % of the keys that were never added are taken for known ones. */
+/** 4 MB. The false positive rate is 1 % at three million keys. */
 const BITS = 2 ** 25;
 const BITS_PER_KEY = 7;
 
-/**
- * A Bloom filter: remembers in little memory which keys were added. Of others it may say the same, and the caller must
- * look.
- */
+/** A Bloom filter of keys. It has false positives, but no false negatives. */
 export class KeyFilter {
   private readonly bits = new Uint32Array(BITS / 32);
 
@@ -24,7 +21,7 @@ export class KeyFilter {
   }
 }
 
-/** Two numbers of 32 bits (FNV-1a, and its result mixed again). */
+/** Two 32-bit hashes for double hashing: FNV-1a, and its result mixed again. */
 function hashOf(name: string): { readonly first: number; readonly step: number } {
   let hash = 0x811c9dc5;
   for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);

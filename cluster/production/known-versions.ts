@@ -8,36 +8,41 @@ import { KeyFilter } from './key-filter';
 /** The newest versions of a key, the newest one first: entries of the column family `write`. */
 export interface Versions {
   readonly newest: readonly KeyValue[];
-  /** Whether there are no others. */
+  /** Whether the key has no older versions. */
   readonly isComplete: boolean;
 }
 
 interface Known {
-  /** `undefined`: only the time of the last write is known. */
+  /** `undefined` if only the time of the last write is known. */
   versions: Versions | undefined;
-  /** Snapshots from this time on see these versions. */
+  /** The versions are valid for snapshots that were taken at or after this time. */
   since: number;
-  /** How many batches that change the key are being written. Whether a snapshot sees them is not known. */
+  /**
+   * The number of batches in flight that change the key. While there is one, the entry is not valid for any snapshot.
+   */
   writes: number;
-  /** Whether somebody has asked for them since they were added, or since they were last kept. */
+  /** The reference bit of the eviction: whether the entry was read since it was added or last spared. */
   isUsed: boolean;
 }
 
-/** So many versions of a key are remembered. Mostly the first one is enough. */
+/** The number of versions that are cached per key. Most reads need only the newest one. */
 export const VERSIONS_MAX = 2;
-/** So many keys are remembered. */
+/** The default capacity of the cache, in keys. */
 const KEYS_MAX = 50_000;
 
 const NONE: Versions = { newest: [], isComplete: true };
 
-/** The newest versions of keys, and from when on they are right. The time counts the writes that have ended. */
+/**
+ * The entries of the version cache: the newest versions of keys, each with the time from which it is valid. The time is
+ * a logical clock that counts finished write batches.
+ */
 export class KnownVersions {
   private time = 0;
   private readonly keys = new Map<string, Known>();
-  /** Any key that is not in the map can have been written up to this time. */
+  /** An upper bound for the time of the last write to any key that is not in the cache. */
   private forgottenAt = 0;
   private readonly written = new KeyFilter();
-  /** Whether the filter has all keys that were written before this process. */
+  /** Whether the warm-up has finished, so that the filter has every key on the disk. */
   private knowsAll = false;
 
   constructor(private readonly keysMax = KEYS_MAX) {}
@@ -46,7 +51,7 @@ export class KnownVersions {
     return this.time;
   }
 
-  /** @param takenAt when the snapshot was taken that the versions must be of */
+  /** The versions of a key in a snapshot; `undefined` on a cache miss. @param takenAt the time of the snapshot */
   find(name: string, takenAt: number): Versions | undefined {
     const known = this.keys.get(name);
     if (known === undefined) {
@@ -65,18 +70,22 @@ export class KnownVersions {
     return this.knowsAll && !this.written.mayHave(name);
   }
 
-  /** The key was written before this process. The first such keys are remembered. */
+  /**
+   * Adds a key that the warm-up has found on disk to the filter. Also caches its versions until the cache is half full.
+   */
   addStored(name: string, versions: Versions, takenAt: number): void {
     this.written.add(name);
     if (this.keys.size < this.keysMax / 2) this.learn(name, versions, takenAt);
   }
 
-  /** `addStored` was called for all such keys. */
+  /** Ends the warm-up: `addStored` was called for all keys on the disk. */
   addedAll(): void {
     this.knowsAll = true;
   }
 
-  /** A snapshot has these versions. They are only remembered if no write has changed the key since it was taken. */
+  /**
+   * Caches versions that were read from a snapshot, unless the key may have been written since the snapshot was taken.
+   */
   learn(name: string, versions: Versions, takenAt: number): void {
     const known = this.keys.get(name);
     const writtenAt = known?.since ?? this.forgottenAt;
@@ -86,8 +95,8 @@ export class KnownVersions {
   }
 
   /**
-   * A batch with these operations is being written.
-   * @returns a function that must be called at its end: whether the batch is written
+   * Called before a batch with these operations is written.
+   * @returns a function that must be called when the write ends, with whether it succeeded
    */
   change(operations: readonly WriteOperation[]): (isWritten: boolean) => void {
     const changed = operations.map((operation) => ({
@@ -112,12 +121,12 @@ export class KnownVersions {
       this.keys.set(name, known);
     }
     this.written.add(name);
-    // Two batches at the same time take effect in any order.
+    // Two concurrent batches can take effect in either order, so the result is unknown.
     if (known.writes++ > 0) known.versions = undefined;
     return known;
   }
 
-  /** Forgets the keys that were added first, but each one that is used gets another chance. */
+  /** Evicts the oldest entries until the cache fits its capacity. An entry that was used gets a second chance. */
   private limit(): void {
     for (const [name, known] of this.keys) {
       if (this.keys.size <= this.keysMax) return;
@@ -125,7 +134,7 @@ export class KnownVersions {
       if (known.isUsed || known.writes > 0) {
         known.isUsed = false;
         this.keys.set(name, known);
-        // Otherwise this would not end while all keys are being written.
+        // Stop here, or the loop would never end while all keys are being written.
         if (known.writes > 0) return;
       } else {
         cover('versions were evicted from the cache');
@@ -135,24 +144,27 @@ export class KnownVersions {
   }
 }
 
-/** The name of a user key, from the key of one of its versions. */
+/** The user key of a version's key, as a string that a map can use. */
 export function nameOf(versionKey: Uint8Array): string {
   return String.fromCharCode.apply(null, versionKey.subarray(0, -UINT64_BYTES) as unknown as number[]);
 }
 
-/** The caller may use its arrays again before the batch is written. */
+/** Copies an operation, because the caller may reuse its arrays before the batch is written. */
 function copyOf(operation: WriteOperation): WriteOperation {
   const key = copyBytes(operation.key);
   return operation.type === 'put' ? { ...operation, key, value: copyBytes(operation.value) } : { ...operation, key };
 }
 
-/** @returns `undefined` if the newest version is not known any more */
+/**
+ * Applies an operation to the cached versions of its key.
+ * @returns `undefined` if the newest version is no longer known
+ */
 function changedBy({ newest, isComplete }: Versions, operation: WriteOperation): Versions | undefined {
   const next = newest.findIndex(({ key }) => compareBytes(key, operation.key) >= 0);
   const position = next < 0 ? newest.length : next;
   const isKnown = next >= 0 && compareBytes(newest[next]!.key, operation.key) === 0;
   const added = operation.type === 'put' ? [{ key: operation.key, value: operation.value }] : [];
-  // It may be older than others that are not known.
+  // The version is older than all cached ones. Unknown versions may lie between them, so it is not cached.
   if (position === newest.length && !isComplete) return { newest, isComplete };
   const all = [...newest.slice(0, position), ...added, ...newest.slice(position + (isKnown ? 1 : 0))];
   if (all.length === 0 && !isComplete) return undefined;

@@ -15,8 +15,8 @@ beforeEach(() => {
 });
 
 /**
- * Commands of these sizes that arrive together.
- * @returns which are in progress at first, and after each of them ends
+ * Starts commands of these sizes together.
+ * @returns the commands in flight at the start, and after each command ends
  */
 async function progressOf(maxBytes: number, ...sizes: readonly number[]): Promise<number[][]> {
   const commands = new LargeCommands(maxBytes, runtime);
@@ -62,7 +62,7 @@ test('a command of a region without a majority does not stop those of other regi
   expect(timers).toHaveLength(1);
   timers[0]!();
   await settle();
-  // It makes room once.
+  // A command that has timed out must not release its bytes a second time.
   finish();
   await stuck;
   await settle();

@@ -2,27 +2,27 @@ import { cover } from '#cluster/coverage';
 import type { Runtime } from '#kit/runtime';
 
 /**
- * After this time, a command does not count any more: it may wait for a majority that does not come back. In
- * milliseconds.
+ * After this many milliseconds, a command no longer counts against the limit. It may be waiting for a quorum that never
+ * returns, and must not block other regions.
  */
 const PROGRESS_MS_MAX = 2_000;
 
 /**
- * Lets only some large commands in at the same time. A store encodes, copies and sends all commands that arrive
- * together in one turn of its event loop. With many megabytes, that takes longer than an election timeout, and no
- * heartbeat leaves meanwhile: the other stores would elect another leader.
+ * Limits the bytes of large commands in flight. A store encodes, copies and sends all commands that arrive together in
+ * one turn of its event loop. With many megabytes, that turn takes longer than an election timeout. No heartbeat leaves
+ * meanwhile, so the other stores would elect a new leader.
  */
 export class LargeCommands {
   private bytes = 0;
   private readonly waiting: { readonly bytes: number; readonly start: () => void }[] = [];
 
-  /** @param maxBytes of the commands in progress. A larger one is in progress alone */
+  /** @param maxBytes the limit for all commands in flight together. A command that exceeds it runs alone */
   constructor(
     private readonly maxBytes: number,
     private readonly runtime: Pick<Runtime, 'setTimer'>,
   ) {}
 
-  /** Runs `execute` when there is room for it. The commands begin in their order. */
+  /** Runs `execute` as soon as the limit allows it. Commands start in the order of their arrival. */
   async run<Result>(bytes: number, execute: () => Promise<Result>): Promise<Result> {
     if (this.waiting.length > 0 || !this.hasRoomFor(bytes))
       await new Promise<void>((start) => this.waiting.push({ bytes, start }));

@@ -6,16 +6,16 @@ import { contains, intersection } from '#kit/store/key-range';
 import { ReadWindows } from './read-windows';
 
 /**
- * A snapshot for a request that reads many keys in ascending or descending order, each with iterators and gets of its
- * own. On a disk, every iterator takes a round trip to another thread. This reader fetches the following entries, too,
- * and answers from memory as long as it can. These answers wait for nothing.
+ * A snapshot that prefetches, for a request that reads many keys in ascending or descending order. Such a request opens
+ * an iterator per key, and on a disk each one costs a round trip to another thread. This reader fetches the following
+ * entries too, and answers from memory as long as it can.
  */
 export class ReadAhead implements EngineSnapshot {
   private readonly families = new Map<string, ReadWindows>();
 
   /**
-   * @param bounds of the keys that the request needs. Other keys are not fetched, and there can be many more of them:
-   *   LevelDB also passes the entries that were deleted a short time ago. Default: all keys
+   * @param bounds the keys that the request needs. Nothing outside is prefetched, because LevelDB may have to skip many
+   *   recently deleted entries there. Default: all keys
    */
   constructor(
     private readonly reader: EngineSnapshot,
@@ -23,7 +23,7 @@ export class ReadAhead implements EngineSnapshot {
   ) {}
 
   async get(cf: string, key: Uint8Array): Promise<Uint8Array | undefined> {
-    // Between the values that a request needs are those of all other versions, and they can be large.
+    // Values are not prefetched: those of all other versions lie between the ones that are needed, and can be large.
     if (cf === 'default' || !contains(this.bounds, key)) return this.reader.get(cf, key);
     const found = this.windowsOf(cf).firstFrom(key);
     const entry = found instanceof Promise ? await found : found;
@@ -56,7 +56,7 @@ export class ReadAhead implements EngineSnapshot {
     this.reader.close();
   }
 
-  /** Whether the bounds have the whole range. */
+  /** Whether the range lies within the bounds. */
   private hasAll({ start = EMPTY_BYTES, end }: KeyRange): boolean {
     const { bounds } = this;
     const isBefore = bounds.start !== undefined && compareBytes(start, bounds.start) < 0;

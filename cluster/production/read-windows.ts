@@ -3,37 +3,41 @@ import type { EngineIterator, IteratorRange, KeyValue } from '#kit/engine';
 import type { MaybePromise } from '#kit/engines/engine-backend';
 import { nextUserKey as nextKey } from '#kit/mvcc/keys';
 
-/** The limits of what is read at once. The last entry can be larger. */
+/** The limits of one prefetch. Its last entry may exceed the bytes. */
 const WINDOW_ENTRIES_MAX = 128;
 const WINDOW_BYTES = 64 * 1024;
 
 /**
- * A round trip to LevelDB's threads costs as much as so many entries. So a window is worth this number of entries for
- * each one that is used. The others are mostly old versions, and a key can have thousands of them.
+ * A round trip to LevelDB's threads costs as much as reading this many entries. So the next window has this many
+ * entries per entry that was used since the last one. Unused entries are mostly old versions, and a key can have
+ * thousands.
  */
 const ENTRIES_PER_USE = 16;
 
-/** If the windows have more, all of them are forgotten. Each entry counts with its bytes and with its objects. */
+/** Above this size, all windows are evicted. An entry counts with its bytes plus `OBJECT_BYTES` of overhead. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 const OBJECT_BYTES = 256;
 
 /** Consecutive entries: all from `start` on, and before `end`. */
 interface Window {
   readonly start: Uint8Array;
-  /** `undefined`: there are no later ones. */
+  /** `undefined` if the window reaches to the end of the keys. */
   readonly end: Uint8Array | undefined;
   /** In ascending order. */
   readonly entries: readonly KeyValue[];
 }
 
-/** The parts of one column family that a request has read. No entry is read twice, also if the request goes back. */
+/**
+ * The ranges (windows) of one column family that a request has prefetched. Until they are evicted, no entry is read
+ * twice, even if the request seeks backwards.
+ */
 export class ReadWindows {
   /** In ascending order, without overlaps. */
   private windows: Window[] = [];
   private keptBytes = 0;
-  /** One window is read at a time. Others wait for it, because it may have their entries, too. */
+  /** The prefetch in flight. Other reads wait for it, because it may contain their entries too. */
   private reading: Promise<void> | undefined;
-  /** How many entries were asked for since the last window was read. The first window is a large one. */
+  /** The number of entries used since the last prefetch. It starts high, so that the first window is large. */
   private uses = WINDOW_ENTRIES_MAX;
   private lastUsed: KeyValue | undefined;
 
@@ -114,7 +118,8 @@ function sizeOf({ key, value }: KeyValue): number {
 }
 
 /**
- * The position of the first item that fulfills `condition`, which all later ones do, too; the length if there is none.
+ * Binary search: the position of the first item that fulfills `condition`, or the length if none does. All later items
+ * must fulfill it too.
  */
 function firstPosition<Item>(items: readonly Item[], condition: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];

@@ -63,7 +63,7 @@ test('every snapshot has the versions of the engine below, also if the cache has
       if ('batch' in each) {
         const batch = each.batch.map((change) => ({ ...change, key: change.key.slice() }));
         const written = cache.write(batch, { sync: false });
-        // The caller uses its arrays again.
+        // The caller reuses its arrays.
         for (const { key } of batch) key.fill(0);
         if (each.waits) await written;
       } else if ('snapshot' in each) {

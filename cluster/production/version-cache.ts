@@ -15,16 +15,16 @@ import { nextUserKey as after } from '#kit/mvcc/keys';
 
 import { KnownVersions, VERSIONS_MAX, type Versions, nameOf } from './known-versions';
 
-/** A store with more versions needs too long to read them when it starts. */
+/** The warm-up stops after this many versions, because it would take too long. The filter is then not used. */
 const STORED_MAX = 5_000_000;
 const FETCHED = 1_000;
 
 /**
- * An engine that remembers the newest versions of the keys of transactions. Each read and each write of a key looks at
- * them with an iterator, and on a disk that is a round trip to another thread.
+ * An engine that caches the newest versions of transactional keys. Every read and write of a transaction looks them up
+ * with an iterator, which on a disk costs a round trip to another thread.
  */
 export class VersionCache implements Engine {
-  /** @param start the first key of transactions: keys before it can be of any form, and are not remembered */
+  /** @param start the first transactional key. Raw keys come before it, have no versions, and are not cached */
   constructor(
     private readonly engine: Engine,
     private readonly start: Uint8Array,
@@ -33,11 +33,14 @@ export class VersionCache implements Engine {
 
   async open(): Promise<void> {
     await this.engine.open();
-    // Without the result, the cache works, too.
+    // The warm-up is optional: the cache is correct without it.
     this.addStoredKeys().catch(() => undefined);
   }
 
-  /** Most keys that a transaction inserts have no versions, and nothing need be read to know that. */
+  /**
+   * The warm-up: adds all stored keys to the Bloom filter. An insert of a new key then needs no read to find that it
+   * has no versions.
+   */
   private async addStoredKeys(): Promise<void> {
     const takenAt = this.known.now;
     const snapshot = this.engine.snapshot();
@@ -91,7 +94,7 @@ export class VersionCache implements Engine {
 class SnapshotWithVersions implements EngineSnapshot {
   private readonly takenAt: number;
   private isClosed = false;
-  /** What this snapshot has read, by the name of the key. Reads at the same time share it. */
+  /** The reads of this snapshot, by user key. Concurrent lookups of a key share one read. */
   private readonly reading = new Map<string, Promise<Versions>>();
 
   constructor(
@@ -120,7 +123,7 @@ class SnapshotWithVersions implements EngineSnapshot {
     return this.versionsIn({ start, end });
   }
 
-  /** The versions in memory, and then those on the disk. */
+  /** Iterates over the versions of one key: first the cached ones, then the older ones on disk. */
   private versionsIn({ start, end }: { readonly start: Uint8Array; readonly end: Uint8Array }): EngineIterator {
     const name = nameOf(start);
     let versions = this.known.find(name, this.takenAt);
@@ -173,12 +176,12 @@ class SnapshotWithVersions implements EngineSnapshot {
   }
 }
 
-/** @param newest as many as are remembered, or all */
+/** @param newest the newest `VERSIONS_MAX` versions, or all if there are fewer */
 function versionsFrom(newest: readonly KeyValue[]): Versions {
   return { newest, isComplete: newest.length < VERSIONS_MAX };
 }
 
-/** Whether a range is one of `versionRange`. */
+/** Whether a range contains the versions of a single key, as `versionRange` builds it. */
 function isOfOneKey(start: Uint8Array, end: Uint8Array): boolean {
   const length = start.length - UINT64_BYTES;
   if (length < 0 || end.length !== start.length + 1) return false;

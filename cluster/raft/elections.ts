@@ -33,8 +33,8 @@ function tickLeader(state: RaftState): void {
 }
 
 /**
- * One tick of a node that starts no election. If the node forgets its leader, its round of pre-votes ends: the round
- * began before the node heard from that leader, and so its answers must not count any more.
+ * One tick of a node that may not campaign. If the node forgets its leader, its last round of pre-votes ends. That
+ * round began before the node heard from the leader, so late answers to it must not count.
  */
 function tickFollower(state: RaftState): void {
   const { leader } = state;
@@ -61,18 +61,21 @@ export function startElection(state: RaftState): void {
   else campaign(state);
 }
 
-/** Whether a message must not even change the term. */
+/** Whether a message must be dropped before its term is checked. */
 export function isIgnored(state: RaftState, message: Message): boolean {
   const { lease, preVote, changesMembers } = state.config;
   if (lease !== null && ignoresForPromise(state, message)) return true;
-  // Also protects against removed members. But it lets the target of a transfer through, of whose addition this node
-  // may not know.
+  // `ignoresCampaign` replaces lab3a's `ignoresVoteRequest`, and also protects against removed members. It accepts the
+  // target of a leader transfer, even if this node does not know yet that the target is a member.
   if (preVote !== 'none') return ignoresCampaign(state, message);
   if (changesMembers && ignoresVoteRequest(state, message)) return true;
   return PRE_VOTE_MESSAGES.has(message.msgType);
 }
 
-/** Learns the term of a message. @returns whether the message is still to be handled */
+/**
+ * Compares the term of a message with the node's own, and adopts a higher one.
+ * @returns whether to handle the message
+ */
 export function hasCurrentTerm(state: RaftState, message: Message): boolean {
   return state.config.preVote === 'none' ? checkTerm(state, message) : checkTermWithPreVote(state, message);
 }

@@ -73,7 +73,7 @@ export function handleMessage(state: RaftState, message: Message): void {
   }
 }
 
-/** For leaders. The sender is alive. It may still be working on the appends, so they are not repeated. */
+/** A leader records that the sender of a heartbeat response is alive. Does not repeat any appends. */
 export function countHeartbeatResponse(state: RaftState, message: Message): void {
   handleHeartbeatResponse(state, message);
   if (state.config.readsWithoutLog) quorumOf(state).recording(state, () => countResponse(state, message));
@@ -97,7 +97,7 @@ export function startTransfer(state: RaftState, target: number): void {
   if (lease !== null && state.transferTarget !== 0) giveUpLease(state);
 }
 
-/** The leader wants to transfer its leadership to this node. */
+/** Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. */
 function takeOver(state: RaftState): void {
   if (!quorumOf(state).mayTakeOver(state)) return;
   if (state.config.preVote === 'none') handleTimeoutNow(state);

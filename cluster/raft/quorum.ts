@@ -6,24 +6,24 @@ import type { ConfChange, Message } from '#kit/wire/raft';
 import { JOINT_QUORUM } from './joint/joint-consensus';
 
 /**
- * Who decides what a majority is. `RaftNode` calls each of these functions at its point of an event. The actions call
- * the parts.
+ * The points at which a quorum matters. `RaftNode` wraps its calls of the parts in these hooks. They do nothing special
+ * for a simple majority; with lab5c they are the adapter in `joint/`.
  */
 export interface Quorum {
   /** Whether the node may start an election. Without membership changes, `campaign` itself checks all that matters. */
   mayCampaign(state: RaftState): boolean;
-  /** Whether the node may follow the order of a leader to start an election. */
+  /** Whether the node may start an election on `MsgTimeoutNow`. */
   mayTakeOver(state: RaftState): boolean;
   isVoter(state: RaftState, member: number): boolean;
-  /** The node handles an event, in which an election or a round of pre-votes may end. */
+  /** Wraps an event that can decide an election or a round of pre-votes. */
   deciding(state: RaftState, act: () => void): void;
-  /** The node handles an event that may move the commit index. */
+  /** Wraps an event that can move the commit index. */
   committing<Result>(state: RaftState, act: () => Result): Result;
-  /** The node handles a message of any term. */
+  /** Wraps the handling of a message, before its term is checked. */
   receiving(state: RaftState, message: Message, handle: () => void): void;
-  /** The node records an answer that counts for a majority. */
+  /** Wraps the recording of a vote, a pre-vote or a heartbeat response. */
   recording(state: RaftState, act: () => void): void;
-  /** The node confirms reads. */
+  /** Wraps the confirmation of reads without the log. */
   confirming(state: RaftState, act: () => void): void;
   /** Called before each tick of a leader. */
   prepareTick(state: RaftState): void;
@@ -34,7 +34,7 @@ export interface Quorum {
   settle(state: RaftState): void;
 }
 
-/** The earlier parts count one majority of all members. */
+/** Without lab5c, the parts count a majority of all members themselves. */
 const ONE_MAJORITY: Quorum = {
   mayCampaign: (state) => !state.config.changesMembers || mayCampaign(state),
   mayTakeOver: ({ config }) => config.changesMembers,

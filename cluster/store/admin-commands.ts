@@ -1,4 +1,4 @@
-/** Passes each command to the part that owns it: on a leader that proposes it, and on each peer that applies it. */
+/** Passes each admin command to the part that owns it: when a leader proposes it, and when a peer applies it. */
 import { proposeCommand } from '#labs/lab2b/propose';
 import { applyCompactLog } from '#labs/lab2c/compact-log';
 import { applyChangePeer, proposeChangePeer } from '#labs/lab3b/change-peer';
@@ -21,7 +21,7 @@ import type { StoreConfig } from './store-config';
 
 type CommandPeer = RegionPeer & ChangingPeer;
 
-/** The peer leads, and its region has the epoch of the command. */
+/** Proposes an admin command. The caller has checked that the peer leads, and that the epoch matches. */
 export function proposeAdmin(
   peer: CommandPeer,
   command: RaftCmdRequest,
@@ -45,7 +45,7 @@ export function proposeAdmin(
   }
 }
 
-/** The admin command of a committed entry takes effect. Part 2b itself applies all others. */
+/** Applies the admin command of a committed entry. lab2b applies all other commands itself. */
 export function applyAdmin(
   peer: CommandPeer,
   entry: Entry,

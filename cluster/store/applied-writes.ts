@@ -1,18 +1,20 @@
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
-/** A follower that does not take its batches loses them after this many ticks, or when they have this many bytes. */
+/** A subscription is dropped if it is not polled for this many ticks, or if it buffers more than this many bytes. */
 const FOLLOWER_TICKS_MAX = 1_200;
 const FOLLOWER_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Gets the batches that a region applies, in their order. */
+/**
+ * A subscription to the write batches that a peer applies, in their order. It is not a follower in the sense of Raft.
+ */
 export class WriteFollower {
   private batches: WriteBatch[] | undefined = [];
   private bytes = 0;
   private ticks = 0;
 
   /**
-   * The batches since the last call. `undefined` if some are missing: then the follower gets no others, and must begin
+   * Takes the batches since the last call. `undefined` if the subscription was dropped: the caller must subscribe
    * again.
    */
   take(): readonly WriteBatch[] | undefined {
@@ -37,13 +39,13 @@ export class WriteFollower {
     if (++this.ticks > FOLLOWER_TICKS_MAX) this.lose();
   }
 
-  /** Also ends a follower that is not needed any more. */
+  /** Drops the subscription. A subscriber calls it to unsubscribe. */
   lose(): void {
     this.batches = undefined;
   }
 }
 
-/** Shows the writes of a region to those who follow them. Without followers it costs nothing. */
+/** Publishes the writes that a peer applies to its subscribers, the change feeds. Costs nothing without subscribers. */
 export class AppliedWrites {
   private followers: WriteFollower[] = [];
   /** The batches that are accepted, and may not be written yet. */
@@ -55,7 +57,7 @@ export class AppliedWrites {
     return follower;
   }
 
-  /** The command of a committed entry takes effect. */
+  /** Records the writes of a committed command that is being applied. */
   accept({ requests }: RaftCmdRequest): void {
     if (this.followers.length === 0) return;
     const batch = requests.flatMap(({ put, delete: remove }): WriteOperation[] =>
@@ -64,7 +66,7 @@ export class AppliedWrites {
     if (batch.length > 0) this.accepted.push(batch);
   }
 
-  /** The accepted batches are written: every reader from now on sees them. */
+  /** Publishes the accepted batches. Called when they are written, so that every new reader sees them. */
   written(): void {
     if (this.accepted.length === 0) return;
     for (const follower of this.followers) for (const batch of this.accepted) follower.add(batch);
@@ -77,7 +79,9 @@ export class AppliedWrites {
     this.followers = this.followers.filter(({ isLost }) => !isLost);
   }
 
-  /** The data change without the log: by a snapshot, or because the peer is gone. */
+  /**
+   * Drops all subscriptions, because they would miss changes: a snapshot replaces the data, or the peer was removed.
+   */
   interrupt(): void {
     for (const follower of this.followers) follower.lose();
     this.followers = [];

@@ -7,20 +7,20 @@ import type { RegionError } from '#kit/wire/error';
 import type { Peer, Region } from '#kit/wire/meta';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
-/** Refuses a command for another peer of the region: the one that the sender knows was on this store before. */
+/** Refuses a command that is addressed to an earlier peer of the region on this store. */
 export function checkPeer(regionId: number, self: Peer, { header }: RaftCmdRequest): RegionError | undefined {
   const id = header?.peer?.id ?? self.id;
   return id === self.id ? undefined : peerNotMatch(regionId, id, self.id);
 }
 
 /**
- * Refuses a command for another state of a region that can change. Part 3b decides. It knows no changes of roles, which
- * depend on the same numbers of the epoch as a change of one peer.
+ * Refuses a command with an outdated epoch, if regions can change. lab3b's `checkEpoch` decides. It does not know
+ * `ChangePeerV2`, so we present that command as a `ChangePeer`, which has the same rule.
  */
 export function checkChanging(region: Region, command: RaftCmdRequest): RegionError | undefined {
   const changes = command.adminRequest?.changePeerV2?.changes;
   if (changes === undefined) return checkEpoch(region, command);
-  // Raft leaves a joint configuration, whatever has happened to the region.
+  // An empty change leaves a joint configuration. It must succeed in every epoch.
   if (changes.length === 0) return undefined;
   return checkEpoch(region, {
     ...command,
@@ -29,8 +29,8 @@ export function checkChanging(region: Region, command: RaftCmdRequest): RegionEr
 }
 
 /**
- * Refuses a command for another state of a region that never changes. A command without an epoch is accepted: it cannot
- * be outdated.
+ * Refuses a command with a wrong epoch or with a key outside of the region, if regions never change. The epoch is
+ * optional then, because it cannot be outdated.
  */
 export function checkUnchanging(region: Region, { header, requests }: RaftCmdRequest): RegionError | undefined {
   const epoch = header?.regionEpoch;

@@ -1,5 +1,6 @@
 /**
- * Goal: the end of a leader's process costs less than an election timeout, and a connection that breaks costs nothing.
+ * Goal: if a leader's process ends, the failover takes less than an election timeout. A single broken connection causes
+ * no election.
  */
 import { productionConfig } from '#cluster/profiles';
 import { StoreCluster, without } from './testing/store-cluster';

@@ -57,7 +57,7 @@ class Cluster {
     });
   }
 
-  /** Until nothing is left to do; messages that do not pass are lost. */
+  /** Runs the peers until they have no pending work. Messages that do not pass are lost. */
   async settle(passes: Passes): Promise<void> {
     for (;;) {
       for (const [i, peer] of this.peers.entries())
@@ -85,7 +85,10 @@ const between =
   ({ from, to }) =>
     ids.includes(from) && ids.includes(to);
 
-/** Peer 1 leads, loses its entries to peer 2, and leads again with a shorter log; peer 3 still has what peer 1 lost. */
+/**
+ * Peer 1 leads, has its entries overwritten by peer 2, and leads again with a shorter log. Peer 3 still has the
+ * overwritten entries.
+ */
 async function overwrittenOnTheLeader(): Promise<Cluster> {
   const cluster = new Cluster();
   await cluster.start();

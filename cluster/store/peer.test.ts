@@ -17,7 +17,7 @@ import { sampleRegion } from './testing/sample-region';
 interface Situation {
   readonly applied: number;
   readonly truncated?: number;
-  /** Up to where the slowest follower is known to have the log. */
+  /** The match index of the slowest follower. */
   readonly slowest?: number;
   readonly compacts?: boolean;
   readonly isLeader?: boolean;
@@ -27,7 +27,7 @@ const THRESHOLD = 5;
 const LIMIT = 10;
 const TERM = 2;
 
-/** Peer 11 of three, whose log holds entries of term 1 that are applied; and what it sends. */
+/** Creates peer 11 of three, whose log has applied entries of term 1. Also returns the messages that it sends. */
 function makePeer({ applied, truncated = 0, slowest = 0, compacts = true, isLeader = true }: Situation) {
   const region = sampleRegion();
   const raftState = { hardState: { term: 1, vote: 0, commit: applied }, lastIndex: applied, lastTerm: 1 };
@@ -107,7 +107,7 @@ describe('a leader compacts', () => {
   });
 });
 
-test('a message goes to the store of the peer that it is for; to somebody who is none, nowhere', () => {
+test('a message goes to the store of its receiver, and is dropped if the receiver is not a peer', () => {
   const { peer, sent } = makePeer({ applied: 1 });
   for (const to of [13, 99]) peer.send(makeMessage(MessageType.MsgHeartbeat, to));
   expect(sent.map(({ toPeer }) => toPeer)).toEqual([{ id: 13, storeId: 3 }]);

@@ -32,7 +32,7 @@ import { Outbox } from './outbox';
 import { PendingPeers } from './pending-peers';
 import { receiveFlagged, withTransferMark } from './legacy-pre-vote';
 import { ElectionTiming } from '#cluster/production/election-timing';
-import type { RegionHost } from './region-host';
+import type { PeerHost } from './peer-host';
 import type { SnapshotSender } from './snapshots/snapshot-sender';
 import type { StoreConfig } from './store-config';
 import type { StoreObserver } from './store-observer';
@@ -60,16 +60,18 @@ export interface PeerEnvironment {
   /** Only needed if regions hibernate. */
   readonly hibernation?: PeerHibernation;
   /** Only needed if regions can change. */
-  readonly regions?: RegionHost;
+  readonly regions?: PeerHost;
 }
 
-/** Nobody waits for the answer to a command of the peer itself. */
+/** The callback of a command that the peer proposes itself. No client waits for the answer. */
 const NOBODY: Callback = { answer: () => undefined, outcomeUnknown: () => undefined };
 
 /**
- * Hosts the store parts for one region: it is the state of `StorePeer`, on which the parts are functions. What the
- * parts must not reach is really private. A command comes in at `request`, becomes an entry of the Raft node, and takes
- * effect when the store's loop applies this entry (`StoreLoop`).
+ * One replica of a region on this store. It implements `StorePeer`, the record on which the functions of lab2b, lab2c
+ * and lab3b work. Fields that a solution must not reach are private at run time (`#`).
+ *
+ * A command arrives at `request` and becomes an entry of the Raft node. It takes effect when `StoreLoop` applies the
+ * entry.
  */
 export class Peer implements RegionPeer, ChangingPeer {
   readonly regionId: number;
@@ -85,8 +87,7 @@ export class Peer implements RegionPeer, ChangingPeer {
   /** The ticks since a message from any peer of the region arrived. */
   ticksWithoutMessage = 0;
   /**
-   * The bytes of keys and values that were written since the size of the region was last measured. Not known in a new
-   * peer.
+   * The bytes of keys and values that were written since the region's size was last measured. `Infinity` if not known.
    */
   bytesWritten = Infinity;
   /** The size of the region's data in bytes, when it was last measured. */
@@ -140,7 +141,7 @@ export class Peer implements RegionPeer, ChangingPeer {
 
   private propose(command: RaftCmdRequest, callback: Callback): void {
     const { role, term } = this.raft.status();
-    // A peer that does not lead may know an older region than the sender. It answers `NotLeader`.
+    // A follower's region can be outdated, so the checks below would be misleading. lab2b answers `NotLeader`.
     if (role !== 'leader') return proposeCommand(this, command, callback);
     const { config } = this.#environment;
     const check = config.changesRegions ? checkChanging : checkUnchanging;
@@ -171,7 +172,9 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.#elections.received(message);
   }
 
-  /** An uninitialized peer has no data to which it could apply entries, so its log must not start at the first one. */
+  /**
+   * An uninitialized peer must get its region from a snapshot. So it drops an append that starts at the first entry.
+   */
   private needsSnapshotInstead({ msgType, index }: Message): boolean {
     return !isInitialized(this.region) && msgType === MessageType.MsgAppend && index === 0;
   }
@@ -190,7 +193,7 @@ export class Peer implements RegionPeer, ChangingPeer {
     this.askIfRemoved();
   }
 
-  /** A voter that was removed campaigns, and so hears of its removal. A learner does not campaign. */
+  /** A removed voter campaigns, and the replies tell it of its removal. A learner never campaigns, so it has to ask. */
   private askIfRemoved(): void {
     const { electionTicks } = this.#environment.config;
     if (this.ticksWithoutLeader % electionTicks !== electionTicks - 1) return;
@@ -198,7 +201,7 @@ export class Peer implements RegionPeer, ChangingPeer {
     if (own !== undefined && isLearner(own)) this.outbox.askOthers();
   }
 
-  /** The store of the leader is silent. Without a pre-vote, the peer waits for its election timeout. */
+  /** Called when the leader's store has disconnected or is silent. Starts a pre-vote, if the peer has PreVote. */
   leaderIsSilent(): void {
     this.ticksWithoutLeader = Math.max(this.ticksWithoutLeader, this.#environment.config.electionTicks);
     this.#elections?.leaderIsSilent();
@@ -209,22 +212,22 @@ export class Peer implements RegionPeer, ChangingPeer {
     return this.#pending.has(peer);
   }
 
-  /** Raft may confirm the reads that have arrived. */
+  /** Starts a ReadIndex round for the reads that have arrived. */
   startReads(): void {
     this.#reads?.start();
   }
 
-  /** The peer has handled an event. */
+  /** Answers the reads that Raft has confirmed. Called after each event. */
   answerReads(): void {
     this.#reads?.answer();
   }
 
-  /** The writes that the region applies from now on, also those of other leaders. */
+  /** Subscribes to the writes that this peer applies from now on, whichever leader proposed them. */
   followWrites(): WriteFollower {
     return this.#writes.follow();
   }
 
-  /** The store has processed a ready of this peer. */
+  /** Called after the store has processed a ready of this peer. */
   processed(): void {
     this.#writes.written();
   }
@@ -263,22 +266,23 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   /**
-   * The peer of the right half campaigns at once if this peer leads: the right half then has a leader without an
-   * election timeout.
+   * Starts the peer of the right half of a split. If this peer leads, the new one campaigns at once, so that the right
+   * half need not wait for an election timeout.
    */
   startPeer(initial: InitialPeer): void {
     this.#environment.regions!.startPeer(this.#roles.newPeer(initial), this.raft.status().role === 'leader');
   }
 
   discard(region: Region): void {
-    // The region that a split creates has this store's peer, and a removed peer is not in its region.
+    // The tombstone must name the removed peer. The right half of a split still has it, but this peer's own region does
+    // not.
     const isOwn = region.id === this.regionId;
     this.#environment.regions!.discard(
       isOwn ? { ...withRemoved(region, this.self), committed: this.lastApplied() } : region,
     );
   }
 
-  /** `undefined` if the peer has no data, and while it installs a snapshot. */
+  /** The last applied entry. `undefined` if the peer has no data, and while it installs a snapshot. */
   lastApplied(): CommittedEntry | undefined {
     const { appliedIndex: index } = this.applyState;
     const term = this.raft.termAt(index);
@@ -286,9 +290,7 @@ export class Peer implements RegionPeer, ChangingPeer {
   }
 
   /**
-   * The peer was removed and stops. No one learns here whether its proposals take effect. A leader that removed itself
-   * has left heartbeats in its Raft node, with which the others learn that the removal is committed. Their commit index
-   * must not be above the applied index: this node's own copies of the entries after it may not be durable.
+   * Stops a peer that was removed. It will never learn whether its proposals take effect, so their outcome is unknown.
    */
   stop(): void {
     this.#writes.interrupt();
@@ -343,7 +345,7 @@ function makeRaftNode(
   );
 }
 
-/** The sender knows an older leader. */
+/** Whether the command was addressed to the leader of an earlier term. */
 function isStale({ header }: RaftCmdRequest, term: number): boolean {
   return header !== undefined && header.term !== 0 && header.term < term;
 }

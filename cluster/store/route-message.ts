@@ -24,7 +24,9 @@ export type Route =
   /** The sender was removed, and does not know it: answer with a tombstone message that has this epoch. */
   | { readonly senderRemovedAt: RegionEpoch };
 
-/** The messages that create a peer: a member of the group wants a vote, or leads and sends its log. */
+/**
+ * The message types that create a peer: requests for a vote, and the messages with which a leader contacts a follower.
+ */
 const CREATING: ReadonlySet<MessageType> = new Set([
   MessageType.MsgPreVote,
   MessageType.MsgRequestVote,
@@ -42,7 +44,7 @@ const CREATING: ReadonlySet<MessageType> = new Set([
  */
 export function routeMessage(message: RaftMessage, known: KnownRegion): Route {
   if (message.toPeer === undefined || message.regionEpoch === undefined) return 'drop';
-  return known.peer === undefined ? routeToNobody(message, known.tombstone) : routeToPeer(message, known.peer);
+  return known.peer === undefined ? routeWithoutPeer(message, known.tombstone) : routeToPeer(message, known.peer);
 }
 
 function routeToPeer(message: RaftMessage, { self, region }: NonNullable<KnownRegion['peer']>): Route {
@@ -54,16 +56,18 @@ function routeToPeer(message: RaftMessage, { self, region }: NonNullable<KnownRe
   return isSenderRemoved(message, region) ? { senderRemovedAt: region.regionEpoch! } : 'deliver';
 }
 
-/** The removal came before the addition of the new peer, which the sender knows. */
+/**
+ * The epoch of the old peer's removal. It was removed before the new peer was added, so at least one `confVer` earlier.
+ */
 function beforeAddition(epoch: RegionEpoch): RegionEpoch {
   return { ...epoch, confVer: epoch.confVer - 1 };
 }
 
 /**
- * A tombstone stays: a late message must not create the peer again. A message for a later peer of the region does
- * create that one.
+ * The route if the store has no peer of the region. A tombstone keeps late messages from creating the removed peer
+ * again. A message for a peer with a higher id does create that peer.
  */
-function routeToNobody(message: RaftMessage, tombstone: Region | undefined): Route {
+function routeWithoutPeer(message: RaftMessage, tombstone: Region | undefined): Route {
   if (tombstone !== undefined && message.toPeer!.id <= removedPeer(tombstone, message.toPeer!).id)
     return !message.isTombstone && hasOtherPeers(tombstone) && isSenderRemoved(message, tombstone)
       ? { senderRemovedAt: tombstone.regionEpoch! }
@@ -86,14 +90,20 @@ function isSenderRemoved({ fromPeer, regionEpoch }: RaftMessage, region: Region)
 }
 
 /**
- * Whether the sender of a message lacks a change that `region` has, and has no leader from which it will learn of it.
+ * Whether the sender of a message has missed a committed membership change, and has no leader to learn it from. The
+ * store then replies with its last committed entry.
+ *
+ * A leader that removes a peer can disappear before its followers learn that the removal is committed: it crashes, or
+ * it was the removed peer. The followers then wait for the votes of peers that are gone, although they are a majority
+ * of the new members. So every store that knows of the change tells them, even if it has only a tombstone. (In raft-rs,
+ * votes carry the commit index for the same reason.)
  * @param region as this store knows it
  */
 export function hasStaleMembership(message: RaftMessage, region: Region): boolean {
   return confVerOf(message) < confVerOf(region) && seeksLeader(message);
 }
 
-/** It asks for a vote, or refuses one, or asks whether the others are awake. */
+/** Whether the message shows that its sender has no leader: it asks for a vote, rejects one, or is an `Outbox.ask`. */
 function seeksLeader({ message, isTombstone, committed }: RaftMessage): boolean {
   if (message === undefined) return !isTombstone && committed === undefined;
   const { msgType, reject } = message;

@@ -1,7 +1,7 @@
 /**
- * Goal: a change of peers that is committed is never known only to peers that are gone. Method: real stores. The leader
- * that commits the change disappears before the others hear of it. They are a majority of the new members, but not of
- * the old ones.
+ * Goal: the remaining members learn of a committed membership change, even if its leader is gone. Method: real stores.
+ * The leader commits the change and disappears before the others hear of it. They are a majority of the new members,
+ * but not of the old ones.
  */
 import { adminCommand } from '#kit/store/command';
 import { ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
@@ -65,7 +65,7 @@ async function expectLeaderOf(cluster: StoreCluster, members: readonly number[])
   expect((await cluster.put(REGION, 'b', '2')).header?.error).toBeUndefined();
 }
 
-/** So many stores are down that the others are exactly a majority after the removal. */
+/** In each case, the stores that are up are exactly a majority after the removal. */
 const GROUPS: [size: number, down: number[], members: number[]][] = [
   [2, [], [11]],
   [4, [1], [11, 13, 14]],

@@ -78,13 +78,13 @@ export interface StoreConfig {
   readonly hasLearners?: boolean;
 
   /**
-   * Whether reads do not go through the log, but only ask whether this store still leads (ReadIndex). Default false.
+   * Whether reads bypass the log, and only confirm that this store still leads (ReadIndex, part lab5b). Default false.
    */
   readonly readsWithoutLog?: boolean;
 
   /**
-   * The maximum drift of a clock, as a fraction (`LeaseClock`). With it, leaders have leases, and most reads ask
-   * nobody. Needs `readsWithoutLog`, and regions that do not change. Default null: no leases.
+   * The maximum drift of a clock, as a fraction (`LeaseClock`). With it, leaders have leases, and most reads need no
+   * messages. Needs `readsWithoutLog`, and regions that do not change. Default null: no leases.
    */
   readonly maxClockDrift?: number | null;
 
@@ -110,14 +110,14 @@ export interface StoreConfig {
   readonly hibernateTicks?: number;
 
   /**
-   * A follower that hibernates asks after this to twice this many ticks whether it is still a member. At least 1.
-   * Default 12,000.
+   * A hibernating follower wakes after one to two times this many ticks, to check that it is still a member. At least
+   * 1. Default 12,000.
    */
   readonly hibernateTicksMax?: number;
 
   /**
-   * The interval in ticks at which a region that hibernates reports to the scheduler. A scheduler that restarts learns
-   * of the region only then, so clients may have to wait for so long. At least 1. Default 100.
+   * The interval in ticks at which a hibernating region reports to the scheduler. A restarted scheduler learns of the
+   * region only from such a report, so clients may have to wait that long. At least 1. Default 100.
    */
   readonly hibernatingReportTicks?: number;
 

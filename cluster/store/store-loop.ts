@@ -21,7 +21,9 @@ import type { Peer } from './peer';
 import type { StoreConfig } from './store-config';
 import type { StorePeers } from './store-peers';
 
-/** A store whose disk needs longer for one round loses its leaderships. */
+/**
+ * If a round takes more ticks, the disk counts as stuck. Heartbeats are no longer expedited, so other stores take over.
+ */
 const ROUND_TICKS_MAX = 60;
 
 export interface LoopEnvironment {
@@ -72,10 +74,7 @@ export class StoreLoop {
     this.roundTicks++;
   }
 
-  /**
-   * Whether heartbeats should not wait for the current round. If it never ends, the disk is stuck, and other stores
-   * should lead.
-   */
+  /** Whether the current round is slow enough that heartbeats must be expedited, but not yet stuck. */
   get isRoundLong(): boolean {
     if (!this.isRunning || this.config.profile === 'course') return false;
     return this.roundTicks >= this.config.heartbeatTicks && this.roundTicks <= ROUND_TICKS_MAX;
@@ -116,15 +115,18 @@ export class StoreLoop {
   }
 }
 
-/** Whether the next ready has state that a crash must not undo: entries, a snapshot, a term or a vote. */
+/**
+ * Whether the next ready has state that must survive a crash: entries, a snapshot, a term or a vote. A commit index
+ * need not survive, because a restarted node learns it from its leader.
+ */
 function mustSync({ log, pendingSnapshot, persisted, term, vote }: Readonly<RaftState>): boolean {
   const hasEntries = log.stable < log.snapshotIndex + log.entries.length;
   return hasEntries || pendingSnapshot !== undefined || persisted.term !== term || persisted.vote !== vote;
 }
 
 /**
- * Calls `process` with an engine that syncs no write. A write of commit indexes waits for the next write, with the
- * entries that they commit: each write costs a round trip to another thread.
+ * Calls `process` with an engine that ignores `sync: true`. The engine also delays a batch that has only Raft states,
+ * and merges it with the next batch, which applies the committed entries. That saves a round trip to LevelDB's thread.
  */
 async function withoutSyncs(engine: Engine, process: (engine: Engine) => Promise<void>): Promise<void> {
   let waiting: WriteBatch = [];
@@ -141,10 +143,10 @@ function isRaftState({ cf, key }: WriteOperation): boolean {
   return cf === RAFT_COLUMN_FAMILY && parseRecordKey(key)?.kind === 'raft state';
 }
 
-/** A write of this size costs much more than its entry in the log. In bytes of keys and values. */
+/** Writes with more bytes of keys and values are not batched: their data costs much more than an entry's overhead. */
 const SMALL_BYTES = 4 * 1024;
 
-/** The bytes of keys and values, and the writes, of one entry. */
+/** The limits of one batch: its bytes of keys and values, and its number of writes. */
 const BATCH_BYTES_MAX = 64 * 1024;
 const BATCH_WRITES_MAX = 256;
 
@@ -154,25 +156,28 @@ interface Write {
   readonly fail: (error: unknown) => void;
 }
 
-/** Writes with equal headers. */
+/** Writes that will share one entry. Their headers are equivalent (`isSame`). */
 interface Batch {
   readonly writes: Write[];
   bytes: number;
 }
 
 /**
- * Makes one command, and so one entry in the log, of small writes to a region that arrive together. Every replica needs
- * most of its time for the entries, however little they write.
+ * Batches small writes to a region that arrive together into one command, and so into one log entry. For a small write,
+ * the overhead per entry dominates the cost on every replica.
  */
 export class WriteBatcher {
   private batches: Batch[] = [];
   /** The last batch of each region, by the region's id. */
   private readonly last = new Map<number, Batch>();
 
-  /** @param execute begins before it returns. See `Store.execute` */
+  /** @param execute proposes a command synchronously, and resolves with its answer */
   constructor(private readonly execute: (command: RaftCmdRequest) => Promise<CommandAnswer>) {}
 
-  /** The write waits for `flush`, if it can be joined with others. @param bytes the size of its keys and values */
+  /**
+   * Queues a small write until `flush`, and executes any other command at once.
+   * @param bytes the size of its keys and values
+   */
   add(command: RaftCmdRequest, bytes: number): Promise<CommandAnswer> {
     if (bytes > SMALL_BYTES || !isWrite(command)) return this.execute(command);
     return new Promise((answer, fail) => {
@@ -193,7 +198,7 @@ export class WriteBatcher {
     return batch;
   }
 
-  /** Executes the writes that wait. */
+  /** Executes the queued batches. */
   flush(): void {
     if (this.batches.length === 0) return;
     const { batches } = this;
@@ -209,8 +214,9 @@ export class WriteBatcher {
   }
 
   /**
-   * @returns whether the writes are answered. Otherwise none of them has taken effect: at least one is refused, and
-   *   perhaps only that one
+   * Executes the writes as one command.
+   * @returns false if the command was refused. Then no write has taken effect or was answered. A single write may be
+   *   the cause, so the caller retries them one by one
    */
   private async executeTogether(writes: readonly Write[]): Promise<boolean> {
     const { header } = writes[0]!.command;
@@ -237,7 +243,7 @@ function isWrite({ header, requests, adminRequest }: RaftCmdRequest): boolean {
 }
 
 /**
- * Whether a store treats commands with these headers in the same way. Writes do not depend on the members
+ * Whether a store treats commands with these headers in the same way. The `confVer` does not matter for writes
  * (`checkEpoch`).
  */
 function isSame(one: RaftRequestHeader, other: RaftRequestHeader): boolean {

@@ -13,7 +13,7 @@ import type { RaftMessage } from '#kit/wire/raft-server';
 import { type LoadedPeer, withStorage } from './disk/load-peers';
 import type { StoredTombstones } from './disk/load-tombstones';
 import { Peer, type PeerEnvironment } from './peer';
-import type { RegionHost, Tombstone } from './region-host';
+import type { PeerHost, Tombstone } from './peer-host';
 import { RegionIndex } from '#cluster/keys/region-index';
 import { RemovedPeers } from './disk/removed-peers';
 import { hasStaleMembership, type KnownRegion, routeMessage } from './route-message';
@@ -25,11 +25,11 @@ const NO_LOG = {
 };
 
 /**
- * The peers of a store by their regions. Peers are created by a split or by a first message. They are removed by a
- * command, or because a message shows that they were removed. A removed peer stops at once; `RemovedPeers` has what
- * remains of it.
+ * The peers of a store, by region id. A peer is created by a split, or by the first message for it. It is removed by a
+ * command, or when a message shows that its region has removed it. A removed peer stops at once; `RemovedPeers` keeps
+ * its tombstone and deletes its data.
  */
-export class StorePeers implements RegionHost {
+export class StorePeers implements PeerHost {
   private readonly peers = new Map<number, Peer>();
   private readonly index = new RegionIndex();
   private readonly removed = new RemovedPeers();
@@ -45,7 +45,7 @@ export class StorePeers implements RegionHost {
     this.environment = { ...environment, regions: this };
   }
 
-  /** Takes over what a restarted store has on its disk. */
+  /** Creates the peers and tombstones that the store has read from its disk. */
   load(peers: readonly LoadedPeer[], stored: StoredTombstones): void {
     for (const loaded of peers) this.add(new Peer(loaded, this.environment));
     this.removed.load(this.storeId, stored);
@@ -104,8 +104,8 @@ export class StorePeers implements RegionHost {
   }
 
   /**
-   * The peer that handles a message. Creates it, or removes an outdated one, if the message shows that this is
-   * necessary.
+   * Returns the peer that must handle a message, or `undefined` to drop it. Creates that peer, or removes an outdated
+   * one, if the message requires it.
    */
   peerFor(message: RaftMessage): Peer | undefined {
     const { regionId } = message;
@@ -151,14 +151,14 @@ export class StorePeers implements RegionHost {
   }
 
   /**
-   * Whether another region of the store has some of these keys. Then it has not applied the split yet that creates the
-   * peer with its data. A snapshot could not be installed, so the peer must not ask for one by rejecting an append.
+   * Whether another region on this store overlaps `range`. Usually that region has not yet applied the split that will
+   * give this peer its data.
    */
   private isInUse(range: KeyRange, { regionId }: Peer): boolean {
     return this.index.overlapping(range).some(({ id }) => id !== regionId);
   }
 
-  /** A peer without data. It learns its range and its peers from a snapshot. */
+  /** Creates an uninitialized peer. It learns its range and its members from a snapshot. */
   private create({ regionId, toPeer, regionEpoch }: RaftMessage): Peer | undefined {
     if (this.removed.hasDataOf(regionId)) return undefined;
     const raftState = { ...NO_LOG.raftState, hardState: this.hardStateOf(regionId) };
@@ -168,7 +168,10 @@ export class StorePeers implements RegionHost {
     return peer;
   }
 
-  /** Tells the sender of a message what is committed, and whether it was removed. */
+  /**
+   * Replies with the last entry that this store knows to be committed. `isTombstone` tells the sender that it was
+   * removed.
+   */
   private answer({ regionId, fromPeer, toPeer }: RaftMessage, regionEpoch: RegionEpoch, isTombstone: boolean): void {
     const committed = this.peers.get(regionId)?.lastApplied() ?? this.removed.tombstones.get(regionId)?.committed;
     if (committed === undefined && !isTombstone) return;
@@ -182,9 +185,9 @@ export class StorePeers implements RegionHost {
   }
 
   /**
-   * Whether a message may be passed to Raft. A snapshot may, if this peer is a member as of the snapshot, and if the
-   * store has no other use for its keys: no other region, no other snapshot and no removed region that has them.
-   * Otherwise it is dropped. Raft sends it again.
+   * Whether a snapshot may be passed to Raft. This peer must be a member in the snapshot. Its keys must not overlap
+   * another region, another incoming snapshot, or removed data that is not deleted yet. Otherwise the snapshot is
+   * dropped, and the leader sends it again.
    */
   private isInstallable({ message, startKey, endKey }: RaftMessage, peer: Peer): boolean {
     if (!message?.snapshot?.metadata?.confState?.nodes.includes(peer.self.id)) return false;
@@ -201,8 +204,8 @@ export class StorePeers implements RegionHost {
   }
 
   /**
-   * A peer with a higher id than the one in `region` shows that the latter was removed, even if this store has no
-   * tombstone.
+   * The tombstone that shows that this store's peer of `region` was removed, if any. A running peer with a higher id
+   * proves the removal too, even without a stored tombstone.
    */
   tombstoneOf(region: Region): Region | undefined {
     const own = peerOnStore(region, this.storeId)!;
@@ -254,9 +257,9 @@ export class StorePeers implements RegionHost {
   }
 
   /**
-   * The scheduler knows a newer state of the region. If the peer receives messages of other peers, they decide whether
-   * it was removed: as long as they do not know of the removal, they may need its vote. If it receives none, the
-   * scheduler decides.
+   * Handles the scheduler's copy of a region, for a peer without a leader. If the copy is newer and lacks the peer, the
+   * peer was removed. It stops only if no member contacts it any more: members that do not know of the removal may
+   * still need its vote. Otherwise it asks the current members.
    */
   regionIs(peer: Peer, region: Region): void {
     if (this.peers.get(peer.regionId) !== peer || confVerOf(region) <= confVerOf(peer.region)) return;
@@ -267,9 +270,9 @@ export class StorePeers implements RegionHost {
   }
 
   /**
-   * Removes a peer that has slept through its removal. Its term and vote stay: a newer peer of the region on this store
-   * may have given the vote. A round may be processing the peer, and may still change its region: what to delete is
-   * read after the round.
+   * Removes a peer that has missed the entry of its removal. Its term and vote are kept, because a newer peer of the
+   * region on this store may have cast that vote. A round in progress can still change the peer's region, so the range
+   * and the hard state are getters, which are read after the round.
    */
   private remove(peer: Peer, { peers = [], regionEpoch, committed }: Partial<Tombstone>): void {
     const removed = peer.self;

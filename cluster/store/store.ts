@@ -43,8 +43,8 @@ export interface StoreEnvironment {
   readonly failed: (error: unknown) => void;
   readonly observer?: StoreObserver;
   /**
-   * Called before each round. Completes when everything that has already arrived is handled, so that the round
-   * processes it together. Default: the round begins at once.
+   * Called before each round. Resolves when the input that has already arrived is handled, so that the round processes
+   * it as one batch. Default: the round starts at once.
    */
   readonly collectBatch?: () => Promise<void>;
 }
@@ -56,7 +56,7 @@ export interface StoreEnvironment {
 const LARGE_COMMANDS_MAX = 32;
 
 export interface LeaderSnapshot {
-  /** The receiver closes it. */
+  /** The caller must close it. */
   readonly reader: EngineSnapshot;
   readonly region: Region;
   readonly term: number;
@@ -146,9 +146,7 @@ export class Store {
     runtime.setTimer(runtime.random(this.config.tickMs) + 1, () => this.tick());
   }
 
-  /**
-   * Stops after the disk writes in flight. Commands that are not answered yet never are. A second call has no effect.
-   */
+  /** Stops after the disk writes in flight. Pending commands are never answered. A second call has no effect. */
   async stop(): Promise<void> {
     this.state = 'stopped';
     await this.loop.ended;
@@ -180,7 +178,7 @@ export class Store {
     this.loop.start();
   }
 
-  /** The part of a tick for the peers that hibernate. In most ticks it does nothing. */
+  /** The periodic work that also covers hibernating peers: split checks, wake-ups and reports. */
   private tickHibernating(): void {
     if (this.splitChecker !== undefined && this.ticks % this.config.splitCheckTicks === 0)
       for (const peer of this.peers.all()) this.splitChecker.check(peer);
@@ -191,8 +189,8 @@ export class Store {
   }
 
   /**
-   * The scheduler has restarted, and knows no regions. So this store reports those that it leads: clients may be
-   * waiting for them.
+   * Called when the scheduler has restarted and knows no regions. Reports the regions that this store leads at once,
+   * because clients may be waiting for them.
    */
   schedulerRestarted(): void {
     this.reports?.repeatAll();
@@ -200,8 +198,9 @@ export class Store {
   }
 
   /**
-   * The connection to another store has ended: usually its process has. So the peers that it leads need not wait for an
-   * election timeout. If the store still works, the other members hear from it, and there is no election.
+   * Called when the connection to another store has closed, which usually means that its process has ended. The
+   * followers of that store start a pre-vote without waiting for their election timeout. If the store is still alive,
+   * the other members hear from it, and the pre-vote fails. Has no effect without PreVote.
    */
   disconnected(storeId: number): void {
     if (this.state !== 'running' || !this.config.preVote) return;
@@ -215,7 +214,10 @@ export class Store {
     this.loop.start();
   }
 
-  /** The peer has not heard from a leader for long. Perhaps it was removed, and no member knows this store any more. */
+  /**
+   * Asks the scheduler for the region of a peer that has had no leader for a long time. The peer may have been removed,
+   * and the current members may not know this store.
+   */
   private askForRegion(peer: Peer): void {
     this.environment.scheduler
       ?.getRegionById(peer.regionId)
@@ -223,7 +225,7 @@ export class Store {
         if (found !== undefined && this.state === 'running') this.peers.regionIs(peer, found.region);
         this.loop.start();
       })
-      // It asks again if it still hears from no leader.
+      // The request is repeated for as long as the peer has no leader.
       .catch(() => undefined);
   }
 
@@ -293,8 +295,8 @@ export class Store {
   }
 
   /**
-   * A snapshot of a region that this store leads, without asking the other stores. Another one may lead by now: the
-   * snapshot is known to be current only when a command in its term has taken effect.
+   * A local snapshot of a region that this store believes it leads. The leadership is not confirmed, so the snapshot
+   * may be stale. It is proven current only when a later command takes effect in the same term.
    *
    * @returns `undefined` if this store does not lead the region, or may not have applied all writes of earlier leaders
    */

@@ -17,7 +17,7 @@ interface Read {
   readonly callback: Callback;
 }
 
-/** Reads that arrived together. For Raft they are one read. */
+/** Reads that arrived together, and share one ReadIndex request. */
 interface Group {
   readonly reads: readonly Read[];
   /** The term in which this peer leads. */
@@ -36,9 +36,8 @@ export function isRead({ requests, adminRequest }: RaftCmdRequest): boolean {
 }
 
 /**
- * The reads of a peer that do not go through the log, until they are answered (ReadIndex). They do if this peer does
- * not lead any more, or if its leadership is not confirmed within an election timeout. Then the log tells the client
- * who leads.
+ * The reads of a peer that wait for ReadIndex. If the peer loses its leadership, or cannot confirm it within an
+ * election timeout, they fall back to the log. lab2b then answers them, usually with `NotLeader`.
  */
 export class WaitingReads {
   private arrived: Read[] = [];
@@ -86,8 +85,8 @@ export class WaitingReads {
   }
 
   /**
-   * This peer leads, and its data has every write that was acknowledged before the read. The region may have changed
-   * since the read arrived.
+   * Answers a confirmed read: the local data has every write that was acknowledged before it. The epoch is checked
+   * again, because the region may have changed since the read arrived.
    */
   private answerRead({ command, callback }: Read): void {
     const { term } = this.peer.raft.inspect();
@@ -98,7 +97,7 @@ export class WaitingReads {
     callback.answer(success(term, responses), this.engine.snapshot());
   }
 
-  /** The peer was removed. */
+  /** Refuses all waiting reads, because the peer was removed. */
   stop(): void {
     const { term } = this.peer.raft.inspect();
     const reads = [...this.groups.values()].flatMap((group) => group.reads).concat(this.arrived);
@@ -117,15 +116,15 @@ export class WaitingReads {
 }
 
 /**
- * The peers of a store with reads that have just arrived. Reads that arrive together share their heartbeats, and do not
- * wait for the store's loop.
+ * The peers of a store that have new reads. It collects the reads that arrive together, so that they share one round of
+ * heartbeats, and starts them without waiting for the store's loop.
  */
 export class ArrivedReads<Peer> {
   private peers = new Set<Peer>();
 
   /**
-   * @param collectBatch completes when everything that has already arrived is handled
-   * @param start lets these peers ask Raft
+   * @param collectBatch see `StoreEnvironment`
+   * @param start starts a ReadIndex round on each of these peers
    */
   constructor(
     private readonly collectBatch: () => Promise<void>,

@@ -1,5 +1,5 @@
 /**
- * Goal: a peer learns before it votes, and is exchanged for another one in one change. Method: real stores, whose
+ * Goal: a new peer is a learner before it votes, and replaces another peer in one change. Method: real stores, whose
  * network and time the test controls.
  */
 import { confStateOf, isJoint, isLearner } from '#kit/store/roles';

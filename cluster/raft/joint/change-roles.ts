@@ -92,9 +92,11 @@ function confChangeOf({ changes }: ChangePeerV2Request, context: Uint8Array): Co
 }
 
 /**
- * The Raft node of a region whose peers have roles (part 5c). Part 2b applies a command from the data of each entry,
- * and part 5c has the command inside of its own data. So the entries to apply are shown as the commands that they
- * contain. Those to persist stay as they are.
+ * The Raft node of a region with lab5c. It disguises committed `EntryConfChangeV2` entries as `EntryConfChange`.
+ *
+ * lab2b expects the data of every entry to be an encoded command. The data of a V2 entry is a `ConfChangeV2`, which has
+ * the command in its context. So we give lab2b a copy of the entry that contains only the command. Entries that are
+ * persisted or sent keep their real form.
  */
 export class JointRaftNode extends RaftNode {
   override ready(): Ready {

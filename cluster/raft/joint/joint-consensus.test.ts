@@ -50,7 +50,7 @@ function settle(node: RaftNode): Message[] {
   return sent;
 }
 
-/** Nodes have the leader's whole log. */
+/** The followers acknowledge the leader's whole log. */
 function acknowledge(node: RaftNode, ...followers: readonly number[]): void {
   for (const follower of followers)
     answer(node, MessageType.MsgAppendResponse, follower, { index: node.status().lastIndex });
@@ -147,7 +147,7 @@ test('the quorum check counts voters only', () => {
 test('a pre-vote needs a majority of the voters', () => {
   const node = makeLeader([4, 5, 6], { checkQuorum: true, preVote: 'asks' });
   const term = node.status().term;
-  // At the first quorum check, the answers from the beginning count.
+  // The first quorum check still counts the answers from the election.
   for (let i = 0; i < 20; i++) node.tick();
   expect(node.status().role).toBe('follower');
   settle(node);

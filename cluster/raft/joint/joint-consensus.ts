@@ -1,6 +1,19 @@
 /**
- * Lets part 5c decide what a majority is. The earlier parts count one majority of all members, and act on it at once.
- * So this host lets them record what they have learned, and prevents or undoes their decision.
+ * The adapter that lets lab5c decide what a quorum is (decision 11 in `docs/decisions`).
+ *
+ * lab2a, lab5a and lab5b count a simple majority of `state.members`, and act on the result at once. That is wrong with
+ * learners, and in a joint configuration. Students have already written these parts, so we cannot change them. Instead,
+ * this file manipulates the state around each call:
+ *
+ * | the part would | the adapter | function |
+ * | --- | --- | --- |
+ * | win an election or a pre-vote | adds phantom members, so that the count fails | `recordAnswer` |
+ * | move the commit index | rolls the index back | `committing` |
+ * | check that a quorum is active | forges the `active` flags | `prepareQuorumCheck` |
+ * | confirm a read | replaces the set of answers | `confirming` |
+ *
+ * The parts still record votes and match indexes. lab5c then makes the real decision from these records. All of this
+ * happens within one synchronous call of `RaftNode`, so no message and no ready contains a false decision.
  */
 import { becomeFollower, campaign } from '#labs/lab2a/election';
 import { termAt } from '#labs/lab2a/log';
@@ -39,8 +52,9 @@ export const JOINT_QUORUM = {
 };
 
 /**
- * An earlier part handles an answer: a vote, a pre-vote, or the response to a heartbeat. It may count a majority of all
- * members itself. We add phantom members so that its count never succeeds, and the joint quorum decides instead.
+ * Lets a part record an answer: a vote, a pre-vote, or the response to a heartbeat. The part would then count a
+ * majority of all members. We add one phantom member with a negative id per real member, so that its count never
+ * succeeds. The joint quorum decides afterwards (`deciding`, `confirming`).
  */
 function recordAnswer(state: RaftState, record: () => void): void {
   const { members } = state;
@@ -50,17 +64,17 @@ function recordAnswer(state: RaftState, record: () => void): void {
 }
 
 /**
- * The node handles a message. If it does not vote any more, its refusals of votes name its last applied entry, and
- * their receivers commit up to there.
+ * Handles a message, and exchanges commit indexes through rejected votes. A node that is no longer a voter puts its
+ * last applied entry into each rejection, and the receiver commits up to that entry.
  *
- * Otherwise a group can stop forever. A leader applies the change that removes it, and its last heartbeats are lost.
- * The others still need its vote. It refuses, because its log is longer, and it never campaigns. (In raft-rs, votes
- * carry the commit index for the same reason.)
+ * Without this, a group can stop forever. A leader applies the change that removes it, and its last heartbeats are
+ * lost. The others do not know that the change is committed, so they still need its vote. It rejects them, because its
+ * log is longer, and it never campaigns itself. (In raft-rs, votes carry the commit index for the same reason.)
  */
 function tellingCommitted(state: RaftState, message: Message, handle: () => void): void {
   const { config, log, messages } = state;
   const { length } = messages;
-  // What is committed does not depend on the term of the message.
+  // A committed entry stays committed, so even a message of an old term counts.
   if (isRefusal(message)) learnCommitted(state, { index: message.commit, term: message.logTerm });
   handle();
   const refusal = state.messages.slice(length).find(isRefusal);
@@ -73,14 +87,14 @@ function isRefusal({ msgType, reject }: Message): boolean {
   return reject && (msgType === MessageType.MsgRequestVoteResponse || msgType === MessageType.MsgPreVoteResp);
 }
 
-/** The node handles an event. An election may end, or a round of pre-votes. */
+/** Runs an event, and then lets lab5c count the pre-votes and the votes that the parts have recorded. */
 function deciding(state: RaftState, act: () => void): void {
   const { preVoteRound, preVotes } = state;
   const { size } = preVotes;
   act();
   const hasMorePreVotes = state.preVoteRound !== preVoteRound || state.preVotes.size > size;
   if (hasMorePreVotes && state.role === 'follower') countPreVotes(state);
-  // It has learned of a change since its election began, which may have removed it.
+  // The candidate has learned of a committed membership change during its election. The change may have removed it.
   if (state.role === 'candidate' && !mayCampaignJoint(state)) becomeFollower(state, state.term, 0);
   if (state.role === 'candidate') countVotesJoint(state);
 }
@@ -90,8 +104,9 @@ function countPreVotes(state: RaftState): void {
 }
 
 /**
- * The node handles an event. If it leads afterwards, only part 5c has moved its commit index, and the messages have
- * that index.
+ * Runs an event that can move the commit index of a leader. lab2a moves the index when a majority of all members has an
+ * entry, which may be too soon. We roll that move back, let lab5c compute the index, and correct it in the messages
+ * that the event has produced.
  */
 function committing<Result>(state: RaftState, act: () => Result): Result {
   const { committed } = state.log;
@@ -101,8 +116,8 @@ function committing<Result>(state: RaftState, act: () => Result): Result {
   const hasMoved = state.log.committed > committed;
   state.log.committed = committed;
   maybeCommitJoint(state);
-  // lab2a may announce its new commit index at once. If we have undone the move, each response would cause the same
-  // move and announcement again.
+  // lab2a may announce a new commit index at once, with empty appends. After a rollback we drop them. Otherwise each
+  // response to them would cause the same move and the same announcement, forever.
   if (hasMoved && state.log.committed === committed)
     state.messages.push(...state.messages.splice(length).filter((message) => !isEmptyAppend(message)));
   for (const message of state.messages.slice(length))
@@ -116,7 +131,8 @@ function isEmptyAppend({ msgType, entries }: Message): boolean {
 }
 
 /**
- * The next tick of a leader may check its quorum. It counts all members as active if a majority is, and otherwise none.
+ * Called before a tick in which lab2a may run its quorum check, which counts the `active` flags of all members. We
+ * forge the flags: all are set if the joint quorum is active, and none otherwise. lab2a clears them after the check.
  */
 function prepareQuorumCheck({ config, electionElapsed, progress, confState }: RaftState): void {
   if (electionElapsed + 1 < config.electionTicks) return;
@@ -125,9 +141,9 @@ function prepareQuorumCheck({ config, electionElapsed, progress, confState }: Ra
 }
 
 /**
- * Confirms reads without the log. lab5b counts one majority of all members. So while a round is in flight, we show it
- * the answers of all members if the voters have a majority, and otherwise none. A new round is recognized by its
- * number: lab5b may replace the set of answers, or clear it.
+ * Lets lab5b confirm reads. lab5b counts a majority of all members among the answers to its round. So for the time of
+ * the call we replace the answers: with all members if the joint quorum has answered, and otherwise with none. The real
+ * answers are restored unless lab5b has started a new round, which we recognize by its number.
  */
 function confirming(state: RaftState, act: () => void): void {
   const { reads, confState, members } = state;
@@ -144,7 +160,10 @@ function confirming(state: RaftState, act: () => void): void {
   }
 }
 
-/** The node handles a snapshot. If it replaces the log, it also replaces the configuration. */
+/**
+ * Handles a snapshot with lab2c, which knows no roles. If the snapshot replaces the log, lab5c restores its
+ * configuration.
+ */
 function handleSnapshotJoint(state: RaftState, message: Message): void {
   const { pendingSnapshot: before } = state;
   handleSnapshot(state, message);
@@ -153,7 +172,7 @@ function handleSnapshotJoint(state: RaftState, message: Message): void {
     restoreConfState(state, pendingSnapshot.metadata!.confState!);
 }
 
-/** Sends snapshots as part 2c does. They have the configuration, too. */
+/** Sends snapshots with lab2c, and adds the full configuration to their metadata. */
 function sendSnapshotsJoint(state: RaftState): void {
   const { length } = state.messages;
   sendSnapshots(state);

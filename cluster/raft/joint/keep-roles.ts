@@ -1,6 +1,7 @@
 /**
- * Part 3b changes the peers of a region, and knows no roles. So the host adds them again to the regions that part 3b
- * has made.
+ * Keeps the roles of peers (voter, learner) across commands of lab3b. lab3b knows no roles, so the regions that it
+ * builds in a split or a peer change may lose them. We let it run, and then rewrite its results: the peer's region, the
+ * region records in its write batch, and the new peer of a split.
  */
 import type { WriteOperation } from '#kit/engine';
 import type { InitialPeer } from '#kit/store/initial-peer';
@@ -10,10 +11,10 @@ import { areVoters, roleOf, withRole } from '#kit/store/roles';
 import type { AppliedAdmin, StorePeer } from '#kit/store/store-peer';
 import type { Peer, PeerRole, Region } from '#kit/wire/meta';
 
-/** By the id of a peer. */
+/** The role of each peer, by the peer's id. */
 type Roles = ReadonlyMap<number, PeerRole>;
 
-/** Lets part 3b apply commands to the region of a peer. */
+/** Runs lab3b's functions for one peer, and restores the roles afterwards. */
 export class RoleKeeper {
   /** The roles of the peers of a split that is being written. */
   private ofSplit: Roles = new Map();
@@ -21,8 +22,8 @@ export class RoleKeeper {
   constructor(private readonly peer: Pick<StorePeer, 'region'>) {}
 
   /**
-   * @param apply changes the region, and adds its record to `batch`
-   * @param rolesAfter of the peers afterwards, from those before
+   * @param rolesAfter computes the roles after the command from the peers before it
+   * @param apply lab3b's function, which changes the region and adds its record to `batch`
    */
   keep(
     rolesAfter: (peers: readonly Peer[]) => Roles,
@@ -43,7 +44,7 @@ export class RoleKeeper {
     return { response, afterWrite: withNewRoles };
   }
 
-  /** The peer that a split has created, after its batch was written. */
+  /** Adds the roles to the region of the peer that a split has created. Called after the split is written. */
   newPeer(initial: InitialPeer): InitialPeer {
     return this.ofSplit.size === 0 ? initial : { ...initial, region: withRoles(initial.region, this.ofSplit) };
   }
@@ -64,8 +65,8 @@ function withRoles(region: Region, roles: Roles): Region {
 }
 
 /**
- * Adds the roles to the records of regions in a batch.
- * @param from the position of the first operation that can be without roles
+ * Rewrites the region records in a batch, so that they have the roles.
+ * @param from the position of the first operation that lab3b has added
  */
 function addRoles(batch: WriteOperation[], from: number, roles: Roles): void {
   for (let i = from; i < batch.length; i++) {

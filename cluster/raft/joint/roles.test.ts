@@ -26,7 +26,7 @@ const change = fc.record({
 });
 const changes = fc.uniqueArray(change, { minLength: 1, maxLength: 3, selector: ({ peer }) => peer.id });
 
-/** `undefined` if nobody would vote. */
+/** The configuration after the change, according to lab5c. `undefined` if it would have no voter. */
 function expectedAfter(region: Region, request: readonly ChangePeerRequest[]): ConfStateV2 | undefined {
   const singles = request.map(({ changeType, peer }) => ({ changeType, nodeId: peer!.id }));
   try {

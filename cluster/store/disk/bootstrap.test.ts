@@ -18,7 +18,7 @@ test('a new store has a peer, at the beginning, of each region that names it; th
     [0, 0, 0],
     [0, 0, 0],
   ]);
-  // One batch, so that a crash leaves a store or none.
+  // One batch, so that a crash leaves either a complete store or an empty disk.
   expect(engine.writes.map(({ sync }) => sync)).toEqual([true]);
   expect(engine.openSnapshots).toBe(0);
 });

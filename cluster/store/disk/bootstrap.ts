@@ -8,7 +8,7 @@ import { StoreIdent } from '#kit/wire/raft-server';
 
 import type { StoreConfig } from '#cluster/store/store-config';
 
-/** The disk of a store that existed before has none of its data. */
+/** Thrown if a store that was initialized before finds its disk empty. */
 export class DiskLost extends Error {
   override readonly name = 'DiskLost';
 }

@@ -6,7 +6,7 @@ import { NO_KEYS } from '#kit/store/region';
 import type { Peer } from '#kit/wire/meta';
 import type { HardState } from '#kit/wire/raft';
 
-import type { Tombstone } from '#cluster/store/region-host';
+import type { Tombstone } from '#cluster/store/peer-host';
 
 /** A region whose peer was removed, and that is not deleted yet. */
 export interface Removal {
@@ -15,15 +15,15 @@ export interface Removal {
   /** The keys to delete. */
   readonly range: KeyRange;
   /**
-   * The records of the log: `'keep'` if they belong to a newer peer. Otherwise the hard state that remains; `undefined`
-   * for none.
+   * What happens to the log and the hard state. `'keep'`: both belong to a newer peer. Otherwise the log is deleted,
+   * and only `hardState` is kept, if it is given.
    */
   readonly log: 'keep' | { readonly hardState: HardState | undefined };
 }
 
 /**
- * Deletes the keys and the log of a removed peer. The tombstone stays, with an empty range: nothing remains to be
- * deleted. All of it is one batch.
+ * Deletes the keys and the log of a removed peer, in one batch. The tombstone is kept with an empty range, which marks
+ * the deletion as finished.
  */
 export async function deleteRegion(engine: Engine, { tombstone, removed, range, log }: Removal): Promise<void> {
   const batch: WriteOperation[] = [];

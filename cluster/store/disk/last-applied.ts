@@ -4,7 +4,7 @@ import { RAFT_COLUMN_FAMILY, applyStateKey, entryKey } from '#kit/store/layout';
 import { decodeApplyState, decodeEntry } from '#kit/store/records';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
-/** The last entry that the data of a region on the disk contain. Both are 0 if there is none. */
+/** The index and term of the last entry that was applied to a region's data on disk. Both are 0 if there is none. */
 export async function lastApplied(reader: EngineSnapshot, regionId: number): Promise<CommittedEntry> {
   const state = decodeApplyState(await reader.get(RAFT_COLUMN_FAMILY, applyStateKey(regionId)));
   const { appliedIndex: index, truncatedIndex, truncatedTerm } = state;

@@ -19,11 +19,11 @@ import { type Entry, EntryType } from '#kit/wire/raft';
 /** The persisted state of a peer. */
 export interface LoadedPeer extends InitialPeer {
   readonly storage: RaftStorage;
-  /** Only of a peer whose region does not name it yet: of an uninitialized one. */
+  /** Set only for an uninitialized peer, whose region does not list it yet. */
   readonly self?: Peer;
 }
 
-/** A peer from its persisted state. @param entries of its log */
+/** Builds a `LoadedPeer` from a persisted state and the entries of its log. */
 export function withStorage(persisted: InitialPeer, entries: readonly Entry[]): LoadedPeer {
   const { region, raftState, applyState } = persisted;
   const storage: RaftStorage = {
@@ -54,7 +54,8 @@ export async function loadPeers(engine: Engine): Promise<LoadedPeer[]> {
 }
 
 /**
- * Without part lab5c, all peers of a region vote. So a region with learners would decide wrongly.
+ * Refuses a region with roles on a store without lab5c. Such a store counts all peers as voters, so its quorums would
+ * be wrong.
  * @throws TypeKVError `InvalidArgument` if the region has peers that do not vote, or will have them after an entry of
  *   its log
  */

@@ -4,13 +4,13 @@ import { decodeRaftState, decodeRegionState } from '#kit/store/records';
 import type { HardState } from '#kit/wire/raft';
 
 import { lastApplied } from './last-applied';
-import { type Tombstone, hasKeys } from '#cluster/store/region-host';
+import { type Tombstone, hasKeys } from '#cluster/store/peer-host';
 
 /** The records on a store's disk that belong to regions without an initialized peer on this store. */
 export interface StoredTombstones {
   /** The regions of removed peers. The keys of a tombstone's range are not deleted yet; usually the range is empty. */
   readonly tombstones: readonly Tombstone[];
-  /** The hard states of uninitialized peers, by region id. They have voted. */
+  /** The terms and votes of uninitialized peers, by region id. */
   readonly hardStates: ReadonlyMap<number, HardState>;
 }
 
@@ -24,7 +24,7 @@ export async function loadTombstones(engine: Engine): Promise<StoredTombstones> 
     const regions = reader.iterator(RAFT_COLUMN_FAMILY, regionStateRange());
     for (let entry = await regions.next(); entry !== undefined; entry = await regions.next()) {
       const { region, isTombstone, committed } = decodeRegionState(entry.value);
-      // A crash came before the log was deleted.
+      // The store crashed before it deleted the peer's data, so the last applied entry can still be read.
       if (isTombstone && hasKeys(region))
         tombstones.push({ ...region, committed: await lastApplied(reader, region.id) });
       else if (isTombstone) tombstones.push({ ...region, committed });
@@ -44,7 +44,7 @@ async function loadHardStates(
   const records = reader.iterator(RAFT_COLUMN_FAMILY, allRaftRange());
   for (let entry = await records.next(); entry !== undefined; entry = await records.next()) {
     const { kind, regionId = 0 } = parseRecordKey(entry.key) ?? {};
-    // The commit index belongs to a log, and a peer without data has none.
+    // An uninitialized peer has no log, so its commit index is 0.
     if (kind === 'raft state' && !initialized.has(regionId))
       hardStates.set(regionId, { ...decodeRaftState(entry.value).hardState, commit: 0 });
   }

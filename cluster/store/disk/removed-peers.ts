@@ -6,11 +6,11 @@ import type { HardState } from '#kit/wire/raft';
 
 import { type Removal, deleteRegion } from './delete-region';
 import type { StoredTombstones } from './load-tombstones';
-import { type Tombstone, hasKeys } from '#cluster/store/region-host';
+import { type Tombstone, hasKeys } from '#cluster/store/peer-host';
 
 /**
- * What a store still has of regions without a peer: tombstones, hard states, and data to delete. The data are deleted
- * between two rounds of the store's loop. No snapshot and no new peer can use their keys before.
+ * The state of regions that no longer have a peer on this store: tombstones, hard states, and data to delete. The data
+ * is deleted between two rounds of the store's loop. Until then, no snapshot and no new peer may use its keys.
  */
 export class RemovedPeers {
   /** Keyed by region id. */
@@ -19,7 +19,7 @@ export class RemovedPeers {
   readonly hardStates = new Map<number, HardState>();
   private removals: Removal[] = [];
 
-  /** Takes over what a restarted store has on its disk. */
+  /** Loads the records that the store has read from its disk. */
   load(storeId: number, { tombstones, hardStates }: StoredTombstones): void {
     for (const tombstone of tombstones) this.tombstones.set(tombstone.id, tombstone);
     for (const [regionId, hardState] of hardStates) this.hardStates.set(regionId, hardState);
@@ -27,9 +27,9 @@ export class RemovedPeers {
   }
 
   /**
-   * A peer was removed, and has stopped. One batch deletes all of a region, and ends with a tombstone without keys. So
-   * a removal that is not finished yet becomes one with the keys of the later one: two of them would leave keys behind
-   * in a crash between them.
+   * Queues the deletion of a peer that has stopped. A region has at most one queued removal, so a second one is merged
+   * with the first. The first deletion would mark the tombstone as finished, and a crash before the second would leak
+   * its keys.
    */
   add(removal: Removal): void {
     this.tombstones.set(removal.tombstone.id, removal.tombstone);
@@ -39,7 +39,7 @@ export class RemovedPeers {
     else this.removals[position] = { ...removal, log: earlier.log };
   }
 
-  /** Whether there are data to delete. */
+  /** Whether any deletion is queued. */
   get hasData(): boolean {
     return this.removals.length > 0;
   }
@@ -66,7 +66,7 @@ export class RemovedPeers {
 }
 
 /**
- * The tombstones on a disk whose keys a crash has left. Hard states stay: they may belong to a newer, uninitialized
+ * The deletions that a crash has interrupted. Hard states are kept, because they may belong to a newer, uninitialized
  * peer.
  */
 function unfinishedRemovals(

@@ -24,22 +24,21 @@ interface Awake {
 
 interface Hibernating {
   readonly since: number;
-  /** When a follower asks whether it is still a member. */
+  /** The tick at which a follower wakes, to check that it is still a member. */
   readonly until: number;
 }
 
 /**
- * The peers of a store that hibernate: they do not tick, so that an idle region costs nothing.
+ * Lets idle regions hibernate: their peers do not tick, so that they cost no heartbeats and no processor time.
  *
- * - The leader of an idle region marks its heartbeats. A follower that has everything the leader has hibernates, and
- *   says so in its response. The leader hibernates once all members do. So a lost message, or a follower that does not
- *   hibernate, only delays it.
- * - Each message wakes a peer, and a request wakes a leader. The heartbeats of an awake leader wake its followers.
- * - A follower that is awake and hears from no leader wakes the other members before it campaigns: the leader may
- *   hibernate.
- * - Stores with leaders that hibernate tell the stores of their followers that they are alive. If a store is silent for
- *   an election timeout, the followers of its leaders wake.
- * - A follower wakes after a long time. It could have missed the messages with which its removal was replicated.
+ * - The leader of an idle region marks its heartbeats. A follower that has applied the whole log hibernates, and marks
+ *   its response. The leader hibernates once all members do. A lost message only delays this.
+ * - Any other message wakes a peer, and a request wakes a leader. The heartbeats of an awake leader wake its followers.
+ * - An awake follower that hears from no leader wakes the other members before it campaigns, because the leader may
+ *   still hibernate.
+ * - A store with hibernating leaders sends keep-alive messages to the stores of their followers. If a store is silent
+ *   for an election timeout, the followers of its leaders wake.
+ * - A follower also wakes after a long time, in case it has missed its own removal.
  */
 export class Hibernation implements PeerHibernation {
   private readonly awakePeers = new Map<Peer, Awake>();
@@ -100,7 +99,7 @@ export class Hibernation implements PeerHibernation {
     return this.ticks - Math.max(this.heard.get(storeId) ?? 0, since) > this.config.electionTicks;
   }
 
-  /** A peer that is awake has ticked. */
+  /** Called after each tick of a peer that is awake. */
   ticked(peer: Peer): void {
     const state = this.awakePeers.get(peer);
     if (state === undefined) return;
@@ -109,7 +108,7 @@ export class Hibernation implements PeerHibernation {
     this.maybeHibernate(peer, state);
   }
 
-  /** After the time of two lost heartbeats, and long before the peer campaigns. */
+  /** Wakes the other members once two heartbeats are missing, which is long before this peer would campaign. */
   private askForLeader(peer: Peer): void {
     if (peer.ticksWithoutLeader !== 2 * this.config.heartbeatTicks + 1 || !isInitialized(peer.region)) return;
     peer.outbox.askOthers();
@@ -119,7 +118,7 @@ export class Hibernation implements PeerHibernation {
     if (fromPeer !== undefined) this.heard.set(fromPeer.storeId, this.ticks);
   }
 
-  /** The peer has handled a message. */
+  /** Called after the peer has handled a message. */
   received(peer: Peer, { message, hibernates = false }: RaftMessage): void {
     if (message?.msgType === MessageType.MsgHeartbeatResponse) return this.receivedResponse(peer, message, hibernates);
     if (hibernates && message?.msgType === MessageType.MsgHeartbeat && hasFollowed(peer, message))
@@ -136,7 +135,7 @@ export class Hibernation implements PeerHibernation {
     this.maybeHibernate(peer, state);
   }
 
-  /** The peer gets a request. */
+  /** Called before the peer handles a request of a client. */
   requested(peer: Peer): void {
     if (peer.inspect().role === 'leader') this.activate(peer);
   }
@@ -169,13 +168,13 @@ export class Hibernation implements PeerHibernation {
     return state;
   }
 
-  /** The region is not idle. The members may wake too. */
+  /** Wakes the peer and restarts its idle time. Forgets which members hibernate, because they may wake too. */
   private activate(peer: Peer): void {
     this.hibernatingPeers.delete(peer);
     this.awakePeers.set(peer, { idleTicks: 0, hibernating: new Set() });
   }
 
-  /** A message without a region. */
+  /** Sends a keep-alive message to a store. It belongs to no region. */
   private tellAlive(storeId: number): void {
     const [fromPeer, toPeer]: PeerId[] = [
       { id: 0, storeId: this.config.storeId },

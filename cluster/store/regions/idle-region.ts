@@ -1,4 +1,4 @@
-/** When the peers of an idle region may hibernate. */
+/** The conditions under which a leader and a follower may hibernate. */
 import type { RaftState } from '#kit/raft/state';
 import type { Message } from '#kit/wire/raft';
 
@@ -16,8 +16,8 @@ export function isReplicated(peer: Peer): boolean {
 }
 
 /**
- * Whether a follower has everything that its leader has. The commit index in a heartbeat of an idle leader is its last
- * index: every member has the whole log, and everything is committed.
+ * Whether a follower has applied the whole log of its leader. The commit index in the heartbeat of an idle leader is
+ * the leader's last index, because all members have all entries.
  */
 export function hasFollowed(peer: Peer, { from, term, commit }: Message): boolean {
   const state = peer.inspect();

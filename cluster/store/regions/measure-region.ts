@@ -7,7 +7,7 @@ import type { Region } from '#kit/wire/meta';
 
 import type { RegionSize } from './region-size';
 
-/** How many keys are remembered while `maxBytes` are read: one of them is the middle. */
+/** The number of keys that are sampled while `maxBytes` are read. One of them becomes the split key. */
 const SAMPLES = 64;
 
 /** A key at which the region can be split, and the bytes of its column family before it. */
@@ -22,9 +22,8 @@ interface FamilySize {
 }
 
 /**
- * Like `regionSize`, but reads the data once, and only until it is known that the region must be split. Then `bytes` is
- * what was read, and the middle is that of these data: a region that grows faster than it can be read is split all the
- * same.
+ * Like `regionSize`, but reads the data only once, and stops as soon as the region exceeds `maxBytes`. Then `bytes` and
+ * the middle refer only to the data that was read. So even a region that grows faster than it can be read is split.
  */
 export async function measureRegion(reader: EngineSnapshot, region: Region, maxBytes: number): Promise<RegionSize> {
   const families: FamilySize[] = [];

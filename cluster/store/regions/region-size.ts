@@ -27,7 +27,7 @@ export async function regionSize(reader: EngineSnapshot, region: Region): Promis
   return { bytes: sizes.reduce((sum, { bytes }) => sum + bytes, 0), middle: key && regionBoundary(key) };
 }
 
-/** The size of the entries up to the first key with `isEnd`, which gets the size of the entries before the key. */
+/** Sums the sizes of entries until `isEnd` is true. `isEnd` gets the sum of the entries before the current key. */
 async function bytesUntil(
   reader: EngineSnapshot,
   cf: string,

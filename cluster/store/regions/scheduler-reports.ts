@@ -23,13 +23,15 @@ interface Report {
   readonly region: Region;
   readonly term: number;
   readonly tick: number;
-  /** The first report since which the region has always had pending peers; `undefined` if it has none. */
+  /**
+   * The tick of the report since which the region has had pending peers without a break; `undefined` if it has none.
+   */
   readonly pendingSince: number | undefined;
 }
 
 /**
- * How long a region has pending peers before its reports say how much of their snapshots was sent, in ticks. Most peers
- * need less.
+ * After a region has had pending peers for this many ticks, its reports include the progress of their snapshots. Most
+ * peers catch up sooner.
  */
 const SLOW_SNAPSHOT_TICKS = 600;
 
@@ -44,7 +46,7 @@ export class SchedulerReports {
   private ticks = 0;
   /** Whether the scheduler knows the store: the first one creates the cluster, the others join it. */
   private isRegistered = false;
-  /** It is logged once, not with every report. */
+  /** The scheduler's last refusal, so that it is logged once and not with every report. */
   private lastRefusal = '';
 
   constructor(
@@ -62,7 +64,8 @@ export class SchedulerReports {
   }
 
   /**
-   * A scheduler that refuses the store may not know it: its disk can be an older copy. So the store registers again.
+   * If the scheduler refuses the store, it may have been restored from an older copy that lacks the store. So the store
+   * registers again.
    */
   private failed(error: unknown): void {
     if (!(error instanceof TypeKVError && error.code === 'InvalidArgument')) return;
@@ -83,7 +86,7 @@ export class SchedulerReports {
     await scheduler.sendStoreHeartbeat(StoreStats.create({ storeId: id, regionCount: regionCount() }));
   }
 
-  /** The scheduler knows no region any more: all reports are due. */
+  /** Makes all reports due, because the scheduler has forgotten the regions. */
   repeatAll(): void {
     this.reported = new WeakMap();
   }

@@ -15,17 +15,20 @@ export interface SplitEnvironment {
   readonly engine: Engine;
   readonly scheduler: SchedulerClient;
   readonly execute: (command: RaftCmdRequest) => Promise<unknown>;
-  /** Called with an error that is neither of the scheduler nor of the proposal: the store cannot continue. */
+  /**
+   * Called with an unexpected error, after which the store cannot continue. A failed split request is not such an
+   * error.
+   */
   readonly failed: (error: unknown) => void;
 }
 
 /**
- * Splits the regions that this store leads, when they become too large. Each peer counts the bytes that were written
- * since the last check. Only if they are an eighth of the maximum, or not known, the checker reads all data of the
- * region for its exact size. A region cannot have more than it had then and what was written since.
+ * Splits the regions that this store leads when they become too large. Measuring a region scans all its data. So each
+ * peer counts the bytes written since the last measurement, and the checker measures again only if that count is
+ * unknown or at least an eighth of the maximum.
  */
 export class SplitChecker {
-  /** The regions that are checked now. */
+  /** The ids of the regions whose check is in progress. */
   private readonly checking = new Set<number>();
 
   constructor(
@@ -39,7 +42,7 @@ export class SplitChecker {
     this.checking.add(peer.regionId);
     this.checkNow(peer)
       .catch((error: unknown) => {
-        // Checks again later: the size is not known.
+        // An unknown size makes the next check measure the region again.
         peer.bytesWritten = Infinity;
         if (!isTransient(error)) this.environment.failed(error);
       })
@@ -86,7 +89,7 @@ function splitCommand(
   });
 }
 
-/** The scheduler is away, or knows another epoch; or the store has stopped. */
+/** Whether the next check may succeed: the scheduler is unreachable or has another epoch, or the store has stopped. */
 function isTransient(error: unknown): boolean {
   return (
     error instanceof Unavailable ||

@@ -202,8 +202,11 @@ describe('on a store that has not applied the split', () => {
     expect(await cluster.data(3)).toEqual(['default/a=1', 'default/b=5', 'default/x=2', 'default/y=3']);
   });
 
-  /** Store 3 has an early peer of the right half, which was removed. @returns the message that tells it */
-  async function removedEarly(): Promise<{ readonly cluster: StoreCluster; readonly tombstone: RaftMessage }> {
+  /**
+   * Store 3 got an uninitialized peer of the right half before it applied the split, and that peer was removed.
+   * @returns the tombstone message for it
+   */
+  async function removedBeforeSplit(): Promise<{ readonly cluster: StoreCluster; readonly tombstone: RaftMessage }> {
     const cluster = await splitWithoutStore3();
     await cluster.until(() => cluster.peer(3, RIGHT) !== undefined);
     await cluster.remove(RIGHT, { id: 83, storeId: 3 });
@@ -219,7 +222,7 @@ describe('on a store that has not applied the split', () => {
   test(
     'a right half whose peer was removed there is not created again, and its keys are deleted, also ' + 'by a restart',
     async () => {
-      const { cluster, tombstone } = await removedEarly();
+      const { cluster, tombstone } = await removedBeforeSplit();
       cluster.store(3).receive([tombstone]);
       await cluster.settle();
       const before = cluster.disk(3).batches.length;
@@ -248,7 +251,7 @@ describe('on a store that has not applied the split', () => {
   ])(
     'a right half whose peer was removed there: no crash leaves keys behind, if the removal is noticed %s',
     async (_, isMoment) => {
-      const { cluster, tombstone } = await removedEarly();
+      const { cluster, tombstone } = await removedBeforeSplit();
       const disk = cluster.disk(3);
       const write = disk.write.bind(disk);
       let isNoticed = false;
@@ -269,7 +272,7 @@ describe('on a store that has not applied the split', () => {
       for (let batches = disk.batches.length; batches >= before; batches--) {
         await cluster.restart(3, batches);
         const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
-        // A crash can undo that the removal was noticed.
+        // After a crash, the store may have forgotten the removal.
         const hasRight = !isSplit || cluster.peer(3, RIGHT) !== undefined;
         expect(await cluster.data(3)).toEqual(hasRight ? EVERYTHING : ['default/a=1']);
       }

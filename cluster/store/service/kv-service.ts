@@ -104,8 +104,8 @@ export class KvService {
   }
 
   /**
-   * @param check throws a refusal if the region does not have the keys. Before the handler of lab1, which would turn it
-   *   into an error of the request
+   * @param check throws a `RegionRefusal` if the keys are outside of the region. It runs before lab1's handler, which
+   *   would turn the refusal into a plain error
    */
   private reading<Response>(
     header: RaftRequestHeader,
@@ -246,8 +246,8 @@ export class RegionAccess {
   }
 
   /**
-   * Without the log: see `leaderSnapshot` of a store. `undefined` if there is none, or if the region has changed since
-   * the header was made.
+   * An unconfirmed local snapshot: see `Store.leaderSnapshot`. `undefined` if there is none, or if the region has split
+   * since the header was made.
    */
   leaderSnapshot({ regionId, regionEpoch }: RaftRequestHeader): RegionSnapshot | undefined {
     const snapshot = this.store.leaderSnapshot(regionId);
@@ -274,9 +274,8 @@ function checkAccepted({ header }: RaftCmdResponse): void {
 }
 
 /**
- * The region that the reader of a response may see: the one in the response. A split may have been applied between the
- * read and its answer. Then the other half may have newer data on another store, and the sender does not know where the
- * read has to end: it must look up the region again.
+ * The region to which the reader of a response is limited. A split may have been applied between the request and its
+ * answer. The other half may then have newer data on another store, so the client must look up the region again.
  *
  * @throws RegionRefusal
  */

@@ -19,7 +19,7 @@ type CompactionConfig = Pick<Required<StoreConfig>, 'logEntriesThreshold' | 'log
 export class LogCompaction {
   private readonly limit: LogLimit;
 
-  /** @param bytesSent of the snapshot that is in flight to a follower */
+  /** @param bytesSent how many bytes of a snapshot in flight were sent to a follower */
   constructor(
     private readonly peer: CompactingPeer,
     private readonly config: CompactionConfig,
@@ -43,8 +43,8 @@ export class LogCompaction {
     const { raft, applyState } = this.peer;
     const { truncatedIndex, appliedIndex } = applyState;
     const kept = appliedIndex - truncatedIndex;
-    // A log from the first entry on is of a cluster without changes. A new peer must get a snapshot instead
-    // (`initialLog`).
+    // A log that starts at index 1 was created before regions could change. It is compacted at once, because a new peer
+    // must start from a snapshot (`initialLog`).
     const isFirstLog = changesRegions && truncatedIndex === 0 && kept > 0;
     if (kept < logEntriesThreshold && !isFirstLog) return undefined;
     const { role, applied } = raft.status();

@@ -1,23 +1,28 @@
 import type { Progress } from '#kit/raft/state';
 
-/** A smaller snapshot is sent again sooner than the log grows beyond its limit. In bytes. */
+/**
+ * Only snapshots of at least this many bytes raise the limit. A smaller one arrives before the log is compacted again.
+ */
 const LARGE_SNAPSHOT_BYTES = 1024 * 1024;
 
-/** How much longer than usual the log may get for a follower that recovers. */
+/** The factor by which the limit is raised while a follower recovers. */
 const RECOVERY_FACTOR = 10;
 
 /**
- * How many applied entries the log of a leader may have before all of them are compacted.
+ * The number of applied entries at which a leader compacts its whole log.
  *
- * A follower that is too far behind gets a snapshot, and then needs the entries after it. If a large snapshot is in
- * flight, they would often be gone when it arrives. The follower would need another snapshot, which takes as long, and
- * would never catch up. So the log may get longer until it has.
+ * A follower that is too far behind gets a snapshot, and then needs the entries after it. A large snapshot takes long,
+ * so these entries would often be compacted before it arrives. The follower would need another snapshot, and would
+ * never catch up. So the limit is raised until the follower is up to date.
  */
 export class LogLimit {
   /** The followers that get a large snapshot, or have got one and are not up to date yet. */
   private recovering = new Set<number>();
 
-  /** @param entries the usual limit @param bytesSent of the snapshot that is in flight to a follower */
+  /**
+   * @param entries the usual limit
+   * @param bytesSent how many bytes of a snapshot in flight were sent to a follower
+   */
   constructor(
     private readonly entries: number,
     private readonly bytesSent: (follower: number) => number,
@@ -31,7 +36,7 @@ export class LogLimit {
     return this.entries * (this.recovering.size > 0 ? RECOVERY_FACTOR : 1);
   }
 
-  /** All entries are compacted: each follower that lacks one needs another snapshot. */
+  /** Called when the whole log is compacted. The recovering followers then need a new snapshot anyway. */
   reset(): void {
     this.recovering.clear();
   }

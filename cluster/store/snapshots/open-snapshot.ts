@@ -31,7 +31,8 @@ export async function openSnapshot(engine: Engine, regionId: number, chunkBytes:
     const region = decodeRegion((await reader.get(RAFT_COLUMN_FAMILY, regionStateKey(regionId)))!);
     const metadata = { ...(await lastApplied(reader, regionId)), confState: confStateOf(region) };
     const chunks = readChunks(reader, region, chunkBytes);
-    // Enters its `try` block: a generator that is returned before it starts would leave the reader open.
+    // Starts the generator, so that it is inside its `try` block. If it were returned before its start, the reader
+    // would stay open.
     await chunks.next();
     return { region, metadata, chunks };
   } catch (error) {

@@ -103,7 +103,7 @@ test('after any other error the store cannot continue', async () => {
   expect(failures).toEqual([error]);
 });
 
-test('nothing is sent, and nothing stays open, for somebody who is no peer of the region', async () => {
+test('nothing is sent, and nothing stays open, for a node that is not a peer of the region', async () => {
   const { transfers, send, failures, engine } = await makeSender();
   await send(99);
   expect([transfers, failures, engine.openSnapshots]).toEqual([[], [], 0]);

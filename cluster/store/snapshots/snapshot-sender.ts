@@ -40,11 +40,12 @@ export class SnapshotSender {
   }
 
   private async sendNow(peer: StorePeer, message: Message, sent: (bytes: number) => void): Promise<void> {
-    // Before `openSnapshot`: an opened snapshot that nobody reads would stay open.
+    // Look up the receiver first: a snapshot that is opened but never sent would not be closed.
     const whole = envelope(peer, message);
     if (whole === undefined) return;
     const { region, metadata, chunks } = await openSnapshot(this.engine, peer.regionId, this.chunkBytes);
-    // The receiver compares the range of the data with its regions, and the sender's region may be another one by now.
+    // The receiver checks the range of the snapshot for overlaps. So the envelope needs the region as of the snapshot,
+    // which may differ from the peer's current one.
     const { startKey, endKey, regionEpoch } = region;
     const snapshot = { data: new Uint8Array(0), metadata };
     await this.transport.sendSnapshot(
@@ -58,7 +59,7 @@ function keyOf({ regionId }: StorePeer, to: number): string {
   return `${regionId} ${to}`;
 }
 
-/** The transport takes the next chunk when it has sent the one before. */
+/** Counts the bytes sent. The transport asks for the next chunk only after it has sent the previous one. */
 function counted(
   chunks: AsyncGenerator<Uint8Array, void, undefined>,
   sent: (bytes: number) => void,

@@ -75,7 +75,7 @@ export class StoreCluster {
   isSchedulerAway = false;
   /** The heartbeats that the scheduler has received. */
   readonly heartbeats: RegionHeartbeat[] = [];
-  /** Snapshots arrive when this is fulfilled. */
+  /** Snapshots are held back until this promise resolves. */
   snapshotsArrive = Promise.resolve();
   private lastId = 100;
   readonly failures: unknown[] = [];
@@ -299,12 +299,12 @@ export class StoreCluster {
     );
   }
 
-  /** The store's own records of a region, as their kinds. */
+  /** All records on the disk of a store, as put operations. */
   async content(storeId: number): Promise<WriteOperation[]> {
     return contentOf(this.running.get(storeId)!.engine);
   }
 
-  /** The ids of the members according to Raft, and whether they are the peers of the region. */
+  /** Whether the members of the Raft node are exactly the peers of the region. */
   membersMatch(storeId: number, regionId: number): boolean {
     const peer = this.peer(storeId, regionId)!;
     const { members } = peer.status();

@@ -9,13 +9,16 @@ export interface Tombstone extends Region {
   readonly committed?: CommittedEntry | undefined;
 }
 
-/** Whether the keys of the removed peer may still be on the disk. */
+/**
+ * Whether the keys of the removed peer may still be on the disk. After their deletion, the tombstone has an empty
+ * range.
+ */
 export function hasKeys({ endKey }: Tombstone): boolean {
   return endKey.length !== 1 || endKey[0] !== 0;
 }
 
 /** The operations of a store that its peers call when regions change. */
-export interface RegionHost extends Pick<RegionPeer, 'hardStateOf' | 'tombstoneOf'> {
+export interface PeerHost extends Pick<RegionPeer, 'hardStateOf' | 'tombstoneOf'> {
   /** Removes a peer. */
   discard(tombstone: Tombstone): void;
 
