@@ -85,20 +85,26 @@ export class FeedWorkload {
   async run(untilMs: number): Promise<void> {
     const { context, draws, client } = this;
     while (context.simulation.now < untilMs * MICROSECONDS_PER_MILLISECOND) {
-      if (draws.oneIn(8)) this.reader = undefined;
+      if (draws.oneIn(8)) this.restartAt(this.position);
       if (context.shouldRun(client.id, ++this.rounds)) await this.read();
       await context.simulation.sleep(draws.between(50, 600));
     }
   }
 
-  /** Reads until the feed has all changes that are committed now. Then checks all deliveries. */
+  /** Reads all changes that are committed now. A new reader then reads them again from the beginning. Checks all deliveries. */
   async finish(): Promise<void> {
     const end = transactionsOf([...this.committed.values()]).at(-1)?.commitTimestamp ?? 0n;
-    while (this.position < end) {
+    await this.readUntil(end);
+    this.restartAt(0n);
+    await this.readUntil(end);
+    this.check();
+  }
+
+  private async readUntil(timestamp: bigint): Promise<void> {
+    while (this.position < timestamp) {
       await this.read();
       await this.context.simulation.sleep(100);
     }
-    this.check();
   }
 
   private async read(): Promise<void> {
@@ -116,7 +122,11 @@ export class FeedWorkload {
   /** Begins again at the safe point, as `typekv changefeed` advises. */
   private skipTo(safePoint: bigint): void {
     this.context.cover('the feed fell behind the safe point');
-    this.position = safePoint;
+    this.restartAt(safePoint);
+  }
+
+  private restartAt(position: bigint): void {
+    this.position = position;
     this.reader = undefined;
   }
 
