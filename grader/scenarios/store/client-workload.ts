@@ -42,8 +42,8 @@ type MapHistory = History<KeyValueMapInput, KeyValueMapOutput>;
 
 export interface ClientWorkloadOptions {
   readonly clients: number;
-  /** Virtual time after which clients begin no operation. */
-  readonly untilMs: number;
+  /** Virtual time after which clients begin no operation. Default: the argument of `run`. */
+  readonly untilMs?: number;
   /**
    * The maximum time from the beginning of one operation of a client to that of the next, in virtual milliseconds. It
    * is longer if the first operation takes longer. Default: 50.
@@ -98,7 +98,7 @@ export class ClientWorkload {
   }
 
   /** Completes when every client has finished its last operation. */
-  async run(untilMs = this.options.untilMs): Promise<void> {
+  async run(untilMs = this.options.untilMs ?? 0): Promise<void> {
     await Promise.all(this.clients.map((client) => this.runClient(client, untilMs)));
   }
 

@@ -31,8 +31,8 @@ const DRAWS_MAX = 1_000;
 
 export interface TransactionWorkloadOptions {
   readonly clients: number;
-  /** Virtual time after which clients begin no transaction. */
-  readonly untilMs: number;
+  /** Virtual time after which clients begin no transaction. Default: the argument of `run`. */
+  readonly untilMs?: number;
   /** Each transaction is drawn from this list with equal probability. */
   readonly kinds: readonly TransactionKind[];
   /** One of this number of transactions ends with a crash of its client, between any two steps. 0: none. */
@@ -68,7 +68,7 @@ export class TransactionWorkload {
   }
 
   /** Completes when every client has finished its last transaction. */
-  async run(untilMs = this.options.untilMs): Promise<void> {
+  async run(untilMs = this.options.untilMs ?? 0): Promise<void> {
     await Promise.all(this.sessions.map((session) => this.runClient(session, untilMs)));
   }
 

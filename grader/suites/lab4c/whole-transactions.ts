@@ -41,7 +41,7 @@ function transactionsTest(name: string, definition: Definition, run: Transaction
 }
 
 export interface TransactionsRun {
-  readonly workload: TransactionWorkloadOptions;
+  readonly workload: TransactionWorkloadOptions & { readonly untilMs: number };
   /** Whether regions are split and moved. Default: false. */
   readonly changesRegions?: boolean;
   /** The options of the clients. */

@@ -91,7 +91,10 @@ export class FeedWorkload {
     }
   }
 
-  /** Reads all changes that are committed now. A new reader then reads them again from the beginning. Checks all deliveries. */
+  /**
+   * Reads all changes that are committed now. A new reader then reads them again from the beginning. Checks all
+   * deliveries.
+   */
   async finish(): Promise<void> {
     const end = transactionsOf([...this.committed.values()]).at(-1)?.commitTimestamp ?? 0n;
     await this.readUntil(end);

@@ -52,12 +52,12 @@ export class KeyWorkloads {
     this.raw = new ClientWorkload(
       context,
       { newClient: newRawClient, describe },
-      { clients: 3, untilMs: 0, everyMs: 200, keys: this.rawKeys, valueFor },
+      { clients: 3, everyMs: 200, keys: this.rawKeys, valueFor },
     );
     this.transactional = new ClientWorkload(
       context,
       { newClient: () => new OneKeyTransactions(context, cluster), describe },
-      { clients: 3, untilMs: 0, everyMs: 250, keys: drawKeys(draws, 3), valueFor },
+      { clients: 3, everyMs: 250, keys: drawKeys(draws, 3), valueFor },
     );
   }
 

@@ -98,7 +98,7 @@ class Clients {
     cluster: ProductionCluster,
   ) {
     this.keys = new KeyWorkloads(context, cluster);
-    const options = { clients: 3, untilMs: 0, everyMs: 100, kinds: ALL_KINDS, crashOneOf: 12 };
+    const options = { clients: 3, everyMs: 100, kinds: ALL_KINDS, crashOneOf: 12 };
     this.transactions = new TransactionWorkload(context, cluster, options);
     this.sql = hasSql(context) ? new SqlWorkload(context, cluster) : undefined;
     this.feed = context.hasPart('lab6c') ? new FeedWorkload(context, cluster) : undefined;

@@ -5,7 +5,7 @@ import type { MemTree } from '#kit/engines/mem-tree';
 import type { LogState } from '#kit/raft/state';
 import { commandOf, decodeCommand } from '#kit/store/command';
 import { contains } from '#kit/store/key-range';
-import { withChangedRoles } from '#kit/store/roles';
+import { isLearner, withChangedRoles } from '#kit/store/roles';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 import type { Entry } from '#kit/wire/raft';
@@ -88,14 +88,15 @@ export class RegionHistory {
   }
 
   /**
-   * The only member of a region commits an entry as soon as it is in its log. A crash can lose the entry before it is
+   * The only voter of a region commits an entry as soon as it is in its log. A crash can lose the entry before it is
    * on the disk. Nobody has seen its effect, so another entry can take its index.
    * @param isOther whether there is now another entry at an index
    */
   private forgetLost(isOther: (index: number) => boolean): void {
     const position = this.states.findIndex((_, i) => i > 0 && isOther(this.first + i));
     const { region } = this.states[position - 1]!;
-    if (region.peers.length !== 1 || this.states.slice(position).some((state) => state.region !== region)) return;
+    const voters = region.peers.filter((peer) => !isLearner(peer));
+    if (voters.length !== 1 || this.states.slice(position).some((state) => state.region !== region)) return;
     this.states.length = this.terms.length = position;
   }
 

@@ -57,6 +57,7 @@ export class ReplicatedScheduler implements SchedulerClients {
       [groupRegion(founders.slice(0, groupSize(founders.length)))],
       true,
       [],
+      'production',
     );
   }
 

@@ -103,7 +103,14 @@ export class StoreGroup {
       context.simulation.note(actor, 'subject', () => ({ name: `store ${i + 1}`, kind: 'store' })),
     );
     const { invariants = [], config } = options;
-    this.watched = new WatchedRegions(context, this.stores, this.regions, config?.changesRegions ?? false, invariants);
+    this.watched = new WatchedRegions(
+      context,
+      this.stores,
+      this.regions,
+      config?.changesRegions ?? false,
+      invariants,
+      config?.profile ?? 'course',
+    );
     this.replicated =
       options.replicatedScheduler && new ReplicatedScheduler(context, this.stores, options.replicatedScheduler);
     if (this.isProduction) for (const store of this.stores) store.onCrash(() => this.closeConnections(store));

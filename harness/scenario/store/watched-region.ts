@@ -1,6 +1,7 @@
+import type { Profile } from '#cluster/profiles';
 import type { ObservedPeer } from '#cluster/store/store-observer';
 import { messageName } from '#kit/raft/message';
-import type { RaftState } from '#kit/raft/state';
+import type { LogState, RaftState } from '#kit/raft/state';
 import type { Proposal } from '#kit/store/store-peer';
 import { hasPeer, isInitialized } from '#kit/store/region';
 import type { DurableLogs } from '#harness/checkers/raft/durable-log';
@@ -30,13 +31,25 @@ export class WatchedRegion {
     readonly durable: DurableLogs,
     invariants: readonly RaftInvariant[],
     private readonly isRemoved: (peerId: number) => boolean,
+    private readonly profile: Profile,
   ) {
     this.watcher = new GroupWatcher(durable, invariants);
   }
 
+  /**
+   * In the production profile, a leader can commit an entry before it has written it, and a crash can undo that. So the
+   * entry counts only when it is stable. The only voter of a region is an exception: it applies an entry in the round
+   * in which it writes it.
+   */
+  private safelyCommitted(state: Readonly<RaftState>): LogState {
+    const { log } = state;
+    if (this.profile === 'course' || log.committed <= log.stable) return log;
+    return votersOf(state).every(({ length }) => length === 1) ? log : { ...log, committed: log.stable };
+  }
+
   changed(peer: ObservedPeer, isAlive: () => boolean): void {
     const state = peer.inspect();
-    this.map.committed(this.regionId, state.log);
+    this.map.committed(this.regionId, this.safelyCommitted(state));
     this.noteCommit(state);
     this.watcher.touch({ state, incarnation: this.incarnationOf(peer), isAlive });
     if (this.map.changesRegions) checkMembers(peer);
@@ -75,6 +88,7 @@ export class WatchedRegion {
   checkCommitIndex(state: Readonly<RaftState>, { msgType, from, to, commit }: Message): void {
     if (commit <= this.announced || (msgType !== MessageType.MsgAppend && msgType !== MessageType.MsgHeartbeat)) return;
     this.announced = commit;
+    this.map.committed(this.regionId, { ...state.log, committed: commit });
     // An entry that the log no longer has was applied, so it was durable.
     const term = state.log.entries[commit - state.log.snapshotIndex - 1]?.term;
     if (term === undefined) return;

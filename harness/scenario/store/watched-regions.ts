@@ -1,3 +1,4 @@
+import type { Profile } from '#cluster/profiles';
 import type { ObservedPeer } from '#cluster/store/store-observer';
 import type { WriteBatch } from '#kit/engine';
 import { messageName } from '#kit/raft/message';
@@ -51,6 +52,7 @@ export class WatchedRegions {
     regions: readonly Region[],
     changesRegions: boolean,
     private readonly invariants: readonly RaftInvariant[],
+    private readonly profile: Profile,
   ) {
     this.map = new RegionMap(regions, changesRegions);
     this.initial = new Set(regions.map(({ id }) => id));
@@ -89,8 +91,13 @@ export class WatchedRegions {
       const durable = (peerId: number): DurableLog => this.durable(regionId, peerId);
       this.watched.set(
         regionId,
-        (region = new WatchedRegion(regionId, this.map, durable, this.invariants, (peerId) =>
-          this.removed.has(peerId),
+        (region = new WatchedRegion(
+          regionId,
+          this.map,
+          durable,
+          this.invariants,
+          (peerId) => this.removed.has(peerId),
+          this.profile,
         )),
       );
     }
