@@ -49,8 +49,9 @@ function header(report: FailureReport, site: string | undefined): string {
     <p class="replay"><span class="caption">Reproduce</span>
       <button type="button" id="copy" aria-label="Copy the command">Copy</button><span id="copied" role="status"></span>
       <code id="replay">${text(replay)}</code></p>
-    <p class="references"><span class="caption">Read</span> ${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</p>
-    ${debug === undefined ? '' : '<p class="references"><span ' + 'class="caption">Debug</span> ' + `<code>${text(debug)}</code></p>`}
+    <p class="references"><span class="caption">Read</span> \
+${[docs && docsLink(docs, site), text(references)].filter(Boolean).join('<br>')}</p>
+    ${debug === undefined ? '' : debugLine(debug)}
     ${report.hasHints === false ? '' : hints(hintCommand(testId, replay))}
     <button type="button" id="theme" aria-label="Switch between light and dark"></button>
   </div>
