@@ -3,12 +3,12 @@ import { runScenario } from '#harness/scenario/run-scenario';
 import { microtasksDone } from '#harness/simulation/yield';
 
 /** The simulations of the current test, from the oldest to the newest. */
-const running: SteppedSimulation[] = [];
+let running: SteppedSimulation[] = [];
 
 afterEach(async () => {
   // In reverse order, because the listeners of `RunFailed.onMade` form a stack.
   const failures: unknown[] = [];
-  for (const simulation of running.splice(0).reverse()) await simulation.stop().catch((error) => failures.push(error));
+  for (const simulation of running.toReversed()) await simulation.stop().catch((error) => failures.push(error));
   if (failures.length > 0) throw failures[0];
 });
 
@@ -67,6 +67,7 @@ export class SteppedSimulation {
 
   /** Ends the simulation. @throws Error if an invariant was violated */
   stop(): Promise<void> {
+    running = running.filter((other) => other !== this);
     // The loop of the simulation notices the end of its script only after an event.
     this.context.simulation.schedule(0, this.endScript);
     return this.run(this.ended);
