@@ -4,10 +4,11 @@
  */
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { KvService } from '#cluster/store/service/kv-service';
-import { StoreCluster, putOf, splitOf } from '#cluster/store/testing/store-cluster';
+import { putOf, splitOf } from '#cluster/store/testing/driven-cluster';
 import { bytesOf } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 import { KvClient } from './kv-client';
 import type { CallResult, StoreConnection } from './store-connection';
@@ -19,10 +20,10 @@ const KEYS = ['a', 'f', 'm', 'p', 't', 'z'];
  * during each call of the client, and receive its number (from 1).
  */
 async function started(
-  beforeCall: (cluster: StoreCluster, call: number) => unknown,
+  beforeCall: (cluster: SteppedStores, call: number) => unknown,
   duringCall: typeof beforeCall = () => undefined,
 ) {
-  const cluster = await StoreCluster.started(3);
+  const cluster = await SteppedStores.started(3);
   await cluster.elect(1);
   for (const key of KEYS) await cluster.put(7, key, key);
   let calls = 0;
@@ -79,7 +80,7 @@ test('splits between the parts of a scan, of the half that was read and of the o
 
 test('a split that is applied together with the read', async () => {
   let splits = 0;
-  const execute = (cluster: StoreCluster, command: RaftCmdRequest): void =>
+  const execute = (cluster: SteppedStores, command: RaftCmdRequest): void =>
     void cluster
       .store(1)
       .execute(command)

@@ -3,13 +3,14 @@ import { MessageType } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { ALL, StoreCluster, without } from '#cluster/store/testing/store-cluster';
+import { ALL, without } from '#cluster/store/testing/driven-cluster';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 const REGION = 7;
 
-const started = (config = {}): Promise<StoreCluster> => StoreCluster.started(3, { preVote: true, ...config });
+const started = (config = {}): Promise<SteppedStores> => SteppedStores.started(3, { preVote: true, ...config });
 
-async function ticks(cluster: StoreCluster, count: number, ...stores: readonly number[]): Promise<void> {
+async function ticks(cluster: SteppedStores, count: number, ...stores: readonly number[]): Promise<void> {
   for (let i = 0; i < count; i++) await cluster.tick(...stores);
 }
 
@@ -18,9 +19,9 @@ const transferTo = (id: number): AdminRequest => ({
   transferLeader: { peer: { id, storeId: id - 10 } },
 });
 
-const termOf = (cluster: StoreCluster, storeId: number): number => cluster.peer(storeId, REGION)!.status().term;
+const termOf = (cluster: SteppedStores, storeId: number): number => cluster.peer(storeId, REGION)!.status().term;
 
-const leads = (cluster: StoreCluster, storeId: number): boolean =>
+const leads = (cluster: SteppedStores, storeId: number): boolean =>
   cluster.peer(storeId, REGION)!.status().role === 'leader';
 
 test('a new cluster elects a leader', async () => {
@@ -185,7 +186,7 @@ test('without PreVote, a closed connection changes nothing, and the election tim
 });
 
 test('the only member of a region elects itself', async () => {
-  const cluster = await StoreCluster.started(1, {
+  const cluster = await SteppedStores.started(1, {
     preVote: true,
     regions: [
       {

@@ -3,12 +3,13 @@
  * no election.
  */
 import { productionConfig } from '#cluster/profiles';
-import { StoreCluster, without } from './testing/store-cluster';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
+import { without } from './testing/driven-cluster';
 
 test(
   'if the connections to the leader have ended, the others elect a new one before the ' + 'election timeout',
   async () => {
-    const cluster = await StoreCluster.started(3, productionConfig());
+    const cluster = await SteppedStores.started(3, productionConfig());
     await cluster.elect(1);
     await cluster.put(7, 'a', '1');
     for (let i = 0; i < 25; i++) await cluster.tick();
@@ -20,7 +21,7 @@ test(
 );
 
 test('if only one store has lost its connection, or the process still works, the leader stays', async () => {
-  const cluster = await StoreCluster.started(3, productionConfig());
+  const cluster = await SteppedStores.started(3, productionConfig());
   const { term } = (await cluster.elect(1)).status();
   await cluster.put(7, 'a', '1');
   for (let i = 0; i < 25; i++) await cluster.tick();

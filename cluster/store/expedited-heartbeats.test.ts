@@ -1,15 +1,16 @@
 import type { WriteBatch } from '#kit/engine';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
-import { putOf, StoreCluster } from './testing/store-cluster';
+import { putOf } from './testing/driven-cluster';
 
 const REGION = 7;
 
-async function ticks(cluster: StoreCluster, count: number): Promise<void> {
+async function ticks(cluster: SteppedStores, count: number): Promise<void> {
   for (let i = 0; i < count; i++) await cluster.tick();
 }
 
 /** From now on, the disks of these stores write nothing until the returned function is called. */
-function stall(cluster: StoreCluster, ...stores: readonly number[]): () => void {
+function stall(cluster: SteppedStores, ...stores: readonly number[]): () => void {
   let finish = (): void => undefined;
   const finished = new Promise<void>((resolve) => (finish = resolve));
   for (const storeId of stores) {
@@ -28,7 +29,7 @@ function stall(cluster: StoreCluster, ...stores: readonly number[]): () => void 
  * @returns whether the term is still the same
  */
 async function isSteady(slowTicks: number, ...slow: readonly number[]): Promise<boolean> {
-  const cluster = await StoreCluster.started(3, { profile: 'production' });
+  const cluster = await SteppedStores.started(3, { profile: 'production' });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   const { term } = cluster.peer(1, REGION)!.status();

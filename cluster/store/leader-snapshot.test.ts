@@ -1,17 +1,18 @@
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
-import { ALL, StoreCluster } from './testing/store-cluster';
+import { ALL } from './testing/driven-cluster';
 
 const REGION = 7;
 
 async function valueOn(
-  cluster: StoreCluster,
+  cluster: SteppedStores,
   storeId: number,
   key: string,
 ): Promise<Uint8Array | undefined | 'no snapshot'> {
   const reader = cluster.store(storeId).leaderSnapshot(REGION)?.reader;
-  const value = reader === undefined ? 'no snapshot' : await reader.get('default', bytesOf(key));
+  const value = reader === undefined ? 'no snapshot' : await cluster.complete(reader.get('default', bytesOf(key)));
   reader?.close();
   return value;
 }
@@ -20,7 +21,7 @@ test(
   'a new leader gives no snapshot until it has applied an entry of its term, and with it all writes of ' +
     'earlier leaders',
   async () => {
-    const cluster = await StoreCluster.started(3);
+    const cluster = await SteppedStores.started(3, { profile: 'production' });
     await cluster.elect(1);
     await cluster.put(REGION, 'a', '1');
     expect(await Promise.all([1, 2].map((storeId) => valueOn(cluster, storeId, 'a')))).toEqual([

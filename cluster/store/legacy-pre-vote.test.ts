@@ -8,7 +8,8 @@ import { AdminCmdType } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { envelope } from './outbox';
-import { StoreCluster, without } from './testing/store-cluster';
+import { without } from './testing/driven-cluster';
+import { StoreCluster } from './testing/store-cluster';
 
 const REGION = 7;
 const { MsgRequestVote, MsgRequestVoteResponse } = MessageType;

@@ -1,20 +1,21 @@
 import type { WriteBatch, WriteOptions } from '#kit/engine';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
-import { ALL, putOf, StoreCluster } from './testing/store-cluster';
+import { ALL, putOf } from './testing/driven-cluster';
 
 const REGION = 7;
 
-async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3, { profile: 'production' });
+async function started(): Promise<SteppedStores> {
+  const cluster = await SteppedStores.started(3, { profile: 'production' });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   return cluster;
 }
 
 /** Calls `before` before each write of a store. */
-function watch(cluster: StoreCluster, storeId: number, before: (options: WriteOptions) => Promise<void> | void): void {
+function watch(cluster: SteppedStores, storeId: number, before: (options: WriteOptions) => Promise<void> | void): void {
   const disk = cluster.disk(storeId);
   const write = disk.write.bind(disk) as (batch: WriteBatch, options: WriteOptions) => Promise<void>;
   disk.write = async (batch: WriteBatch, options?: WriteOptions) => {

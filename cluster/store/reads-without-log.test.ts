@@ -1,9 +1,10 @@
 import { productionConfig } from '#cluster/profiles';
-import { ALL, headerOf, StoreCluster, without } from './testing/store-cluster';
+import { ALL, headerOf, without } from './testing/driven-cluster';
 import { readCommand } from '#kit/store/command';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
-async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3, productionConfig());
+async function started(): Promise<SteppedStores> {
+  const cluster = await SteppedStores.started(3, productionConfig());
   await cluster.elect(1);
   await cluster.put(7, 'k', 'v');
   return cluster;
@@ -13,7 +14,7 @@ async function started(): Promise<StoreCluster> {
  * Asks a store for a snapshot of region 7.
  * @returns the values of `k` that the answers have, and the errors, as they come
  */
-function readOn(cluster: StoreCluster, storeId: number, answers: string[] = []): string[] {
+function readOn(cluster: SteppedStores, storeId: number, answers: string[] = []): string[] {
   const region = cluster.peer(storeId, 7)!.region;
   void cluster
     .store(storeId)
@@ -74,7 +75,7 @@ test('a read that came before a split is refused if the split is applied before 
 });
 
 test('with members that do not confirm reads, they go through the log', async () => {
-  const cluster = await StoreCluster.started(3, { ...productionConfig(), readsWithoutLog: false });
+  const cluster = await SteppedStores.started(3, { ...productionConfig(), readsWithoutLog: false });
   cluster.configure(productionConfig());
   await cluster.restart(1);
   await cluster.elect(1);

@@ -7,7 +7,8 @@ import { adminCommand } from '#kit/store/command';
 import { ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { StoreCluster, changePeer, headerOf, putOf, without } from './testing/store-cluster';
+import { changePeer, headerOf, putOf, without } from './testing/driven-cluster';
+import { StoreCluster } from './testing/store-cluster';
 import { sampleRegion } from './testing/sample-region';
 
 const REGION = 7;

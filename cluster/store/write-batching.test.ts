@@ -4,13 +4,14 @@ import { success, writeCommand } from '#kit/store/command';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 import type { CommandAnswer } from '#cluster/services/command-answer';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 import { WriteBatcher } from './store-loop';
-import { headerOf, putOf, StoreCluster, without } from './testing/store-cluster';
+import { headerOf, putOf, without } from './testing/driven-cluster';
 
 const REGION = 7;
 
-async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3, { profile: 'production' });
+async function started(): Promise<SteppedStores> {
+  const cluster = await SteppedStores.started(3, { profile: 'production' });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   return cluster;
@@ -20,7 +21,7 @@ async function started(): Promise<StoreCluster> {
  * Executes commands that arrive together on store 1.
  * @returns for each of them the reason of its refusal, its error, or `ok`
  */
-async function outcomes(cluster: StoreCluster, ...commands: readonly RaftCmdRequest[]): Promise<string[]> {
+async function outcomes(cluster: SteppedStores, ...commands: readonly RaftCmdRequest[]): Promise<string[]> {
   const answers = commands.map((command) =>
     cluster
       .store(1)
@@ -36,7 +37,7 @@ async function outcomes(cluster: StoreCluster, ...commands: readonly RaftCmdRequ
   return Promise.all(answers);
 }
 
-const entriesOf = (cluster: StoreCluster): number => cluster.leader(REGION)!.status().lastIndex;
+const entriesOf = (cluster: SteppedStores): number => cluster.leader(REGION)!.status().lastIndex;
 
 test('writes that arrive together have one entry in the log, and each gets its answer', async () => {
   const cluster = await started();

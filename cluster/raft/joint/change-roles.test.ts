@@ -8,7 +8,8 @@ import { ConfChangeType, type Entry, EntryType, MessageType } from '#kit/wire/ra
 import { AdminCmdType, type AdminRequest } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { ALL, StoreCluster, without } from '#cluster/store/testing/store-cluster';
+import { ALL, without } from '#cluster/store/testing/driven-cluster';
+import { StoreCluster } from '#cluster/store/testing/store-cluster';
 
 const JOINT = { jointConsensus: true };
 const [OLD, NEW] = [

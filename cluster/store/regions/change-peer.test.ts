@@ -6,7 +6,8 @@ import { adminCommand } from '#kit/store/command';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
 import { ConfChangeType, MessageType } from '#kit/wire/raft';
 
-import { StoreCluster, changePeer, headerOf, putOf, without } from '#cluster/store/testing/store-cluster';
+import { changePeer, headerOf, putOf, without } from '#cluster/store/testing/driven-cluster';
+import { StoreCluster } from '#cluster/store/testing/store-cluster';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 
 const TWO = sampleRegion({ peers: [11, 12].map((id) => ({ id, storeId: id - 10 })) });

@@ -1,7 +1,8 @@
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { ALL, StoreCluster, without } from '#cluster/store/testing/store-cluster';
+import { ALL, without } from '#cluster/store/testing/driven-cluster';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 const REGION = 7;
 const IDLE_TICKS = 6;
@@ -11,8 +12,8 @@ const IDLE_TICKS = 6;
  */
 async function hibernating(
   config: { hibernateTicksMax?: number } = {},
-): Promise<{ cluster: StoreCluster; sent: RaftMessage[] }> {
-  const cluster = await StoreCluster.started(3, { hibernateTicks: IDLE_TICKS, ...config });
+): Promise<{ cluster: SteppedStores; sent: RaftMessage[] }> {
+  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: IDLE_TICKS, ...config });
   await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   await ticks(cluster, 30);
@@ -21,14 +22,14 @@ async function hibernating(
   return { cluster, sent };
 }
 
-async function ticks(cluster: StoreCluster, count: number, ...stores: readonly number[]): Promise<void> {
+async function ticks(cluster: SteppedStores, count: number, ...stores: readonly number[]): Promise<void> {
   for (let i = 0; i < count; i++) await cluster.tick(...stores);
 }
 
 const raftMessages = (sent: readonly RaftMessage[]): RaftMessage[] =>
   sent.filter(({ message }) => message !== undefined);
 
-function termOf(cluster: StoreCluster): number {
+function termOf(cluster: SteppedStores): number {
   return cluster.leader(REGION)!.status().term;
 }
 
@@ -44,7 +45,7 @@ test('an idle region sends no messages, and its stores tell each other only that
 });
 
 test('hibernateTicks 0 means never', async () => {
-  const cluster = await StoreCluster.started(3, { hibernateTicks: 0 });
+  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: 0 });
   await cluster.elect(1);
   await ticks(cluster, 100);
   const sent: RaftMessage[] = [];
@@ -82,7 +83,7 @@ test('a store that restarts wakes the leader, and does not depose it', async () 
 });
 
 test('a leader does not hibernate while a member does not, even if a message was lost', async () => {
-  const cluster = await StoreCluster.started(3, { hibernateTicks: IDLE_TICKS });
+  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: IDLE_TICKS });
   await cluster.elect(1);
   const term = termOf(cluster);
   let lost = 0;
@@ -94,7 +95,7 @@ test('a leader does not hibernate while a member does not, even if a message was
 });
 
 test('a region with a store that is down does not hibernate', async () => {
-  const cluster = await StoreCluster.started(3, { hibernateTicks: IDLE_TICKS });
+  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: IDLE_TICKS });
   await cluster.elect(1);
   cluster.passes = without(3);
   await ticks(cluster, 60, 1, 2);

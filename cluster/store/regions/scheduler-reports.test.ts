@@ -5,12 +5,12 @@ import { MessageType } from '#kit/wire/raft';
 
 import { SchedulerReports } from './scheduler-reports';
 import { storeConfigWithDefaults } from '#cluster/store/store-config';
-import { StoreCluster } from '#cluster/store/testing/store-cluster';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 test('a region whose new peer waits for its snapshot for long reports how much of it was sent', async () => {
   const peers = [{ id: 11, storeId: 1 }];
-  const cluster = await StoreCluster.started(2, { regions: [sampleRegion({ peers })] });
+  const cluster = await SteppedStores.started(2, { regions: [sampleRegion({ peers })] });
   await cluster.elect(1);
   await cluster.put(7, 'a', '1');
   cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgSnapshot;

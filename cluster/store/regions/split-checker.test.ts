@@ -7,18 +7,18 @@ import { lockKey, versionKey } from '#kit/mvcc/keys';
 
 import { regionSize } from './region-size';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
-import { StoreCluster } from '#cluster/store/testing/store-cluster';
 import { WatchedEngine } from '#cluster/store/testing/watched-engine';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 const TEN_BYTES = '123456789';
 
 /** Puts keys with 10 bytes each, including the key. */
-async function fill(cluster: StoreCluster, keys: string): Promise<void> {
+async function fill(cluster: SteppedStores, keys: string): Promise<void> {
   for (const key of keys) await cluster.put(Number(cluster.store(1).regionOf(bytesOf(key))), key, TEN_BYTES);
 }
 
-async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3, { regionMaxBytes: 80, splitCheckTicks: 5 });
+async function started(): Promise<SteppedStores> {
+  const cluster = await SteppedStores.started(3, { regionMaxBytes: 80, splitCheckTicks: 5 });
   await cluster.elect(1);
   return cluster;
 }
@@ -84,7 +84,7 @@ test(
 );
 
 test('if it costs too much, a region is measured only when it can have exceeded the maximum', async () => {
-  const cluster = await StoreCluster.started(3, { regionMaxBytes: 80, splitCheckTicks: 5, profile: 'production' });
+  const cluster = await SteppedStores.started(3, { regionMaxBytes: 80, splitCheckTicks: 5, profile: 'production' });
   await cluster.elect(1);
   for (let i = 0; i < 20; i++) await cluster.tick();
   for (let i = 0; i < 4; i++) await fill(cluster, 'ab');

@@ -10,7 +10,8 @@ import type { Region } from '#kit/wire/meta';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { StoreCluster, headerOf, putOf, splitOf } from '#cluster/store/testing/store-cluster';
+import { headerOf, putOf, splitOf } from '#cluster/store/testing/driven-cluster';
+import { StoreCluster } from '#cluster/store/testing/store-cluster';
 import type { StoreConfig } from '#cluster/store/store-config';
 
 const RIGHT = 8;

@@ -2,12 +2,13 @@ import { adminCommand } from '#kit/store/command';
 import { AdminCmdType, type AdminRequest } from '#kit/wire/raft-command';
 import type { Peer } from '#kit/wire/meta';
 
-import { StoreCluster, headerOf } from '#cluster/store/testing/store-cluster';
+import { headerOf } from '#cluster/store/testing/driven-cluster';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 const transferTo = (peer: Peer): AdminRequest => ({ cmdType: AdminCmdType.TransferLeader, transferLeader: { peer } });
 
-async function started(): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(3);
+async function started(): Promise<SteppedStores> {
+  const cluster = await SteppedStores.started(3);
   await cluster.elect(1);
   await cluster.put(7, 'a', '1');
   return cluster;

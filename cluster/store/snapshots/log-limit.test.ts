@@ -1,6 +1,6 @@
 import { LogLimit } from './log-limit';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
-import { StoreCluster } from '#cluster/store/testing/store-cluster';
+import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 const MEGABYTE = 1024 * 1024;
 
@@ -29,7 +29,7 @@ test(
   async () => {
     const peers = [11, 12].map((id) => ({ id, storeId: id - 10 }));
     const config = { regions: [sampleRegion({ peers })], logEntriesThreshold: 10, logEntriesLimit: 20 };
-    const cluster = await StoreCluster.started(3, config);
+    const cluster = await SteppedStores.started(3, config);
     await cluster.elect(1);
     for (const key of ['a', 'b']) await cluster.put(7, key, 'x'.repeat(MEGABYTE));
     let arrive = (): void => undefined;

@@ -1,47 +1,14 @@
-import { bytesOf, concatBytes } from '#kit/bytes';
-import { COLUMN_FAMILIES, DATA_COLUMN_FAMILIES } from '#kit/column-family';
-import type { Engine, EngineSnapshot, WriteBatch, WriteOperation } from '#kit/engine';
-import { MemEngine } from '#kit/engines/mem-engine';
+import { concatBytes } from '#kit/bytes';
 import type { Runtime } from '#kit/runtime';
-import type { RegionHeartbeat, SchedulerClient } from '#kit/scheduler-client';
-import { adminCommand, readCommand, writeCommand } from '#kit/store/command';
-import { hasPeer } from '#kit/store/region';
 import { Unavailable } from '#kit/unavailable';
-import type { Peer as PeerId, Region } from '#kit/wire/meta';
-import { ConfChangeType, MessageType } from '#kit/wire/raft';
-import { AdminCmdType, type AdminRequest, type RaftCmdRequest, type RaftCmdResponse } from '#kit/wire/raft-command';
+import type { Region } from '#kit/wire/meta';
+import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import type { Peer } from '../peer';
 import { Store } from '../store';
 import type { StoreConfig } from '../store-config';
+import { DrivenCluster, RecordedDisk } from './driven-cluster';
 import { sampleRegion } from './sample-region';
-
-/** A disk that records its batches. To simulate a crash, make a new disk from the first of them. */
-export class RecordedDisk implements Engine {
-  private readonly engine = new MemEngine();
-  readonly batches: WriteBatch[] = [];
-
-  constructor(private readonly initial: readonly WriteBatch[] = []) {}
-
-  async open(): Promise<void> {
-    await this.engine.open();
-    for (const batch of this.initial) await this.write(batch);
-  }
-
-  write(batch: WriteBatch): Promise<void> {
-    this.batches.push(batch);
-    return this.engine.write(batch, { sync: true });
-  }
-
-  snapshot(): EngineSnapshot {
-    return this.engine.snapshot();
-  }
-
-  close(): Promise<void> {
-    return this.engine.close();
-  }
-}
 
 interface Running {
   store: Store;
@@ -49,47 +16,34 @@ interface Running {
   timers: (() => void)[];
 }
 
-type Passes = (message: RaftMessage) => boolean;
-
 /** A round delivers all messages in flight. Correct stores need far fewer. */
 const SETTLE_ROUNDS_MAX = 1_000;
 
-export const ALL: Passes = () => true;
-
-/** Messages to and from a store are lost. */
-export function without(storeId: number): Passes {
-  return ({ fromPeer, toPeer }) => fromPeer?.storeId !== storeId && toPeer?.storeId !== storeId;
-}
-
 /**
- * Real stores on engines in memory, whose time, network and scheduler the test controls. Region 7 has peers 11, 12 and
- * 13 on stores 1, 2 and 3.
+ * A `DrivenCluster` outside the simulation, without invariants. It is only for tests that the checkers cannot follow:
+ * tests that rewind a disk to an earlier batch, forge votes or snapshots, or turn `changesRegions` on during a run.
  */
-export class StoreCluster {
+export class StoreCluster extends DrivenCluster {
   private readonly running = new Map<number, Running>();
   private messages: RaftMessage[] = [];
-  /** The messages that arrive; the others are lost. */
-  passes: Passes = ALL;
-  /** The regions that the scheduler knows, keyed by region id. */
-  readonly known = new Map<number, Region>();
-  isSchedulerAway = false;
-  /** The heartbeats that the scheduler has received. */
-  readonly heartbeats: RegionHeartbeat[] = [];
-  /** Snapshots are held back until this promise resolves. */
-  snapshotsArrive = Promise.resolve();
-  private lastId = 100;
   readonly failures: unknown[] = [];
 
   private constructor(
     private readonly regions: readonly Region[],
-    private config: Partial<StoreConfig>,
-  ) {}
+    stores: number,
+    config: Partial<StoreConfig>,
+  ) {
+    super(
+      Array.from({ length: stores }, (_, i) => i + 1),
+      config,
+    );
+  }
 
   static async started(
     stores: number,
     { regions = [sampleRegion()], ...config }: Partial<StoreConfig> = {},
   ): Promise<StoreCluster> {
-    const cluster = new StoreCluster(regions, config);
+    const cluster = new StoreCluster(regions, stores, config);
     for (let storeId = 1; storeId <= stores; storeId++) {
       const engine = new RecordedDisk();
       cluster.running.set(storeId, { engine, timers: [], store: undefined as unknown as Store });
@@ -132,22 +86,6 @@ export class StoreCluster {
     await running.store.start();
   }
 
-  private scheduler(): SchedulerClient {
-    const regionById = (id: number) =>
-      this.known.has(id) ? { region: this.known.get(id)!, leader: undefined } : undefined;
-    return {
-      getRegionById: async (id: number) => regionById(id),
-      askSplit: async ({ peers }: Region) => {
-        if (this.isSchedulerAway) throw new Unavailable('the scheduler does not answer');
-        return { newRegionId: ++this.lastId, newPeerIds: peers.map(() => ++this.lastId) };
-      },
-      sendRegionHeartbeat: (heartbeat: RegionHeartbeat) => void this.heartbeats.push(heartbeat),
-      sendStoreHeartbeat: async () => undefined,
-      onRegionOrder: () => undefined,
-      bootstrap: async () => true,
-    } as unknown as SchedulerClient;
-  }
-
   private async sendSnapshot(message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const pieces: Uint8Array[] = [];
     for await (const chunk of chunks) pieces.push(new Uint8Array(chunk));
@@ -171,11 +109,6 @@ export class StoreCluster {
     await this.start(storeId);
   }
 
-  /** Stores that start from now on have this configuration. */
-  configure(some: Partial<StoreConfig>): void {
-    this.config = { ...this.config, ...some };
-  }
-
   disk(storeId: number): RecordedDisk {
     return this.running.get(storeId)!.engine;
   }
@@ -184,8 +117,8 @@ export class StoreCluster {
     return this.running.get(storeId)!.store;
   }
 
-  peer(storeId: number, regionId: number): Peer | undefined {
-    return this.store(storeId).peer(regionId);
+  protected complete<Result>(work: Promise<Result>): Promise<Result> {
+    return work;
   }
 
   /** These messages arrive at once. */
@@ -220,127 +153,4 @@ export class StoreCluster {
       if (stores.length === 0 || stores.includes(storeId)) for (const timer of timers.splice(0)) timer();
     await this.settle();
   }
-
-  /** Lets time pass until `isTrue`. */
-  async until(isTrue: () => boolean, ticks = 400): Promise<void> {
-    for (let i = 0; i < ticks && !isTrue(); i++) await this.tick();
-    if (!isTrue()) throw new Error(`after ${ticks} ticks this is still not true: ${isTrue.toString()}`);
-  }
-
-  leader(regionId: number): Peer | undefined {
-    const leaders = [...this.running.keys()]
-      .flatMap((id) => this.peer(id, regionId) ?? [])
-      .filter((peer) => peer.status().role === 'leader');
-    return leaders.sort((left, right) => right.status().term - left.status().term)[0];
-  }
-
-  /** Makes the peer on a store the leader. */
-  async elect(storeId: number, regionId = 7): Promise<Peer> {
-    const peer = this.peer(storeId, regionId)!;
-    for (let tries = 0; peer.status().role !== 'leader' && tries < 20; tries++) {
-      peer.raft.campaign();
-      await this.tick();
-    }
-    await this.settle();
-    if (peer.status().role !== 'leader') throw new Error(`store ${storeId} does not lead region ${regionId}`);
-    return peer;
-  }
-
-  /** Executes a command on the leader of a region, or on a store. */
-  async execute(
-    regionId: number,
-    toCommand: (region: Region) => RaftCmdRequest,
-    storeId?: number,
-  ): Promise<RaftCmdResponse> {
-    const peer = storeId === undefined ? this.leader(regionId)! : this.peer(storeId, regionId)!;
-    const answer = this.store(peer.self.storeId).execute(toCommand(peer.region));
-    let isAnswered = false;
-    const seen = (): void => void (isAnswered = true);
-    answer.then(seen, seen);
-    await this.settle();
-    await this.until(() => isAnswered);
-    const { response, reader } = await answer;
-    reader?.close();
-    return response;
-  }
-
-  put(regionId: number, key: string, value: string): Promise<RaftCmdResponse> {
-    return this.execute(regionId, (region) => putOf(region, key, value));
-  }
-
-  read(regionId: number): Promise<RaftCmdResponse> {
-    return this.execute(regionId, (region) => readCommand(headerOf(region)));
-  }
-
-  admin(regionId: number, request: AdminRequest): Promise<RaftCmdResponse> {
-    return this.execute(regionId, (region) => adminCommand(headerOf(region), request));
-  }
-
-  add(regionId: number, peer: PeerId): Promise<RaftCmdResponse> {
-    return this.admin(regionId, changePeer(ConfChangeType.AddNode, peer));
-  }
-
-  remove(regionId: number, peer: PeerId): Promise<RaftCmdResponse> {
-    return this.admin(regionId, changePeer(ConfChangeType.RemoveNode, peer));
-  }
-
-  split(regionId: number, key: string, newRegionId: number): Promise<RaftCmdResponse> {
-    return this.execute(regionId, (region) => splitOf(region, key, newRegionId));
-  }
-
-  /** All data of a store: `default/key=value`. */
-  async data(storeId: number): Promise<string[]> {
-    const content = await contentOf(this.running.get(storeId)!.engine);
-    const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-    return content.flatMap((operation) =>
-      operation.type === 'put' && DATA_COLUMN_FAMILIES.some((cf) => cf === operation.cf)
-        ? [`${operation.cf}/${text(operation.key)}=${text(operation.value)}`]
-        : [],
-    );
-  }
-
-  /** All records on the disk of a store, as put operations. */
-  async content(storeId: number): Promise<WriteOperation[]> {
-    return contentOf(this.running.get(storeId)!.engine);
-  }
-
-  /** Whether the members of the Raft node are exactly the peers of the region. */
-  membersMatch(storeId: number, regionId: number): boolean {
-    const peer = this.peer(storeId, regionId)!;
-    const { members } = peer.status();
-    return members.length === peer.region.peers.length && members.every((id) => hasPeer(peer.region, id));
-  }
-}
-
-export function headerOf({ id: regionId, regionEpoch }: Region) {
-  return { regionId, regionEpoch, peer: undefined, term: 0 };
-}
-
-export function putOf(region: Region, key: string, value: string): RaftCmdRequest {
-  return writeCommand(headerOf(region), [{ type: 'put', cf: 'default', key: bytesOf(key), value: bytesOf(value) }]);
-}
-
-export function changePeer(changeType: ConfChangeType, peer: PeerId): AdminRequest {
-  return { cmdType: AdminCmdType.ChangePeer, changePeer: { changeType, peer } };
-}
-
-/** The new peers have the ids of the old ones, plus 10 times the new region's id. */
-export function splitOf(region: Region, key: string, newRegionId: number): RaftCmdRequest {
-  const newPeerIds = region.peers.map(({ id }) => newRegionId * 10 + (id % 10));
-  return adminCommand(headerOf(region), {
-    cmdType: AdminCmdType.Split,
-    split: { splitKey: bytesOf(key), newRegionId, newPeerIds },
-  });
-}
-
-async function contentOf(engine: Engine): Promise<WriteOperation[]> {
-  const reader = engine.snapshot();
-  const content: WriteOperation[] = [];
-  for (const cf of COLUMN_FAMILIES) {
-    const iterator = reader.iterator(cf);
-    for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next())
-      content.push({ type: 'put', cf, ...entry });
-  }
-  reader.close();
-  return content;
 }
