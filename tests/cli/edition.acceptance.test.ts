@@ -43,7 +43,9 @@ function isInstalled(name: string, importer: string): boolean {
 
 describe('a new project', () => {
   test('no file has a line of the bodies of the reference', () => {
-    const given = ['labs', 'kit', 'cluster'].flatMap((folder) => textsIn(join(home, folder), /\.ts$/)).join('\n');
+    const given = ['labs', 'kit', 'cluster', 'server']
+      .flatMap((folder) => textsIn(join(home, folder), /\.ts$/))
+      .join('\n');
     const reference = textsIn(REFERENCE, /(?<!\.test)\.ts$/).flatMap((text) =>
       text.split('\n').map((line) => line.trim()),
     );

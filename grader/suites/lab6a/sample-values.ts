@@ -135,7 +135,8 @@ const ADJACENT_DAYS = [
 
 function drawDate(draws: Draws): string {
   if (draws.oneIn(3)) return draws.oneOf(ADJACENT_DAYS);
-  return `${padded(draws.oneOf([1, 999, 1000, 1999, 2024, 9999]), 4)}-${padded(draws.between(1, 12))}-${padded(draws.between(1, 28))}`;
+  const year = draws.oneOf([1, 999, 1000, 1999, 2024, 9999]);
+  return `${padded(year, 4)}-${padded(draws.between(1, 12))}-${padded(draws.between(1, 28))}`;
 }
 
 /** @param scale digits of the fraction of a second */
