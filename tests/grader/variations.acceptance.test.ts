@@ -35,6 +35,14 @@ test('a store that commits a change of peers and applies it in one event keeps i
   expect(await failuresOf(pool, named('lab2b/commit-index-with-effects'), grade)).toEqual([]);
 });
 
+test.each([
+  ['compacts the log before it acknowledges an append', 'lab2c/short-logs', 5],
+  ['makes its own removal durable before it answers', 'lab3b/moving-peers', 9],
+])('a store with one write per round keeps its points if it %s', async (_, id, seed) => {
+  const grade = { parts: [id.split('/')[0]!], seed, isGraded: (other: string) => other === id };
+  expect(await failuresOf(pool, named('lab2b/one-write-a-round'), grade)).toEqual([]);
+});
+
 test(
   'a leader that announces each new commit index at once causes no storm of messages in a joint ' + 'configuration',
   async () => {

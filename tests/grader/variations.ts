@@ -83,6 +83,8 @@ export interface VariationGrade {
   readonly isGraded?: (id: string) => boolean;
   /** The maximum number of seeds per test. Default: those of a grade. */
   readonly seedsMax?: number;
+  /** Only this seed. */
+  readonly seed?: number;
 }
 
 /** The tests that a solution with these variations fails, each with its failure. */
@@ -91,8 +93,8 @@ export function failuresOf(
   variations: readonly Variation[],
   grade: VariationGrade,
 ): Promise<readonly unknown[]> {
-  const { parts, isGraded = () => true, seedsMax = Infinity } = grade;
-  const planned = select({ parts }).tests.filter(({ test }) => isGraded(test.id));
+  const { parts, seed, isGraded = () => true, seedsMax = Infinity } = grade;
+  const planned = select({ parts, seed }).tests.filter(({ test }) => isGraded(test.id));
   if (planned.length === 0) throw new Error(`no test of ${parts.join(', ')} is selected`);
   const plans = planned.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, seedsMax) }));
   return withVariations(variations, async (folders) => {

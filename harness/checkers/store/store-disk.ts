@@ -68,9 +68,17 @@ export class StoreDisk {
    * can have written it.
    */
   private isDurable(regionId: number, peerId: number): boolean {
-    const record = regionRecordOf(this.disk.durableTree.shared(RAFT_COLUMN_FAMILY, regionStateKey(regionId)));
+    const record = this.durableRecord(regionId);
     if (record !== undefined && !record.isTombstone) return record.region.peers.some(({ id }) => id === peerId);
     return this.expected.log(regionId).lastIndex === 0;
+  }
+
+  hasDurableTombstone(regionId: number): boolean {
+    return this.durableRecord(regionId)?.isTombstone === true;
+  }
+
+  private durableRecord(regionId: number): RegionRecord | undefined {
+    return regionRecordOf(this.disk.durableTree.shared(RAFT_COLUMN_FAMILY, regionStateKey(regionId)));
   }
 
   /** The regions whose peers are on the disk now. */

@@ -2,7 +2,7 @@ import type { Profile } from '#cluster/profiles';
 import type { ObservedPeer } from '#cluster/store/store-observer';
 import type { WriteBatch } from '#kit/engine';
 import { messageName } from '#kit/raft/message';
-import { peerOnStore, printRegion } from '#kit/store/region';
+import { hasPeer, peerOnStore, printRegion } from '#kit/store/region';
 import { isJoint, isLearner } from '#kit/store/roles';
 import type { Proposal } from '#kit/store/store-peer';
 import type { Region } from '#kit/wire/meta';
@@ -116,6 +116,9 @@ export class WatchedRegions {
   }
 
   checkAcknowledged(store: number, peer: ObservedPeer, proposal: Proposal): void {
+    // A leader that removes itself can make its tombstone durable in the event in which it answers.
+    const hasLeft = !hasPeer(peer.region, peer.self.id) && this.disks.get(store)!.hasDurableTombstone(peer.regionId);
+    if (hasLeft) this.removed.add(peer.self.id);
     this.regionOf(peer.regionId).checkAcknowledged(store, peer, proposal);
   }
 

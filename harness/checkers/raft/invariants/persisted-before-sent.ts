@@ -66,7 +66,8 @@ function voteOf({ msgType, reject, from, to }: Message): number | undefined {
 
 function checkEntries(message: Message, { matchTerm }: Basis, durable: DurableLog): void {
   const { index } = message;
-  if (matchTerm === undefined || durable.termAt(index) === matchTerm) return;
+  // A store that applies entries in its synced batch can have compacted the log before the message leaves.
+  if (matchTerm === undefined || durable.has(index, matchTerm)) return;
   const missing = durable.lastIndex < index ? `ends at ${durable.lastIndex}` : `does not have entry ${index}`;
   const found = durable.termAt(index) === undefined ? missing : 'has another entry there';
   throw violated(
