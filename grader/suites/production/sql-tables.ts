@@ -128,6 +128,8 @@ export class Accounts implements SqlTable {
     'CREATE TABLE accounts (id INT PRIMARY KEY, balance INT NOT NULL, transfers INT NOT NULL)',
     `INSERT INTO accounts VALUES ${ACCOUNT_IDS.map((id) => `(${id}, ${FIRST_BALANCE}, 0)`).join(', ')}`,
   ];
+  /** Whether the last audit has read the index. */
+  usedIndex = false;
   private acknowledged = 0;
   /** The transfers that were begun and not refused. */
   private possible = 0;
@@ -201,7 +203,8 @@ export class Accounts implements SqlTable {
     const sumOf = (column: number): number => rows.reduce((sum, row) => sum + Number(row[column]), 0);
     this.checkSums([rows.length, sumOf(1), sumOf(2)], before);
     checkIndex('accounts', rows, entries);
-    if (plan.join().includes('by_balance')) this.context.cover('a new index was compared with its table');
+    this.usedIndex = plan.join().includes('by_balance');
+    if (this.usedIndex) this.context.cover('a new index was compared with its table');
     return true;
   }
 }

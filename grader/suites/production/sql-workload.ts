@@ -27,6 +27,9 @@ const TIMES: SchemaTimes = {
   changeMs: 15_000,
 };
 
+const CREATE_INDEX = 'CREATE INDEX by_balance ON accounts (balance)';
+const DROP_INDEX = 'DROP INDEX by_balance ON accounts';
+
 /** MySQL's codes for an index that exists already, and for one that does not exist. */
 const INDEX_REFUSALS = [1061, 1091];
 
@@ -39,10 +42,13 @@ export class SqlWorkload {
   private readonly clients: readonly SqlClient[];
   private readonly administrator: SqlClient;
   private readonly notes = new Notes();
+  private readonly accounts: Accounts;
   private readonly tables: readonly SqlTable[];
   /** The number of the last operation of each client. */
   private readonly numbers = new Map<SqlClient, number>();
   private hasIndex = false;
+  /** Completes after the administrator's last statement. */
+  private indexChanges = Promise.resolve();
 
   constructor(
     private readonly context: ScenarioContext,
@@ -54,7 +60,8 @@ export class SqlWorkload {
     );
     this.clients = Array.from({ length: CLIENTS }, () => new SqlClient(context.client(), this.servers));
     this.administrator = new SqlClient(context.client(), this.servers);
-    this.tables = [this.notes, new Accounts(context), new Users()];
+    this.accounts = new Accounts(context);
+    this.tables = [this.notes, this.accounts, new Users()];
   }
 
   /** Starts the servers and creates the tables, before any fault. */
@@ -73,10 +80,10 @@ export class SqlWorkload {
    * Clients begin transactions until the virtual time `untilMs`. The result does not wait for a change of the index.
    */
   async run(untilMs: number): Promise<void> {
-    const { context, notes, tables } = this;
-    this.repeat(this.administrator, untilMs, 1_500, (draws) => this.changeIndex(draws)).catch((error: unknown) =>
-      context.simulation.failWith(error),
-    );
+    const { context, notes, tables, administrator } = this;
+    this.indexChanges = this.indexChanges
+      .then(() => this.repeat(administrator, untilMs, 1_500, (draws) => this.changeIndex(draws)))
+      .catch((error: unknown) => context.simulation.failWith(error));
     await Promise.all(
       this.clients.map((client) =>
         this.repeat(client, untilMs, 100, (draws, unique) =>
@@ -111,14 +118,26 @@ export class SqlWorkload {
   }
 
   private async changeIndex(draws: Draws): Promise<void> {
-    const drops = this.hasIndex;
-    if (drops && draws.oneIn(2)) return;
-    const statement = drops ? 'DROP INDEX by_balance ON accounts' : 'CREATE INDEX by_balance ON accounts (balance)';
-    const { kind } = await this.administrator.run(draws, [statement], {
-      refusals: INDEX_REFUSALS,
-      timeoutMs: TIMES.changeMs,
-    });
-    if (kind === 'answered') this.hasIndex = !drops;
+    if (this.hasIndex && draws.oneIn(2)) return;
+    if (await this.define(draws, this.hasIndex ? DROP_INDEX : CREATE_INDEX)) this.hasIndex = !this.hasIndex;
+  }
+
+  /** @returns whether the outcome is known */
+  private async define(draws: Draws, statement: string): Promise<boolean> {
+    const options = { refusals: INDEX_REFUSALS, timeoutMs: TIMES.changeMs };
+    return (await this.administrator.run(draws, [statement], options)).kind !== 'unknown';
+  }
+
+  /** Waits until queries use the index. If its server has crashed, a change must be finished by another one. */
+  private async untilIndexed(): Promise<void> {
+    const { administrator, accounts } = this;
+    await this.indexChanges;
+    for (;;) {
+      const { draws } = this.next(administrator);
+      await this.define(draws, CREATE_INDEX);
+      if ((await accounts.audit(administrator, draws)) && accounts.usedIndex) return;
+      await this.context.simulation.sleep(500);
+    }
   }
 
   /** Reads and checks all tables, after the faults have ended. */
@@ -130,5 +149,6 @@ export class SqlWorkload {
       }),
     );
     this.notes.checkLinearizable();
+    await this.untilIndexed();
   }
 }

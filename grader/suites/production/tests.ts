@@ -21,6 +21,8 @@ const CLUSTER_COVERAGE = [
   'a client crashed during a transaction',
 ];
 
+const NEEDS_SQL = [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query/.test(point))];
+
 export const tests: readonly GradedTest[] = [
   gradedTest('production', 'everything', {
     ...STORE_DEFAULTS,
@@ -32,9 +34,11 @@ export const tests: readonly GradedTest[] = [
     faults: ALL_FAULTS,
     coveragePoints: [...COVERAGE_POINTS, ...CLUSTER_COVERAGE, ...SQL_COVERAGE, ...FEED_COVERAGE],
     coverageOfParts: {
+      lab5a: ['a closed connection started an election'],
       lab5b: ['a read was answered without the log'],
       lab5c: ['a region had a learner', 'a region had a joint configuration'],
-      lab6a: [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query/.test(point))],
+      lab6a: NEEDS_SQL,
+      lab6b: NEEDS_SQL,
       lab6c: FEED_COVERAGE,
     },
     run: runProduction,
