@@ -43,7 +43,7 @@ const CONNECT_MS = 2_000;
 
 const COPY_AGAIN =
   'Begin again with an empty cluster, an export and an import. Read: ' +
-  `${pagePaths('docs/cluster.md#copy-a-cluster')}`;
+  `${pagePaths('docs/cluster-operation.md#copy-a-cluster')}`;
 
 /** Prints the changes of a cluster, or copies them into another one, until the process is told to stop. */
 export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {

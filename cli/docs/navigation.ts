@@ -29,6 +29,8 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/kit.md',
       'docs/debugging.md',
       'docs/cluster.md',
+      'docs/cluster-operation.md',
+      'docs/cluster-internals.md',
       'docs/sql.md',
       'docs/production-suite.md',
     ],

@@ -31,7 +31,7 @@ async function done(command: string, on: number): Promise<string> {
 
 /** The commands of each example of the page's section, and the output that it shows. */
 function examples(): { readonly commands: string; readonly output: string }[] {
-  const page = readFileSync(join(PROJECT_ROOT, 'docs/cluster.md'), 'utf8');
+  const page = readFileSync(join(PROJECT_ROOT, 'docs/cluster-operation.md'), 'utf8');
   const section = page.split(/^## /m).find((text) => text.startsWith('Several machines'))!;
   return [...section.matchAll(/^```console\n(.*?)^```/gms)].map(([, text]) => {
     const lines = text!.split('\n').slice(0, -1);
