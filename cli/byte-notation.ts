@@ -14,13 +14,13 @@ export class ByteNotation {
     return Uint8Array.from(digits.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
   }
 
-  /** For a value alone: text as it is, also with several lines. Bytes that cannot be printed are hexadecimal. */
+  /** Formats a single value. Text is printed unchanged, even if it has several lines. Other bytes are hexadecimal. */
   show(bytes: Uint8Array): string {
     const text = this.isHex ? undefined : textOf(bytes);
     return text === undefined || /[^\P{C}\n\t]/u.test(text) ? `0x${toHex(bytes)}` : text;
   }
 
-  /** For a value in a row: one line, which is different for different bytes. */
+  /** Formats a value for a table row: always one line, and different bytes never look the same. */
   showInRow(bytes: Uint8Array): string {
     const text = this.isHex ? undefined : textOf(bytes);
     if (text !== undefined && /^(?!"|0x)\P{C}+$/u.test(text)) return text;
@@ -28,7 +28,7 @@ export class ByteNotation {
   }
 }
 
-/** `undefined` if the bytes are not UTF-8. */
+/** Decodes the bytes. Returns `undefined` if they are not UTF-8. */
 function textOf(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);

@@ -1,6 +1,6 @@
 /**
- * Some commands of students do more in a checkout, with code that the npm package does not have. `cli/` must not import
- * the folders of that code. So this file declares the functions, and loads each by the name of its file.
+ * Some student commands have extra features in a checkout, whose code is not in the npm package. `cli/` must not import
+ * the folders of that code. So this file declares the functions, and loads each one dynamically by its file name.
  */
 import type { Edition } from '#grader/edition';
 import type { Selection } from '#grader/run/plan/plan';
@@ -48,12 +48,12 @@ export function requireCheckout(option: string): void {
     );
 }
 
-/** One thing that a part lacks. */
+/** Something that a part is missing, as `typekv parts --check` reports it. */
 export interface Finding {
   /** The name of a part or a lab. */
   readonly where: string;
   readonly problem: string;
-  /** Tells the reader how to correct it. */
+  /** Tells the user how to fix the problem. */
   readonly action: string;
 }
 
@@ -71,12 +71,12 @@ export interface SoakedCode {
 
 export interface RenderOptions {
   readonly output: string;
-  /** Nothing is written. */
+  /** Only check; do not write any file. */
   readonly check?: boolean;
   readonly withoutSolutions?: boolean;
 }
 
-/** Folders of parts that were made for a check. */
+/** Temporary part folders that were generated for a check. */
 export interface MadeFolders {
   readonly folders: PartFolders;
   discard(): void;

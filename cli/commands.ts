@@ -34,7 +34,7 @@ const ALL: Readonly<Record<string, string>> = {
   proto: 'Generate the code of the wire messages and services.',
 };
 
-/** The npm package, which students have, does not have the files of these commands. */
+/** The commands for instructors. The npm package for students does not include their files. */
 const OF_INSTRUCTORS = ['class', 'worker', 'pack', 'gradescope'];
 const OF_DEVELOPERS = ['zoo', 'bench', 'stubs', 'proto'];
 const OF_CHECKOUTS = [...OF_INSTRUCTORS, ...OF_DEVELOPERS];
@@ -49,7 +49,7 @@ export function commandsIn(place: 'checkout' | 'project'): Readonly<Record<strin
 /** The commands that can run here. */
 export const COMMANDS = commandsIn(IS_INSTALLED ? 'project' : 'checkout');
 
-/** Why a project does not have a command of a checkout. `undefined` for all other words. */
+/** Explains why a checkout-only command is not available in a project. `undefined` if `name` is not such a command. */
 export function whyNotInProject(name: string): string | undefined {
   if (OF_INSTRUCTORS.includes(name))
     return (

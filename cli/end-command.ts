@@ -4,7 +4,7 @@ import { isWriteError, reasonOf } from '#grader/file-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { printError } from './print';
 
-/** Ends this process when its output has been written. If some of it could not be written, the exit code says so. */
+/** Flushes the output and exits. If some output could not be written, the exit code reports that. */
 export async function endCommand(code: ExitCode): Promise<never> {
   const error = await outputWritten();
   if (error === undefined) return process.exit(code);

@@ -9,8 +9,8 @@ export const EXIT = {
   /** Wrong usage of the command line. The message lists the valid values. */
   usage: 2,
   /**
-   * TypeKV itself failed: an internal error. Or the output or a file of the results could not be written: the other
-   * results are there.
+   * An internal error of TypeKV. Also used if the output or a result file could not be written; the other results are
+   * still written.
    */
   internalError: 3,
   /** Ctrl-C. */

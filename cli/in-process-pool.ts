@@ -6,11 +6,11 @@ import { lengthenStacks } from '#harness/workers/lockdown';
 import type { TaskEnd } from '#harness/workers/pool/pool-worker';
 
 /**
- * Runs tasks in this process, one after the other, so that a debugger sees the code of the solution. There is no
- * watchdog: a run that is paused at a breakpoint does not spin.
+ * Runs tasks sequentially in this process, so that a debugger sees the solution's code. There is no watchdog, because
+ * it would mistake a breakpoint for an endless loop.
  */
 export function inProcessPool(): GradePool {
-  // As in a worker: a failure names the same lines.
+  // Use the same stack depth as a worker, so that a failure names the same lines.
   lengthenStacks();
   mapStacks();
   process.on('unhandledRejection', unhandledRejection).on('uncaughtException', uncaughtException);

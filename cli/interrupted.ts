@@ -4,15 +4,15 @@ export class Interrupted extends Error {
 }
 
 /**
- * Completes as `work` does, or throws if the process is told to end before, so that the caller can clean up.
+ * Awaits `work`, but throws if the process is told to stop first, so that the caller can clean up.
  *
- * @param cleanUp called in each case. No signal interrupts it
+ * @param cleanUp always called; signals do not interrupt it
  * @throws Interrupted
  */
 export async function unlessInterrupted<Result>(work: Promise<Result>, cleanUp?: () => Promise<void>): Promise<Result> {
   let interrupt = (): void => undefined;
   const interrupted = new Promise<never>((_, reject) => (interrupt = () => reject(new Interrupted())));
-  // Not `once`: npm also passes on an interrupt that the terminal has sent already.
+  // Use `on`, not `once`: Ctrl-C arrives twice, from the terminal and from npm.
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
     return await Promise.race([work, interrupted]);

@@ -41,9 +41,9 @@ async function run(words: readonly string[], load: typeof loadCommand): Promise<
   return code;
 }
 
-/** The whole help would push the message out of a small terminal. */
+/** The message for a usage error. It omits the full help, which would scroll the message out of a small terminal. */
 function messageOf({ code, message }: CommanderError, command: Command): string {
-  // No command: the help alone says everything.
+  // If no command was given, print only the help.
   if (code === 'commander.help') return command.helpInformation().trimEnd();
   const words = command.parent === null ? command.name() : `${command.parent.name()} ${command.name()}`;
   return `${message.replace(/^error: /, '')}\nFor help, run: ${words} --help`;

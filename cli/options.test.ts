@@ -1,5 +1,5 @@
 /**
- * Goal: no value of a repeated option is lost in silence. Method: parse command lines as the program does, without
+ * Goal: no value of a repeated option is silently dropped. Method: parse command lines as the program does, without
  * running the command.
  */
 import { Command } from 'commander';

@@ -4,15 +4,15 @@ import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { IS_INSTALLED } from '#grader/root';
 import type { TestTexts } from '#grader/run/plan/plan';
 
-/** `--solution`: the same in all commands, with another default. */
+/** The option `--solution`. Only its default differs between commands. */
 export function solutionOption(defaultValue: 'labs' | 'reference'): Option {
   const values = thisEdition().reference.size > 0 ? 'labs|reference|PATH' : 'labs|PATH';
   return new Option(`--solution <${values}>`, 'whose code').default(defaultValue);
 }
 
 /**
- * For commands that need code that works.
- * @param part what they need of it: the reference of this edition of the course may lack it
+ * The option `--solution` for commands that need working code.
+ * @param part the part that the command needs; this edition of the course may lack its reference
  */
 export function workingSolutionOption(part: string): Option {
   return solutionOption(hasReferenceOf([part]) ? 'reference' : 'labs');
@@ -59,7 +59,7 @@ export function checkoutOption(flags: string, description: string): Option {
   return new Option(flags, description).hideHelp(IS_INSTALLED);
 }
 
-/** Of an option that cannot be repeated, the last value counts. `warn` is called for each value that does not. */
+/** If a non-repeatable option is given several times, the last value wins. Calls `warn` for each ignored value. */
 export function reportReplacedValues(command: Command, warn: (line: string) => void): void {
   for (const option of command.options) {
     if (REPEATABLE.has(option) || option.isBoolean()) continue;
@@ -72,14 +72,14 @@ export function reportReplacedValues(command: Command, warn: (line: string) => v
   }
 }
 
-/** Reads a whole number, at least 1. */
+/** Parses an integer that is at least 1. */
 export function positiveInteger(text: string): number {
   const value = integer(text);
   if (value === 0) throw new InvalidArgumentError('Expected a whole number above 0.');
   return value;
 }
 
-/** Reads a whole number, at least 0. */
+/** Parses an integer that is at least 0. */
 export function integer(text: string): number {
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(Number(text)))
     throw new InvalidArgumentError('Expected a whole number.');

@@ -9,17 +9,17 @@ import { printError } from './print';
 
 export type PackageManager = 'npm' | 'pnpm';
 
-/** The one whose lock file the project has. For a new project, the one that has started this program. */
+/** The package manager whose lock file the project has. For a new project, the one that started this program. */
 export function packageManagerOf(project: string, environment = process.env): PackageManager {
   if (existsSync(join(project, 'pnpm-lock.yaml'))) return 'pnpm';
   if (existsSync(join(project, 'package-lock.json'))) return 'npm';
   return environment['npm_config_user_agent']?.startsWith('pnpm/') === true ? 'pnpm' : 'npm';
 }
 
-/** Most packages are in the cache, because this program needs them, too. */
+/** The install commands. They prefer the cache, which already has most packages because TypeKV needs them, too. */
 const INSTALL: Readonly<Record<PackageManager, readonly string[]>> = {
   npm: ['install', '--prefer-offline', '--no-audit', '--no-fund'],
-  // On a server for continuous integration, pnpm would refuse to change its lock file.
+  // Without `--no-frozen-lockfile`, pnpm would refuse to update its lock file in CI.
   pnpm: ['install', '--prefer-offline', '--no-frozen-lockfile'],
 };
 
@@ -32,15 +32,18 @@ export function installPackages(project: string, manager = packageManagerOf(proj
 /**
  * Runs npm in a folder, and waits for it.
  *
- * @param words no paths or other texts of the user: on Windows, they pass through a shell
- * @returns its output
- * @throws UsageError if it fails, with its last lines
+ * @param words must not contain paths or other user input: on Windows, the words pass through a shell
+ * @returns npm's output
+ * @throws UsageError if npm fails, with the last lines of its output
  */
 export function runNpm(folder: string, words: readonly string[]): string {
   return run('npm', folder, words);
 }
 
-/** What `npx` and `npm run` tell their program about themselves. A second npm would take it for its own settings. */
+/**
+ * The environment variables that `npx` and `npm run` set for their child. A nested npm would mistake them for its own
+ * settings.
+ */
 const OF_NPX = /^npm_(?:config_(?:local_prefix|package|call|yes|workspaces?|prefix)$|package_|lifecycle_|command$)/i;
 
 const LINES_MAX = 12;

@@ -6,7 +6,7 @@ import { type Action, COMMANDS, loadCommand } from './commands';
 import type { ExitCode } from './exit-codes';
 
 /**
- * The command line as commander sees it.
+ * Builds the commander program.
  *
  * @param end called with the exit code of the command that ran
  * @param loaded the commands whose options are declared; the help lists the others, too

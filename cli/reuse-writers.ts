@@ -1,2 +1,5 @@
-/** To be imported first: this process encodes messages faster (kit/wire/next-writer). */
+/**
+ * Import this module first. It makes the process reuse protobuf writers, which speeds up encoding (see
+ * kit/wire/next-writer).
+ */
 Object.assign(globalThis, { typekvReusesWriters: true });

@@ -1,4 +1,4 @@
-/** Given code of this process that calls parts of a solution. */
+/** Loads given code into this process, linked to the parts of a solution. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -18,9 +18,9 @@ export interface FoundParts {
 }
 
 /**
- * Where some parts are. The reference provides those that the solution lacks.
+ * Finds the folders of some parts. Parts that the solution lacks come from the reference.
  * @param solution the value of `--solution`
- * @param what needs them, for messages: `The SQL server`
+ * @param what the subject of error messages: `The SQL server`
  * @throws UsageError if there is no such solution, or if it lacks a part and there is no reference
  */
 export function findParts(solution: string, names: readonly string[], what: string): FoundParts {
@@ -45,8 +45,8 @@ function lacks(home: string, { folder }: Part): boolean {
 }
 
 /**
- * Modules with these parts, loaded in the same way as for a grade.
- * @param ownFolders the folders with given code that gets its own modules. All others are shared with the process
+ * Creates a module loader for these parts, which works like that of a grade.
+ * @param ownFolders the folders of given code that are loaded again. All other modules are shared with the process
  */
 export function loadModules(
   folders: PartFolders,

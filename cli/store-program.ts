@@ -11,7 +11,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { sqlParts } from '#cli/sql/sql-code';
 import { findFile } from '#harness/workers/loader/find-file';
 
-/** The parts that a cluster with more than one region needs, beside those before them. */
+/** The parts that a cluster with more than one region needs, in addition to the earlier parts. */
 const REGION_PARTS = ['lab3a', 'lab3b', 'lab3c'];
 
 export interface StoreProgramOptions {
@@ -22,9 +22,9 @@ export interface StoreProgramOptions {
 }
 
 /**
- * How to run a store with the code of a solution. What is implemented decides: without lab3, the cluster has one region
- * and no scheduler; without lab4, it has no transactions; without lab5a, elections have no pre-vote; without lab5b,
- * reads go through the log; without lab5c, regions change one peer at a time.
+ * How to run a store with the code of a solution. The features depend on the implemented parts. Without lab3, the
+ * cluster has one region and no scheduler; without lab4, it has no transactions; without lab5a, elections have no
+ * pre-vote; without lab5b, reads go through the log; without lab5c, regions change one peer at a time.
  *
  * @param solution the value of `--solution`
  */
@@ -49,7 +49,7 @@ export function storeProgram(solution: string, { assume, execArgv = [] }: StoreP
 }
 
 /**
- * The SQL server computes at the stores with the same code as in its own process; `null` if it is missing: then it
+ * The SQL parts that the stores need for pushed-down computation. `null` if they are missing; the SQL server then
  * computes everything itself.
  */
 function sqlFolders(solution: string): PartFolders | null {

@@ -10,8 +10,7 @@ import { print } from './print';
 const SETTLE_MS = 200;
 
 /**
- * Runs `grade`, and again after each change in `folder`, until the process is interrupted, or nobody can read its
- * output any more.
+ * Runs `grade`, and reruns it after each change in `folder`, until the process is interrupted or its output is closed.
  */
 export async function watchSolution(folder: string, grade: () => Promise<ExitCode>): Promise<ExitCode> {
   let isRead = true;

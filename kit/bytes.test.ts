@@ -65,7 +65,7 @@ test('printBytes gives printable text in quotes and everything else as hexadecim
     [bytes(0x61, 0x00), '0x6100'],
     [bytesOf('line\nline'), '0x6c696e650a6c696e65'],
     [bytes(0xff), '0xff'],
-    // Characters that nobody would see: a byte order mark, a zero-width joiner.
+    // Invisible characters: a byte order mark, a zero-width joiner.
     [bytes(0xef, 0xbb, 0xbf, 0x61), '0xefbbbf61'],
     [bytesOf('a\u200db'), '0x61e2808d62'],
     [bytes(0xc3), '0xc3'],

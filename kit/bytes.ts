@@ -1,6 +1,4 @@
-/**
- * Byte strings, as every interface of TypeKV carries them: `Uint8Array`, never `Buffer`.
- */
+/** Helpers for byte strings. All interfaces of TypeKV use `Uint8Array`, never `Buffer`. */
 
 const utf8Encoder = new TextEncoder();
 const utf8Decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -14,7 +12,7 @@ export function bytesOf(text: string): Uint8Array {
 
 const lenientDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** The text whose UTF-8 bytes these are: the inverse of `bytesOf`. */
+/** Decodes UTF-8 bytes: the inverse of `bytesOf`. */
 export function textOf(bytes: Uint8Array): string {
   return lenientDecoder.decode(bytes);
 }
@@ -25,7 +23,10 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
 }
 
-/** Lexicographic order of unsigned bytes; a prefix comes before what it is a prefix of. Negative, zero or positive. */
+/**
+ * Compares unsigned bytes lexicographically; a prefix sorts before the longer string. Returns a negative number, zero
+ * or a positive number.
+ */
 export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   const shared = Math.min(left.length, right.length);
   for (let i = 0; i < shared; i++) {
@@ -49,7 +50,9 @@ export function concatBytes(...pieces: readonly Uint8Array[]): Uint8Array {
   return whole;
 }
 
-/** For people: the text in quotes where the bytes are printable UTF-8, else `0x…`; at most `maxBytes` bytes of it. */
+/**
+ * Formats bytes for messages: quoted text if they are printable UTF-8, otherwise `0x…`. Shows at most `maxBytes` bytes.
+ */
 export function printBytes(bytes: Uint8Array, maxBytes = 32): string {
   const shown = bytes.length > maxBytes ? new Uint8Array(bytes.subarray(0, maxBytes)) : bytes;
   const tail = bytes.length > maxBytes ? `… (${bytes.length} bytes)` : '';

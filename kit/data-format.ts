@@ -10,8 +10,8 @@
 export const DATA_FORMAT = 2;
 
 /**
- * The reason why data of another version cannot be used; `undefined` if they can.
- * @param found the version that the data name
+ * Explains why data of another format version cannot be used; `undefined` if it can be used.
+ * @param found the format version that is recorded with the data
  */
 export function formatProblem(found: number): string | undefined {
   if (Number.isInteger(found) && found >= 1 && found <= DATA_FORMAT) return undefined;

@@ -2,7 +2,7 @@ import { decodeText, NotText } from './decode-text';
 
 const TEXT = "const größe = '😀';\n\nsecond line\n";
 
-/** As editors save it: `utf16le` and `latin1` are names of Node. */
+/** Encodes a text as an editor would save it. `utf16le` and `latin1` are Node's names of encodings. */
 const saved = (text: string, mark: readonly number[] = [], encoding: BufferEncoding = 'utf8'): Uint8Array =>
   Buffer.concat([Buffer.from(mark), Buffer.from(text, encoding)]);
 

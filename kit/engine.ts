@@ -99,7 +99,7 @@ export interface KeyRange {
 export interface IteratorRange extends KeyRange {
   /** Whether the last entry comes first. Default: false. */
   readonly isDescending?: boolean;
-  /** About how many entries the caller will read. A disk can read so many at once. Default: it is not known. */
+  /** A hint: roughly how many entries the caller will read, so that a disk can prefetch them. Default: unknown. */
   readonly expected?: number;
 }
 

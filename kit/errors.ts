@@ -21,7 +21,7 @@ export type ErrorCode =
   | 'InvalidArgument'
   /** A proposal to a Raft node that is not the leader, or is transferring its leadership. */
   | 'NotLeader'
-  /** A membership change that the leader does not propose now, or in this group. The message says why. */
+  /** A membership change that the leader cannot propose, either now or at all in this group. The message says why. */
   | 'ConfChangeRefused'
   /** The disk failed to read or write. A write may or may not have taken effect. */
   | 'DiskError';
@@ -51,8 +51,8 @@ type StubListener = (stub: NotImplemented) => void;
 let stubCalled: StubListener | undefined;
 
 /**
- * Calls `hear` with the error of each stub that is called, also if the caller hides it, until the returned function is
- * called.
+ * Registers `hear` to be called with the error of each stub that is called, even if the caller swallows the error.
+ * Returns a function that unregisters it.
  */
 export function onStubCalled(hear: StubListener): () => void {
   const before = stubCalled;

@@ -8,7 +8,7 @@ export const MAX_KEY_BYTES = 4096;
 export const MAX_TRANSACTION_KEY_BYTES = 3631;
 
 /**
- * The maximum size of the writes that a region replicates together: keys and values, in bytes. They are one message
- * between stores. A larger one could never be sent, and neither could the log entries after it.
+ * The maximum size of a batch that a region replicates: keys and values, in bytes. A batch travels between stores as
+ * one message. A larger one could never be sent, and would block all log entries after it.
  */
 export const MAX_BATCH_BYTES = 16 * 1024 * 1024;

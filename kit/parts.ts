@@ -30,12 +30,15 @@ export interface Part {
  */
 export const PARTS: readonly Part[] = parts;
 
-/** What has 100 points: a lab, or one part of an optional lab, because people choose among these parts. */
+/**
+ * The name of the unit that is worth 100 points: the part's lab, or the part itself in an optional lab, where students
+ * choose among the parts.
+ */
 export function countedAs({ lab, name, optional }: Part): string {
   return optional === true ? name : lab;
 }
 
-/** The parts that count if nobody names any: all except those of optional labs. */
+/** The parts that are graded by default: all except those of optional labs. */
 export const COURSE_PARTS: readonly Part[] = PARTS.filter(({ optional }) => optional !== true);
 
 /** The folders of the parts, each once, in the order of the course. */

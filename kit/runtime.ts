@@ -23,6 +23,6 @@ export interface Runtime {
 }
 
 export interface Timer {
-  /** The callback will not be called. Has no effect if it was already called or cancelled. */
+  /** Cancels the timer. Has no effect if the timer has already fired or was cancelled. */
   cancel(): void;
 }

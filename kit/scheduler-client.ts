@@ -90,13 +90,13 @@ export interface SchedulerClient {
 
 export interface RegionHeartbeat {
   readonly region: Region;
-  /** The peer that sends this. */
+  /** The leader, which sends this heartbeat. */
   readonly leader: Peer;
-  /** Its Raft term. It tells the heartbeat of a deposed leader from that of its successor. */
+  /** The leader's Raft term. It distinguishes the heartbeat of a deposed leader from that of its successor. */
   readonly term: number;
   /** The peers that are too far behind to count as replicas. */
   readonly pendingPeers: readonly Peer[];
-  /** How many kilobytes of their snapshots the sender has sent to the pending peers. Missing at first. */
+  /** How many kilobytes of snapshots the leader has sent to the pending peers. Missing at first. */
   readonly snapshotKilobytes?: number;
   /** The size of the region's data, in bytes. */
   readonly approximateSize: number;
@@ -110,7 +110,7 @@ export type RegionOrderHandler = (order: RegionHeartbeatResponse) => void;
 
 export interface RegionAndLeader {
   readonly region: Region;
-  /** `undefined` if no leader has reported yet. */
+  /** The region's leader; `undefined` if no leader has reported yet. */
   readonly leader: Peer | undefined;
 }
 

@@ -36,9 +36,9 @@ export function decomposeTimestamp(timestamp: bigint): TimestampParts {
 }
 
 /**
- * A timestamp for people: `1141.2` is number 2 of millisecond 1141. A timestamp of millisecond 0, as scripted tests use
- * them, is only its number: `7`. The greatest one is `max`. Of anything else it prints the text: what a solution
- * returns may lack a timestamp.
+ * Formats a timestamp: `1141.2` is logical number 2 in millisecond 1141. A timestamp in millisecond 0, as scripted
+ * tests use, is only its logical number: `7`. The greatest timestamp is `max`. Any other value is converted to a
+ * string, because a solution's response may lack a timestamp.
  */
 export function printTimestamp(timestamp: unknown): string {
   if (timestamp === GREATEST) return 'max';

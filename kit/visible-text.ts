@@ -4,14 +4,14 @@
 const INVISIBLE = /[^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
- * A text of a solution or a client as it may be shown: a control character could change what the reader's terminal
- * shows, or send it commands. Each becomes a visible replacement.
+ * Makes text from a solution or a client safe to print, by replacing each control character with a visible one.
+ * Otherwise the text could change what the terminal shows, or send it commands.
  */
 export function visibleText(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(INVISIBLE, '�');
 }
 
-/** A copy of plain data in which every text is visible. */
+/** A copy of plain data with `visibleText` applied to every string. */
 export function visibleTexts<Data>(data: Data): Data {
   if (typeof data === 'string') return visibleText(data) as Data;
   if (Array.isArray(data)) return data.map(visibleTexts) as Data;

@@ -38,7 +38,7 @@ export interface ChangefeedFlags extends ClusterPlace {
   readonly solution: string;
 }
 
-/** The maximum time to find out that no store can be reached, in milliseconds. */
+/** The timeout for connecting to any store, in milliseconds. */
 const CONNECT_MS = 2_000;
 
 const COPY_AGAIN =
@@ -63,7 +63,7 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
       : copy(source, await open(placeOf(flags), flags.copyTo), flags));
   } catch (error) {
     if (error instanceof NoTransactions) throw new UsageError(`A change feed needs transactions: ${error.message}.`);
-    // An error of the reader is of another instance of its class.
+    // Compare the name: the reader loads its own copy of the error class, so `instanceof` would fail.
     if (!(error instanceof RequestRefused) && (error as Error).name !== 'PositionTooOld') throw error;
     const { message } = error as Error;
     printError(`The feed cannot continue: ${message}.`);
@@ -93,7 +93,7 @@ async function find(place: ClusterPlace, name: string): Promise<ReachableCluster
   );
 }
 
-/** The other cluster has the same certificates and token, if any. */
+/** How to connect to the target of `--copy-to`. It uses the same certificates and token as the source cluster. */
 function placeOf({ copyTo = '', ca, tokenFile }: ChangefeedFlags): ClusterPlace {
   const isAddress = /:\d+$/.test(copyTo);
   return { directory: copyTo, ca, tokenFile, ...(isAddress && { address: copyTo }) };
@@ -119,7 +119,7 @@ async function copy(source: ClusterClient, other: ClusterClient, flags: Changefe
   return follow(feed, copier(target, flags.solution));
 }
 
-/** A feed continues at its position, unless the user leaves out some changes. */
+/** Where a feed resumes: at its saved position, or at `from` if the user wants to skip changes. */
 function laterOf(position: bigint | undefined, from: bigint | undefined): bigint | undefined {
   return position === undefined || (from !== undefined && from > position) ? from : position;
 }

@@ -6,13 +6,13 @@ import { findParts, loadModules } from '#cli/solution-code';
 import type { ResolvedChanges } from '#kit/changes/change';
 import { Unavailable } from '#kit/unavailable';
 
-/** An idle source needs a new position only now and then. In milliseconds. */
+/** While the source has no changes, its position is saved in the target only at this interval, in milliseconds. */
 const IDLE_MS = 5_000;
 const RETRY_MS = 500;
 
 /**
- * Applies changes to another cluster. If it does not answer, the same changes are applied again: the target knows which
- * of them it has.
+ * Applies changes to another cluster, and retries if that cluster does not answer. A retry is safe: the target knows
+ * which changes it has applied.
  */
 export function copier(target: ClusterTarget, solution: string): (found: ResolvedChanges) => Promise<void> {
   const { folders } = findParts(solution, ['lab6c'], 'A copier');

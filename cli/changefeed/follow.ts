@@ -7,13 +7,13 @@ import { Unavailable } from '#kit/unavailable';
 export interface Feed {
   next(): Promise<ResolvedChanges>;
   readonly from: bigint;
-  /** The feed ends when it is complete up to this timestamp. Missing: never. */
+  /** The feed ends when it has delivered all changes up to this timestamp. With `undefined`, it never ends. */
   readonly until: bigint | undefined;
 }
 
 /** The pause between two requests to all regions, in milliseconds. */
 const PAUSE_MS = 200;
-/** After this time without progress, the user hears of it. */
+/** The user is warned if the feed makes no progress for this long. */
 const SILENCE_MS = 10_000;
 
 /** Gives the changes of a feed to `take`, until it ends or the process is told to stop. */
@@ -40,7 +40,7 @@ export async function follow(feed: Feed, take: (found: ResolvedChanges) => Promi
   return EXIT.pass;
 }
 
-/** `undefined` if the cluster does not answer now. */
+/** The next changes of the feed, or `undefined` if the cluster is unavailable. */
 async function nextOf(feed: Feed): Promise<ResolvedChanges | undefined> {
   try {
     return await feed.next();
@@ -50,7 +50,7 @@ async function nextOf(feed: Feed): Promise<ResolvedChanges | undefined> {
   }
 }
 
-/** Says that the feed does not advance, and when it does again. */
+/** Tells the user when the feed stalls, and when it resumes. */
 class Progress {
   private since = performance.now();
   private isSilent = false;

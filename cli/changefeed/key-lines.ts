@@ -5,13 +5,13 @@ import type { Change } from '#kit/changes/change';
 
 /** How changes are printed. */
 export interface ChangeLines {
-  /** Is called before the next changes are printed. */
+  /** Called before each batch of changes is printed. */
   refresh(): Promise<void>;
-  /** One line, without its end. */
+  /** Formats a change as one line, without a newline. */
   lineOf(change: Change): Promise<string>;
 }
 
-/** `{"key":"a","value":"1","timestamp":"468532103168032768"}`. The value of a deleted key is null. */
+/** Prints changes as `{"key":"a","value":"1","timestamp":"468532103168032768"}`. The value of a deleted key is null. */
 export class KeyLines implements ChangeLines {
   private readonly show: (bytes: Uint8Array) => string | { hex: string };
 

@@ -8,7 +8,10 @@ import { decodeText } from '#kit/decode-text';
 export class PositionFile {
   constructor(private readonly path: string) {}
 
-  /** `undefined` if there is no file yet. @throws UsageError if it is another file */
+  /**
+   * The saved position, or `undefined` if the file does not exist.
+   * @throws UsageError if the file is not a position file
+   */
   read(): bigint | undefined {
     if (!existsSync(this.path)) return undefined;
     const text = decodeText(readFileSync(this.path)).trim();
@@ -16,7 +19,7 @@ export class PositionFile {
     throw new UsageError(`${this.path} has no position of a change feed. Use another name, or delete the file.`);
   }
 
-  /** Replaces the file at once, so that a crash leaves the old one or the new one. */
+  /** Replaces the file atomically, so that a crash leaves either the old or the new position. */
   write(position: bigint): void {
     writeFileSync(`${this.path}.new`, `${position}\n`);
     replaceFile(`${this.path}.new`, this.path);

@@ -10,7 +10,7 @@ export interface PrinterOptions {
   readonly showsResolved: boolean;
 }
 
-/** Prints changes, one per line. The position is written when the output has left the process. */
+/** Prints changes, one per line. The position is saved only after the output has been flushed. */
 export function printer({ lines, file, showsResolved }: PrinterOptions): (found: ResolvedChanges) => Promise<void> {
   let last = -1n;
   return async ({ transactions, resolved }) => {

@@ -50,11 +50,11 @@ function checkRows(check: () => void): void {
 
 /**
  * Prints the changes of a SQL table as rows:
- * `{"table":"test.users","row":{"id":1},"timestamp":"…"}`. Of a deleted row, `deleted` has the last values. They are
- * null if they are not known any more: then `key` has the stored key.
+ * `{"table":"test.users","row":{"id":1},"timestamp":"…"}`. For a deleted row, the field `deleted` has its last values.
+ * If these are no longer known, `deleted` is null and `key` has the stored key.
  */
 export class TableRows implements ChangeLines {
-  /** The stored keys of its rows. */
+  /** The key range in which the table's rows are stored. */
   readonly range: KeyRange;
 
   constructor(
@@ -68,7 +68,7 @@ export class TableRows implements ChangeLines {
   /** Reads the newest definition of the table. A row that was written before a column existed has its default value. */
   async refresh(): Promise<void> {
     const { tables } = decodeSchema(await this.client.getNewest(SCHEMA_KEY));
-    // The rows of a dropped table are deleted. They still have its last definition.
+    // If the table was dropped, keep its last definition: the deletions of its rows still have to be decoded.
     this.table = tables.find(({ id }) => id === this.table.id) ?? this.table;
   }
 
@@ -84,7 +84,9 @@ export class TableRows implements ChangeLines {
     });
   }
 
-  /** The value that a key had before it was deleted. `undefined` if that was so long ago that it may be garbage. */
+  /**
+   * The value that a key had before it was deleted. `undefined` if garbage collection may have removed that version.
+   */
   private async before(key: Uint8Array, deletedAt: bigint): Promise<Uint8Array | undefined> {
     try {
       return await (await this.client.beginAt(deletedAt - 1n)).get(key.subarray(SQL_PREFIX.length));
@@ -103,7 +105,7 @@ export class TableRows implements ChangeLines {
   }
 }
 
-/** Numbers that JavaScript cannot represent, and decimals, are texts. */
+/** Converts a SQL value to JSON. Decimals, and numbers that JavaScript cannot represent, become strings. */
 function jsonOf(value: Value): unknown {
   if (value instanceof Uint8Array) return shown(value);
   if (typeof value !== 'bigint') return typeof value === 'object' ? (value?.toString() ?? null) : value;

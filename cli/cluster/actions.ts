@@ -9,9 +9,9 @@ import { openPage } from './open-page';
 import { recover } from './recover';
 import { addStore, removeStore, replaceStore } from './store-actions';
 
-/** Something that can be done with a cluster which exists. */
+/** A subcommand of `typekv cluster` that works on an existing cluster. */
 interface ClusterAction {
-  /** Whether it needs the id of a store. */
+  /** Whether the action takes a store id as its argument. */
   readonly takesStore?: boolean;
   run(flags: ActionFlags, storeId: number): Promise<ExitCode>;
 }
@@ -27,7 +27,7 @@ export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
   recover: { run: recover },
 };
 
-/** Runs an action. Exit code 1: the cluster refuses it, and the message says why. */
+/** Runs an action. If the cluster refuses it, prints the reason and returns exit code 1. */
 export async function runAction(action: ClusterAction, flags: ActionFlags, storeId: number): Promise<ExitCode> {
   try {
     return await action.run(flags, storeId);

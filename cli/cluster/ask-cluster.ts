@@ -8,7 +8,7 @@ export interface ActionFlags {
 
 /**
  * Calls the API of the cluster that runs in the directory.
- * @throws UsageError if none does; ClusterError if it refuses
+ * @throws UsageError if no cluster runs there; ClusterError if the cluster refuses the request
  */
 export async function askCluster<Result>(
   { directory }: ActionFlags,

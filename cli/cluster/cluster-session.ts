@@ -31,13 +31,13 @@ export interface ClusterFlags {
   readonly solution: string;
   readonly assume?: string;
   readonly replicas?: number;
-  /** In bytes. */
+  /** The maximum size of a region, in bytes. */
   readonly regionSize?: number;
   /** See `LocalClusterOptions`. */
   readonly raft?: RaftKind;
   /** The port of the status page. Default: any free port. */
   readonly statusPort?: number;
-  /** Of the stores' logs. */
+  /** The log level of the stores. */
   readonly logLevel?: LogLevel;
   readonly logFormat?: LogFormat;
   /** See `PlaceOptions`. */
@@ -54,9 +54,9 @@ const DEFAULT_DIRECTORY = '.cluster';
 
 /** The region with which a cluster starts. */
 const FIRST_REGION_ID = 1;
-/** News about regions come at most this often. */
+/** The minimum interval between two printed summaries of the regions. */
 const NEWS_MS = 5_000;
-/** An election takes about a second. */
+/** How long to wait for a first leader. An election normally takes about a second. */
 const NO_LEADER_MS = 10_000;
 
 /** Runs stores as processes until it is told to stop, or cannot continue. */
@@ -117,7 +117,7 @@ export class ClusterSession {
   async run(): Promise<ExitCode> {
     const ended = new Promise<ExitCode>((resolve) => (this.end = resolve));
     const interrupt = (): void => this.end(EXIT.pass);
-    // Not `once`: npm also passes on an interrupt that the terminal has sent already. The second one must not end the
+    // Use `on`, not `once`: Ctrl-C arrives twice, from the terminal and from npm. The second signal must not kill the
     // process.
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
     const { size } = this.cluster.addresses;
@@ -160,7 +160,7 @@ export class ClusterSession {
     return undefined;
   }
 
-  /** The leaders can be on other machines, so no event tells when the cluster is up. */
+  /** Polls until the cluster is up. The leaders may be on other machines, so no local event signals that. */
   private async meetOthers(): Promise<undefined> {
     this.state = 'up';
     this.later(NEWS_MS, () => this.printNews());
@@ -179,7 +179,7 @@ export class ClusterSession {
     return undefined;
   }
 
-  /** @throws UsageError before any store starts */
+  /** @throws UsageError if the port of the status page cannot be used. Called before any store starts. */
   private async checkStatusPort(): Promise<void> {
     const { statusPort } = this.flags;
     if (statusPort === undefined) return;
@@ -209,7 +209,7 @@ export class ClusterSession {
     });
   }
 
-  /** Somebody has pressed a button of the status page. */
+  /** Called when the user injects a fault with a button of the status page. */
   private disturbed(fault: Fault, storeId: number): void {
     if (fault === 'killed') this.news.ended(storeId, performance.now());
     if (fault === 'started') this.ended.delete(storeId);
@@ -232,7 +232,7 @@ export class ClusterSession {
     this.log.leads(storeId, region);
     const news = this.news.leads(storeId, region, performance.now());
     if (news !== undefined) print(news);
-    // With many regions, their leaderships move again and again.
+    // Report only the first region: with many regions, leaders change too often to print each change.
     if (region.regionId !== FIRST_REGION_ID || (this.state === 'up' && this.news.count > 1)) return;
     if (this.leader !== undefined && this.leader.term >= term) return;
     this.leader = { storeId, term };
@@ -252,9 +252,9 @@ export class ClusterSession {
   }
 
   private printNews(): void {
-    // Another machine may have joined, or may have told a store of this one to leave.
+    // Another machine may have joined, or may have removed one of this machine's stores.
     if (this.cluster.record.network !== undefined) this.changes.resume();
-    // The leaders of other machines are not known here.
+    // Print no summary if the cluster spans several machines: this process does not know the remote leaders.
     const summary = this.cluster.others.addresses.size > 0 ? undefined : this.news.summary();
     if (summary !== undefined) print(summary);
     this.later(NEWS_MS, () => this.printNews());

@@ -2,10 +2,10 @@ import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-stat
 import { quantity } from '#kit/quantity';
 
 const HEADER = ['store', 'address', 'process', 'state', 'regions', 'leaders'];
-/** The columns from here on have numbers, which are aligned to the right. */
+/** The index of the first numeric column. Numeric columns are right-aligned. */
 const FIRST_NUMBER = 4;
 
-/** The state of a cluster as lines for people. */
+/** Formats the status of a cluster as human-readable lines. */
 export function describeStatus(status: ClusterStatus): string[] {
   const rows = [HEADER, ...status.stores.map((store) => rowOf(store, status.scheduler))];
   const widths = HEADER.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));

@@ -14,14 +14,16 @@ import type { ClusterFlags } from './cluster-session';
 
 /** The file in the cluster's directory that gets the output of a cluster in the background. */
 const OUTPUT = 'output.txt';
-/** A larger file is replaced at the next start. The one before it stays. */
+/** A larger output file is rotated at the next start. One old file is kept. */
 const OUTPUT_BYTES_MAX = 10 * 1024 * 1024;
 
 const POLL_MS = 100;
 
 /**
- * @param action the words before the options, for example `join ADDRESS`. Starts a cluster in the background. Completes
- *   when it answers requests, or when it has ended; then its output is printed here.
+ * Starts a cluster in the background. Completes when the cluster answers requests. If it exits instead, its output is
+ * printed here.
+ *
+ * @param action the words before the options, for example `join ADDRESS`
  */
 export async function startDetached(flags: ClusterFlags, action: readonly string[] = []): Promise<ExitCode> {
   const file = join(flags.directory, OUTPUT);
@@ -52,18 +54,18 @@ export async function startDetached(flags: ClusterFlags, action: readonly string
   return EXIT.pass;
 }
 
-/** Only this user can read it: it has the address of the status page, with the token. */
+/** Opens the output file, readable only by this user: it contains the address of the status page, with the token. */
 function openOutput(directory: string, file: string): number {
   makeFolder(directory);
-  // The output of a solution can be long.
+  // Rotate the file, because a solution can print a lot.
   if (existsSync(file) && statSync(file).size > OUTPUT_BYTES_MAX) renameSync(file, `${file}.1`);
   const output = openSync(file, 'a', 0o600);
-  // An earlier version may have made the file.
+  // An earlier version of TypeKV may have created the file with wider permissions.
   fchmodSync(output, 0o600);
   return output;
 }
 
-/** The options with which the cluster is started. */
+/** Converts the flags back to command-line options for the background process. */
 function wordsOf({
   directory,
   solution,
@@ -106,7 +108,7 @@ function wordsOf({
 async function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatus> {
   for (;;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    // Another cluster may run in the directory; then this one ends.
+    // Check which process answers: if another cluster already runs in the directory, the new one will exit.
     const status = await callCluster<ClusterStatus & { readonly process: number }>(directory, 'GET', '/status').catch(
       () => undefined,
     );

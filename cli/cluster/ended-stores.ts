@@ -15,15 +15,18 @@ const RESTART_MS = 5_000;
 export interface EndedStoresEnvironment {
   readonly cluster: LocalCluster;
   readonly solution: string;
-  /** Does not act if the cluster stops before. */
+  /** Calls `act` after the delay, unless the cluster stops first. */
   readonly later: (delayMs: number, act: () => void) => void;
   readonly isStopping: () => boolean;
   readonly restarted: (storeId: number) => void;
 }
 
-/** Restarts the stores that were killed, and says why others have ended and whether a majority remains. */
+/**
+ * Handles the exit of store processes. It restarts killed stores. For other exits, it prints the reason and whether a
+ * majority remains.
+ */
 export class EndedStores {
-  /** The ids of the stores that have ended by themselves or did not start. */
+  /** The ids of the stores that exited on their own or failed to start. */
   private readonly down = new Set<number>();
 
   constructor(private readonly environment: EndedStoresEnvironment) {}
@@ -32,7 +35,7 @@ export class EndedStores {
     return this.down.has(storeId);
   }
 
-  /** The store was restarted on the status page. */
+  /** Forgets the exit of a store, after the user has restarted it on the status page. */
   delete(storeId: number): void {
     this.down.delete(storeId);
   }
@@ -43,7 +46,10 @@ export class EndedStores {
     else printError(error.message);
   }
 
-  /** The process of a store has ended. @returns an exit code if the cluster cannot continue */
+  /**
+   * Handles the exit of a store's process.
+   * @returns an exit code if the cluster cannot continue
+   */
   ended(storeId: number, { failure, code, signal }: StoreEnd): ExitCode | undefined {
     if (signal !== null) {
       print(`store ${storeId} was killed (${signal}). It restarts in ${RESTART_MS / 1000} s.`);
@@ -75,7 +81,7 @@ export class EndedStores {
 
   private async restart(storeId: number): Promise<void> {
     const { cluster, isStopping, restarted } = this.environment;
-    // It was replaced in the meantime, or restarted on the status page.
+    // In the meantime, the store may have been replaced, or restarted on the status page.
     if (!cluster.addresses.has(storeId) || cluster.hasProcess(storeId)) return;
     try {
       await cluster.startStore(storeId);

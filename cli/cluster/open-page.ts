@@ -7,7 +7,7 @@ import { pageAddress } from './status-page/status-page';
 
 /** Prints the address of the status page. */
 export async function openPage(flags: ActionFlags): Promise<ExitCode> {
-  // The file alone does not say whether the cluster still runs.
+  // Ask the cluster first: its file may be left over from a cluster that no longer runs.
   await askCluster(flags, 'GET', '/status');
   print(pageAddress(readControlFile(flags.directory)!));
   return EXIT.pass;

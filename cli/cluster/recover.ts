@@ -8,7 +8,7 @@ import { printRange } from '#kit/store/region';
 
 import type { ActionFlags } from './ask-cluster';
 
-/** Makes a new cluster from what is left of a stopped one that has lost its majority. */
+/** Builds a new cluster from the surviving stores of a stopped cluster that has lost its majority. */
 export async function recover({ directory }: ActionFlags): Promise<ExitCode> {
   const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
   for (const [id, reason] of unreadable) print(`store ${id} is lost: ${reason}`);

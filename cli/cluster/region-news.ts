@@ -2,12 +2,12 @@ import type { PeerInspection } from '#server/store-process/store-inspection';
 import { quantity } from '#kit/quantity';
 
 interface KnownRegion {
-  /** 0 after the store that led the region has ended. */
+  /** The id of the leader's store, or 0 after that store has exited. */
   leader: number;
   readonly region: PeerInspection;
 }
 
-/** Follows the regions of a cluster, and says in few lines what a person who watches wants to know. */
+/** Tracks the regions of a cluster, and summarizes their changes in a few lines for the terminal. */
 export class RegionNews {
   private readonly regions = new Map<number, KnownRegion>();
   private leaderlessSince: number | undefined;
@@ -17,7 +17,10 @@ export class RegionNews {
     return this.regions.size;
   }
 
-  /** A store leads a region. @returns a line if this was the last region without a leader */
+  /**
+   * Records that a store leads a region.
+   * @returns a line to print if this was the last region without a leader
+   */
   leads(storeId: number, region: PeerInspection, nowMs: number): string | undefined {
     const last = this.regions.get(region.regionId);
     const isOld =
@@ -32,7 +35,7 @@ export class RegionNews {
       : `All ${this.count} regions have a leader again, after ${((nowMs - since) / 1000).toFixed(1)} s.`;
   }
 
-  /** The process of a store has ended. */
+  /** Records that the process of a store has exited. */
   ended(storeId: number, nowMs: number): void {
     for (const known of this.regions.values()) {
       if (known.leader !== storeId) continue;
@@ -42,8 +45,8 @@ export class RegionNews {
   }
 
   /**
-   * The number of regions, and where they are. `undefined` if that is as in the last summary, or if there is one region
-   * that has never changed.
+   * Describes how many regions there are, and on which stores. `undefined` if nothing has changed since the last
+   * summary, or if there is only one region and it has never changed.
    */
   summary(): string | undefined {
     const replicas = new Map<number, number>();

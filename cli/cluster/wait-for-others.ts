@@ -18,7 +18,7 @@ export async function waitForOthers(cluster: LocalCluster, timeoutMs: number): P
   return undefined;
 }
 
-/** Why the stores of other machines cannot be reached, one line for each. */
+/** Explains why the stores of other machines are unreachable, one line per store. */
 export async function problemsOfOthers(cluster: LocalCluster): Promise<string[]> {
   const security = securityOf(cluster.record);
   const lines = [...cluster.others.addresses].map(async ([id, address]) => {

@@ -77,10 +77,10 @@ export function define(command: Command): Action {
 
 const ACTION_NAMES = ['join', ...Object.keys(ACTIONS)].join(', ');
 
-/** The options that an action has, too. */
+/** The options that actions such as `cluster status` also accept. */
 const OPTIONS_OF_ACTIONS = ['directory', 'json'];
 
-/** The options that concern the whole cluster: a store that joins takes them from it. */
+/** The cluster-wide options. A joining store gets their values from the cluster. */
 const OPTIONS_OF_CLUSTER = ['stores', 'replicas'];
 
 async function run(
@@ -104,7 +104,7 @@ async function run(
   return runAction(action, flags, Number(store));
 }
 
-/** Starts a store that belongs to a cluster of other machines. */
+/** Starts a store that joins a cluster on other machines. */
 async function join(command: Command, at: string | undefined, flags: Flags): Promise<ExitCode> {
   const other = command.options.find(
     (option) => OPTIONS_OF_CLUSTER.includes(option.attributeName()) && isGiven(command, option),

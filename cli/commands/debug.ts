@@ -46,7 +46,7 @@ export function define(command: Command): Action {
   return debug;
 }
 
-/** Writes a page in which a person decides what happens next in a run. */
+/** Writes the debugger page, in which the user chooses the next event of a run. */
 async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitCode> {
   const { solution, output, open } = flags;
   const run = debuggedRun(await selectRun(part, flags), solution);

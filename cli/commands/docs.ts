@@ -30,7 +30,7 @@ export function define(command: Command): Action {
   return IS_INSTALLED ? docsOfProject : docsOfCheckout;
 }
 
-/** The package has the pages rendered. */
+/** Shows the documentation in a student's project. The npm package contains the pages already rendered. */
 function docsOfProject(page: string | undefined, flags: DocsFlags): ExitCode {
   const { output, check, withoutSolutions } = flags;
   if (check === true) requireCheckout('--check');
@@ -55,11 +55,11 @@ async function docsOfCheckout(page: string | undefined, flags: DocsFlags): Promi
   return check === true ? EXIT.pass : show(findPage(page ?? 'index', filesOfSite(output)), flags);
 }
 
-/** @param address in the site: `lab1.html#durability` */
+/** @param address a URL relative to the site: `lab1.html#durability` */
 function show(address: string, { output, open }: DocsFlags): ExitCode {
   print(`Open this page in a browser:\n${new URL(address, pathToFileURL(resolve(output, 'index.html'))).href}`);
   if (!open || !process.stdout.isTTY) return EXIT.pass;
-  // Windows and macOS open a file without the section of its address, so the browser gets a page that leads there.
+  // Windows and macOS drop the `#fragment` when they open a file, so open a page that redirects to the full address.
   const redirect = resolve(output, 'open.html');
   writeFileSync(redirect, `<!doctype html>\n<meta http-equiv="refresh" content="0; url=${address}">\n`);
   openInBrowser(redirect);

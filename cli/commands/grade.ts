@@ -33,7 +33,7 @@ async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): P
   if (flags.inProcess === true && flags.seed === undefined && flags.replay === undefined)
     throw new UsageError('--in-process runs one seed: add --seed N or --replay FILE, for example --seed 1.');
   const makePoolFor = (): GradePool => (flags.inProcess === true ? loadInProcessPool() : makePool(flags.workers));
-  // A worker starts while this process loads the rest of the program and the tests.
+  // Start a worker now, so that it boots while this process loads the rest of the program and the tests.
   let started: GradePool | undefined = makePoolFor();
   return loadGrading().gradeParts(parts, flags, () => {
     const pool = started ?? makePoolFor();
@@ -42,13 +42,13 @@ async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): P
   });
 }
 
-/** Loaded late, so that the first worker starts early. */
+/** Loads the grading code lazily, so that the first worker can start before it. */
 function loadGrading(): typeof GradingFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return require('#cli/grade/grading') as typeof GradingFile;
 }
 
-/** Loaded only for a debugger: it loads the whole simulation, which otherwise only the workers need. */
+/** Loads the in-process pool lazily. Only a debugger needs it, and it imports the whole simulation. */
 function loadInProcessPool(): GradePool {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return (require('#cli/in-process-pool') as { inProcessPool(): GradePool }).inProcessPool();

@@ -52,10 +52,10 @@ async function init(name: string, { from, install }: InitFlags): Promise<ExitCod
   return EXIT.pass;
 }
 
-/** The limit of npm. */
+/** npm's limit for the length of a package name. */
 const NAME_LENGTH_MAX = 214;
 
-/** npm allows few characters in the name of a package. */
+/** Derives a valid npm package name from the name of the project. */
 function packageName(project: string): string {
   const name = basename(project)
     .toLowerCase()

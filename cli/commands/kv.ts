@@ -36,7 +36,7 @@ export function define(command: Command): Action {
     .option('--hex', 'keys and values are hexadecimal, in the input and in the output');
   return (words: readonly string[], { address, ...flags }: KvFlags) => {
     const source = (option: string): string | undefined => command.getOptionValueSource(option);
-    // A directory on the command line is meant, whatever the environment says.
+    // A directory on the command line takes precedence over an address in the environment.
     const isMeant = address !== undefined && !(source('address') === 'env' && source('directory') === 'cli');
     return kv(words, { ...flags, ...(isMeant && { address }) });
   };
@@ -110,7 +110,7 @@ function raw(operation: RawOperation): Operation['run'] {
   return (cluster, words, flags, times) => operation(cluster.keys(times), words, flags);
 }
 
-/** Sends requests to the cluster. `failed`: something was not done, or it is not known whether it was. */
+/** Sends requests to the cluster. Returns `failed` if an operation failed or its outcome is unknown. */
 async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
   const [name = '', ...rest] = words;
   const operation = Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name]! : undefined;
@@ -123,13 +123,19 @@ async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
   );
 }
 
-/** A write is sent once, so it waits for its answer the whole time. A read asks another store earlier. */
+/**
+ * The timeouts of an operation. A write is never retried, so its one attempt gets the whole timeout. A read retries at
+ * another store sooner.
+ */
 function timesOf({ isWrite = false }: Operation, { timeout }: KvFlags): Required<CallTimes> {
   const timeoutMs = timeout * 1_000;
   return { timeoutMs, tryTimeoutMs: isWrite ? timeoutMs : Math.max(READ_TRY_MS_MIN, timeoutMs / READ_TRIES) };
 }
 
-/** A read of many megabytes takes long, too. So a longer timeout gives each try more time. */
+/**
+ * The timeout of a read is divided among this many attempts. So a longer timeout also gives a large read more time per
+ * attempt.
+ */
 const READ_TRIES = 4;
 const READ_TRY_MS_MIN = 1_000;
 
@@ -153,7 +159,7 @@ async function clusterOf(flags: KvFlags): Promise<ReachableCluster> {
   );
 }
 
-/** The maximum time to find out that no store can be reached. Milliseconds. */
+/** The timeout for connecting to any store, in milliseconds. */
 const CONNECT_MS = 2_000;
 
 async function withClient(

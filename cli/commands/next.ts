@@ -76,7 +76,7 @@ function describe(test: TestResult, { solution, assumed }: GradedCode): NextTest
   return {
     test,
     ...nextStep(test, Object.values(foldersFor(solution, [part], assumed))),
-    // The replay command without its seed: all seeds of this test.
+    // Remove the seed from the replay command, so that it runs all seeds of this test.
     command: test.failure!.replay.replace(/ --seed \d+/, ''),
     columns: styleFor(process.stdout).columns,
   };

@@ -49,7 +49,7 @@ export function define(command: Command): Action {
 
 const REPORT_FOLDER = 'reports';
 
-/** Node ends a longer timer at once. */
+/** The maximum delay of a timer. Node fires a timer with a longer delay immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
@@ -94,7 +94,7 @@ async function roundsFor(
   return fromCheckout('queuedRounds')(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
 }
 
-/** The sums over all rounds, and the round in flight. */
+/** The state of a soak: the totals of the finished rounds, and the current round. */
 class SoakSession {
   private readonly begun = process.hrtime.bigint();
   private readonly totals = new Map<string, TestResult>();
@@ -120,7 +120,7 @@ class SoakSession {
 
   /** Shows and writes the results. @param end the exit code if no test failed */
   async finish(end: ExitCode): Promise<ExitCode> {
-    // The results are taken first: a closed pool ends the tests in flight.
+    // Collect the results first: closing the pool aborts the running tests.
     this.addRound();
     await this.rounds.close();
     const results = this.results();
@@ -182,7 +182,7 @@ class SoakSession {
   }
 }
 
-/** With `--later-stubs`, they are copies. */
+/** The folders of the parts to test. With `--later-stubs`, they are copies. */
 async function foldersOf(
   solution: Solution,
   { parts, assumed }: Selection,

@@ -40,8 +40,8 @@ export function define(command: Command): Action {
 }
 
 /**
- * Serves clients of MySQL until the process is told to stop.
- * @param isNamed whether the user has named a cluster: it must run then
+ * Serves MySQL clients until the process is told to stop.
+ * @param isNamed whether the user has named a cluster; if so, that cluster must be running
  */
 async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
   const code = loadSqlCode(flags.solution, printError);

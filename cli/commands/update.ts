@@ -34,8 +34,9 @@ export function define(command: Command): Action {
 }
 
 /**
- * Lets a newer TypeKV update the project: only it knows its files. It is installed in a temporary folder first, so a
- * damaged file changes nothing, and the packages of the project stay with its own package manager.
+ * Runs the `update` command of a newer TypeKV, because only that version knows its own files. The newer version is
+ * installed in a temporary folder first. So a damaged archive changes nothing, and only the project's own package
+ * manager touches the project's packages.
  */
 function updateTo(file: string, install: boolean): ExitCode {
   readBase(resolve('.'));
@@ -67,7 +68,8 @@ async function update(install: boolean): Promise<ExitCode> {
   let changes = 0;
   for (const [path, given] of files) {
     const before = read(join(project, path));
-    // Whatever else the student has changed in package.json, the older package will be removed.
+    // The older package is about to be removed, so its dependency must be replaced, whatever else the student has
+    // changed in package.json.
     const [older, own] = [base.get(path), before].map((text) =>
       path === 'package.json' ? withOwnPackage(text, dependency) : text,
     );
@@ -96,8 +98,8 @@ function write(path: string, text: string): void {
 }
 
 /**
- * Both changed a place of a file. The student's version stays, and the student decides about the new one. Without a
- * terminal nobody can answer.
+ * Handles merge conflicts in a file. The student's version stays, and the student is asked about the new version.
+ * Without a terminal, there is no prompt.
  */
 async function offer(path: string, conflicts: readonly Conflict[], given: string): Promise<UnmergedFile> {
   const beside = `${path}.new`;
@@ -115,7 +117,7 @@ async function offer(path: string, conflicts: readonly Conflict[], given: string
   return { path, places, beside };
 }
 
-/** Without the lines about files and line numbers. */
+/** The diff of a conflict, without the file and hunk headers. */
 function differenceOf({ before, now }: Conflict): string {
   const { hunks } = structuredPatch('', '', before, now);
   return hunks

@@ -9,10 +9,13 @@ import { UsageError } from '#grader/usage-error';
 import { below, givenSources, sourcesIn } from './solution-files';
 import type { DebuggedRun } from './messages';
 
-/** Where the page has its files. */
+/** The root of the page's virtual file system. */
 const HOME = '/typekv';
 
-/** The run that is planned, with the files that it needs. @throws UsageError if it has no events to choose from */
+/**
+ * The selected run, with the source files that it needs.
+ * @throws UsageError if the run has no events to choose from
+ */
 export function debuggedRun(selection: Selection, solutionName: string): DebuggedRun {
   const { test, firstSeed, variation = {} } = onlyTest(selection);
   const folders = foldersFor(findSolution(solutionName), selection.parts, selection.assumed);
@@ -31,7 +34,7 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
 }
 
 function onlyTest({ tests }: Selection): PlannedTest {
-  // The other tests can have stores that run by themselves, too. The page says so if one has none.
+  // Prefer simulation tests, but the other kinds may also have running stores. The page reports if a test has none.
   const byMethod = ['simulation', 'scripted', 'exploration'].map((method) =>
     tests.filter(({ test }) => test.kind === 'simulated' && test.method === method),
   );

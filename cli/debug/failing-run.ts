@@ -4,8 +4,8 @@ import { findNext } from '#cli/next/find-next';
 import { printError } from '#cli/print';
 
 /**
- * The selection with the run that a grade shows first: a person who names no seed wants to see why the test fails.
- * Tests that pass are remembered.
+ * Narrows the selection to the failing run that a grade would show first: a user who gives no seed wants to see why the
+ * test fails. The results of passing tests are cached.
  *
  * @returns the same selection if all of its tests pass
  */

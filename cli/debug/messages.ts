@@ -10,7 +10,7 @@ import type { Decision, DecisionAt } from '#harness/simulation/decisions/decisio
 export interface DebuggedRun {
   readonly testId: string;
   readonly seed: number;
-  /** How the run differs from that of the seed: the shrunk run of a replay file. */
+  /** How the run differs from the seed's original run, for example the shrunk run of a replay file. */
   readonly variation: RunVariation;
   /** The folder of each part. */
   readonly folders: Readonly<Record<string, string>>;
@@ -19,22 +19,22 @@ export interface DebuggedRun {
 }
 
 /**
- * From the page to the worker. The worker keeps no branches: each question has the whole list of decisions, so the page
- * can go back, try something else, and compare. The answer has the number of the question. A new question ends the one
- * that is still running.
+ * A request from the page to the worker. The worker is stateless with respect to branches: each request carries the
+ * whole list of decisions, so the page can go back, try something else, and compare. The answer repeats the number in
+ * `question`. A new request cancels the one that is still running.
  */
 export type ToDebugger = { readonly question: number } & Question;
 
 export type Question =
-  /** Comes first. Answer: `opened`. */
+  /** Opens a run. This must be the first request. Answer: `opened`. */
   | { readonly kind: 'open'; readonly run: DebuggedRun }
   /** The state after `step` events. Answer: `moment`. */
   | ({ readonly kind: 'show'; readonly step: number } & Place)
-  /** Continues after `step` events until something has happened, or the run ends. Answer: `moment`. */
+  /** Continues after `step` events until the goal is reached or the run ends. Answer: `moment`. */
   | ({ readonly kind: 'until'; readonly step: number; readonly goal: Goal } & Place)
   /**
-   * No timer of another store expires, and no client sends a request, until this store is a candidate or leader.
-   * Answer: `moment` with the decisions about it.
+   * Holds back the timers of other stores and all client requests until this store is a candidate or leader. Answer:
+   * `moment`, with the decisions that this took.
    */
   | ({ readonly kind: 'election'; readonly step: number; readonly actor: string; readonly role: ElectedRole } & Place)
   /**
@@ -47,12 +47,12 @@ export type Question =
       readonly decisions: readonly DecisionAt[];
       readonly maxRuns: number;
     }
-  /** Answer: `saved`. */
+  /** Creates the files that reproduce the run with these decisions. Answer: `saved`. */
   | { readonly kind: 'save'; readonly decisions: readonly DecisionAt[] };
 
 interface Place {
   readonly decisions: readonly DecisionAt[];
-  /** The page has the trace of this many events already. The answer has the trace after them. 0: all of it. */
+  /** The number of events whose trace the page already has. The answer contains only the rest of the trace. */
   readonly knownSteps: number;
 }
 
@@ -78,15 +78,15 @@ export type Answer =
   | Opened
   | Moment
   /**
-   * Sent several times per second until the answer is ready: the number of events that were repeated, or the number of
-   * runs of a search.
+   * A progress report, sent several times per second until the answer is ready. `done` counts the replayed events, or
+   * the runs of a search.
    */
   | { readonly kind: 'working'; readonly done: number }
   | Searched
   | Saved
   | Refused;
 
-/** The question has no answer: `message` says why, and what to do. */
+/** The worker cannot answer the request. `message` says why, and what to do. */
 export interface Refused {
   readonly kind: 'refused';
   readonly message: string;
@@ -99,9 +99,9 @@ export interface Opened {
   /** The number of events of the run. */
   readonly steps: number;
   readonly end: End;
-  /** Those that the replay file has. */
+  /** The decisions from the replay file. */
   readonly decisions: readonly DecisionAt[];
-  /** Of the whole run. */
+  /** The trace of the whole run. */
   readonly trace: readonly StepEvent[];
 }
 
@@ -111,7 +111,7 @@ export interface End {
   /** The violated property: `election safety`. Empty if the run passed. */
   readonly property: string;
   readonly message: string;
-  /** The client calls that violate it, if they are known. */
+  /** The client operations that violate the property, if they are known. */
   readonly operations?: readonly ClientOperation[];
 }
 
@@ -122,22 +122,22 @@ export interface Moment {
   readonly step: number;
   /** Virtual microseconds since the start of the run. */
   readonly at: number;
-  /** Of all events so far. At the end of the run, it is the one that `grade --replay` prints. */
+  /** The hash of all events so far. At the end of the run, it equals the hash that `grade --replay` prints. */
   readonly traceHash: string;
-  /** The trace after the events that the page knows. */
+  /** The part of the trace that the page does not have yet. */
   readonly trace: readonly StepEvent[];
   /** What the student's code did in the last step. */
   readonly lines: readonly ActingLine[];
-  /** What can happen next, the earliest first. It runs if nobody decides. */
+  /** The events that can happen next, earliest first. The first one runs unless the user decides otherwise. */
   readonly pending: readonly PendingEvent[];
   readonly stores: readonly StoreState[];
   /**
-   * The stores before the last event: mark the differences. Empty in an answer to `until` and `election`: ask for them
-   * with `show`.
+   * The state of the stores before the last event, for highlighting changes. Empty in an answer to `until` or
+   * `election`; request it with `show`.
    */
   readonly before: readonly StoreState[];
   readonly links: readonly LinkState[];
-  /** Offers that concern everything: heal. */
+  /** The available decisions that affect the whole cluster, such as healing the network. */
   readonly offers: readonly Offer[];
   /** Missing while the run has not ended. */
   readonly end?: End | undefined;
@@ -145,30 +145,33 @@ export interface Moment {
   readonly decisions?: readonly DecisionAt[];
 }
 
-/** An event of the trace. One step can have several, or none. 0: before the first event. */
+/**
+ * An event of the trace, with its step. A step can have several events, or none. Step 0 is the time before the first
+ * event.
+ */
 export interface StepEvent extends ReportEvent {
   readonly step: number;
 }
 
 /**
  * The line of the student's code that sent a message, made a write, or opened or closed a reader:
- * `labs/lab2b/peer.ts:81`. Without a number: it tried to send the message with which the run ends.
+ * `labs/lab2b/peer.ts:81`. If it has no message or write number, the line tried to send the message that ended the run.
  */
 export interface ActingLine {
   readonly actor: string;
-  /** As in the trace: a message has a number in the run, a write at its store. */
+  /** The number of the message or write, as in the trace. Messages are numbered per run, writes per store. */
   readonly message?: number;
   readonly write?: number;
   readonly reader?: number;
   readonly line: string;
 }
 
-/** Something that a person can decide now. Send `decision` with the number of the next step. */
+/** A decision that the user can make now. To make it, send `decision` with the number of the next step. */
 export interface Offer {
   readonly decision: Decision;
   /** The text of a button: `Deliver`, `Crash`. */
   readonly label: string;
-  /** If it is impossible now: the reason, in one sentence. */
+  /** If the decision is not possible now: the reason, in one sentence. */
   readonly whyNot?: string;
 }
 
@@ -178,17 +181,17 @@ export interface PendingEvent {
    * `store 2 timer`.
    */
   readonly id: string;
-  /** `test`: a step of the test itself. It has no lane. */
+  /** The kind of event. `test` is a step of the test itself, and has no lane in the diagram. */
   readonly kind: 'message' | 'disk' | 'timer' | 'test';
-  /** The lane where it happens; for a message, the receiver. */
+  /** The actor at which the event happens; for a message, the receiver. */
   readonly actor: string;
   /** The sender of a message. */
   readonly from?: string;
   /** The numbers of the messages that arrive together, as in the trace. */
   readonly messages?: readonly number[];
-  /** `append request: entries 4..6 after 3@2, commit 3`. */
+  /** A description of the event: `append request: entries 4..6 after 3@2, commit 3`. */
   readonly summary: string;
-  /** When it happens if nobody decides. Virtual microseconds. */
+  /** When the event is scheduled to happen, in virtual microseconds. */
   readonly at: number;
   /** How many events of the same channel wait behind it. */
   readonly behind: number;
@@ -203,21 +206,24 @@ export interface LinkState {
 }
 
 export interface StoreState {
-  /** `store 1`, `scheduler`. */
+  /** The actor's name: `store 1`, `scheduler`. */
   readonly actor: string;
   readonly condition: 'running' | 'starting' | 'paused' | 'down';
   readonly offers: readonly Offer[];
-  /** One per region; a plain Raft node has one, of region 0. */
+  /** One peer per region. A plain Raft node has a single peer, in region 0. */
   readonly peers: readonly PeerState[];
   readonly disk: readonly DiskRecord[];
-  /** `vote 3 of term 2 is only in memory: the disk has vote 0 of term 2`. Empty if memory and disk agree. */
+  /**
+   * The state that is not yet on disk: `vote 3 of term 2 is only in memory: the disk has vote 0 of term 2`. Empty if
+   * memory and disk agree.
+   */
   readonly onlyInMemory: readonly string[];
   readonly keys: readonly KeyState[];
 }
 
 export interface PeerState {
   readonly region: number;
-  /** Its key range, as printable text. An empty end: up to the last key. Missing for a plain Raft node. */
+  /** The region's key range, as printable text. An empty `end` means unbounded. Missing for a plain Raft node. */
   readonly range?: { readonly start: string; readonly end: string };
   /** `role`, `term`, `vote`, `commit`, `applied`, `leader` and others, in the order in which they are shown. */
   readonly fields: Readonly<Record<string, string | number | boolean>>;
@@ -227,37 +233,39 @@ export interface PeerState {
 export interface LogEntry {
   readonly index: number;
   readonly term: number;
-  /** `put x=1`. */
+  /** A description of the entry: `put x=1`. */
   readonly text: string;
   readonly isCommitted: boolean;
-  /** Whether it survives a crash. */
+  /** Whether the entry survives a crash. */
   readonly isDurable: boolean;
 }
 
 export interface DiskRecord {
   /** The column family and the key: unique on a disk. */
   readonly id: string;
-  /** `entry 6@3: put x=1`. */
+  /** A description of the record: `entry 6@3: put x=1`. */
   readonly text: string;
   /** `unsynced`: a crash may lose it. `deleted`: a crash may bring it back. `in flight`: the disk is writing it. */
   readonly state: 'durable' | 'unsynced' | 'deleted' | 'in flight';
 }
 
-/** A key of transactions. */
+/** The lock and the versions of a transactional key. */
 export interface KeyState {
   readonly key: string;
-  /** `put by transaction 5, primary key "a", TTL 3000 ms`. Missing if it is not locked. */
+  /**
+   * A description of the lock: `put by transaction 5, primary key "a", TTL 3000 ms`. Missing if the key is not locked.
+   */
   readonly lock?: string;
-  /** The newest first. */
+  /** The versions of the key, newest first. */
   readonly versions: readonly { readonly timestamp: string; readonly text: string }[];
 }
 
 export interface Searched {
   readonly kind: 'searched';
   readonly runs: number;
-  /** The number of different runs among them. */
+  /** The number of distinct runs that the search has tried. */
   readonly states: number;
-  /** All runs with so many further decisions were tried. */
+  /** The search has tried all runs with up to this many additional decisions. */
   readonly depth: number;
   /** The shortest way to a violation: the whole list of decisions, and the step at which the run ends. */
   readonly found?: { readonly decisions: readonly DecisionAt[]; readonly step: number; readonly end: End };
@@ -265,9 +273,9 @@ export interface Searched {
 
 export interface Saved {
   readonly kind: 'saved';
-  /** For `typekv grade PART --replay FILE`. */
+  /** The replay file for `typekv grade PART --replay FILE`. */
   readonly replay: NamedFile;
-  /** A test of the student's own, which fails until the code is correct. Missing if the run passes. */
+  /** A test file for the student's project, which fails until the bug is fixed. Missing if the run passes. */
   readonly test?: NamedFile;
 }
 

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { THIS_SYSTEM } from '#server/system/system';
 
 /**
- * Opens a file with the program that the user has for it. If there is none, nothing happens: the command has printed
+ * Opens a file with the user's default application. If there is none, nothing happens; the command has already printed
  * the path.
  */
 export function openInBrowser(file: string): void {

@@ -5,10 +5,10 @@ import { type DebuggerPrograms, fromCheckout } from '#cli/checkout';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
-/** The files of the npm package that have the programs. */
+/** The names of the debugger's prebuilt scripts in the npm package. */
 export const BUILT = { page: 'debugger-page.js', worker: 'debugger-worker.js' } as const;
 
-/** The scripts of the debugger. The npm package has them built, and a checkout builds them. */
+/** Loads the scripts of the debugger. They are prebuilt in the npm package, and built on demand in a checkout. */
 export async function loadPrograms(): Promise<DebuggerPrograms> {
   return IS_INSTALLED ? { page: built(BUILT.page), worker: built(BUILT.worker) } : fromCheckout('debuggerPrograms')();
 }

@@ -3,10 +3,10 @@ import { join, sep } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
 
-/** What a SQL node in a simulation has of `sql/`. */
+/** The entries of `sql/` that a simulated SQL node loads. */
 const OF_SQL_NODES = ['catalogue', 'coprocessor', 'rows', 'values', 'errors.ts'];
 
-/** The entries of `sql/` that need Node. */
+/** The entries of `sql/` that need Node's APIs, and so never run in a simulation. */
 const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
 
 const TEST = /\.(?:test|bench)\.ts$/;
@@ -35,7 +35,7 @@ export function givenSources(root: string, runsStatements = false): Readonly<Rec
   return { ...chosen('cluster', () => true), ...chosen('sql', isLoaded) };
 }
 
-/** Puts a folder's name before each path. */
+/** Prefixes each path with the folder's name. */
 export function below(folder: string, files: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]));
 }

@@ -7,10 +7,13 @@ import { PARTS } from '#kit/parts';
 
 const SIZE_MAX = 9;
 
-/** The first part with nodes that run by themselves. */
+/** The index of the first part whose nodes can run without a test that drives them. */
 const FIRST = PARTS.findIndex(({ name }) => name === 'lab2ac');
 
-/** A selection of stores and clients instead of a test. @throws UsageError if the part has no stores */
+/**
+ * Replaces the selected test with a free run: just stores and clients, without a script.
+ * @throws UsageError if the part has no stores
+ */
 export function withFreeRun(selection: Selection, stores: number, clients = 2): Selection {
   const part = selection.parts.at(-1)!;
   if (part.loads !== undefined)

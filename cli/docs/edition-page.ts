@@ -13,10 +13,12 @@ import { CLUSTER_LABS, type Edition, hasReferenceOf } from '#grader/edition';
 import { LABS } from '#kit/parts';
 
 const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
-/** The innermost passage: passages can be nested. */
+/** Matches an innermost conditional passage. Passages can be nested. */
 const PASSAGE = /<!-- if ([^>]*?) -->((?:(?!<!-- if )[^])*?)<!-- (?:end|else: ([^>]*?)) -->/g;
 
-/** In a checkout, each line keeps its number. A comment with a mistake stays in the text. */
+/**
+ * The text of a page in an edition. For a checkout, line numbers are preserved. A malformed comment stays in the text.
+ */
 export function pageFor(edition: Edition, page: string): string {
   const lines = page.replace(
     MARKED_LINE,
@@ -35,12 +37,15 @@ function withPassagesOf(edition: Edition, page: string): string {
   return text === page ? text : withPassagesOf(edition, text);
 }
 
-/** A live figure contains the code of the reference, so an edition must have all of it. */
+/**
+ * Whether the figures of this edition run live. A live figure embeds the reference, so the edition must include all of
+ * it.
+ */
 export function hasLiveFigures(edition: Edition): boolean {
   return hasReferenceOf(LABS, edition);
 }
 
-/** `undefined` for an unknown condition. */
+/** Returns the text that the condition selects, or `undefined` if the condition is unknown. */
 function choose(edition: Edition, condition: string, ifTrue: string, ifFalse: string): string | undefined {
   const [name, parts] = condition.split(' ');
   if (name === 'checkout') return edition.isCheckout ? ifTrue : ifFalse;
@@ -51,7 +56,7 @@ function choose(edition: Edition, condition: string, ifTrue: string, ifFalse: st
     : ifFalse;
 }
 
-/** The examples of commands run the reference if they can, and otherwise the code of the student. */
+/** Rewrites example commands to run the student's code, for an edition that lacks the reference. */
 function withOwnSolution(page: string): string {
   return page
     .replaceAll(/(npx typekv [^`\n]*?) --solution reference/g, '$1')

@@ -7,7 +7,7 @@ export interface NavigationGroup {
   readonly files: readonly string[];
 }
 
-/** The page of each part, each once, in the order of the course: a new part needs no edit here. */
+/** The pages of the parts, without duplicates, in course order. A new part needs no edit here. */
 function pagesOf(parts: readonly Part[]): readonly string[] {
   return [...new Set(parts.map(({ page }) => `docs/${page}.md`))];
 }
@@ -15,7 +15,7 @@ function pagesOf(parts: readonly Part[]): readonly string[] {
 const LAB_PAGES = pagesOf(COURSE_PARTS);
 const OPTIONAL_PAGES = pagesOf(PARTS.filter(({ optional }) => optional === true));
 
-/** One page per page of a part. */
+/** Each lab page has one cheat sheet. */
 const CHEAT_SHEETS = pagesOf(PARTS).map((page) => page.replace('docs/', 'docs/cheatsheets/'));
 
 /** The pages of the site in their order. The sidebar shows this order, and "Next" follows it. */

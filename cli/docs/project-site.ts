@@ -12,7 +12,7 @@ import { decodeText } from '#kit/decode-text';
 import { fileOfSourcePage } from './output-path';
 import { filesOfSite } from './write-site';
 
-/** In a page of the package, this comment stands for a file of the student. */
+/** In a prerendered page of the package, this placeholder marks where the student's file is inserted. */
 export const OWN_FILE = '<!-- the file in your project -->';
 
 /**
@@ -27,7 +27,9 @@ export function projectSite(rendered: string, project: string): ReadonlyMap<stri
   return new Map(files);
 }
 
-/** A link to the file itself would not show it: browsers take `.ts` for a video, and download a copy. */
+/**
+ * Renders the student's file for embedding. A plain link would not work: browsers treat `.ts` as video and download it.
+ */
 function ownFile(file: string): string {
   const path = `<code>${escapeMarkup(file)}</code>`;
   if (!existsSync(file)) return `<p>Your project has no file ${path}.</p>\n`;

@@ -8,8 +8,8 @@ import { makeFolder } from '#kit/engines/make-folder';
 const MANIFEST = 'typekv-site.json';
 
 /**
- * Called before the pages are rendered, which takes some seconds. It leaves no new folder, because the pages may have
- * mistakes.
+ * Checks that the site can be written, before the slow rendering starts. It leaves no new folder behind, because
+ * rendering may still fail.
  *
  * @throws Error of the file system if the site cannot be written into `folder`
  */

@@ -65,21 +65,22 @@ export async function gradeParts(
   return flags.watch === true ? watchSolution(solution.folder, run) : run();
 }
 
-/** After an interrupt, the results follow in about a second. */
+/** The time budget for writing reports after an interrupt, so that the results appear within about a second. */
 const REPORTS_AFTER_INTERRUPT_MS = 500;
 
-/** Below a failure with `--in-process --seed`. */
+/** The note that is printed below a failure with `--in-process --seed`. */
 const NOT_SHRUNK = `This is the run of the seed itself. \
 Without --in-process, the message is of a smaller run, which can have other values.
 To debug the smaller run, replace --seed by --replay and the .replay.json file that is beside the report.
 `;
 
-/** One grade, from its first test to its table. */
+/** One grade, from the first test to the final table of points. */
 class Grading {
   private readonly begun = process.hrtime.bigint();
   private readonly folders: PartFolders;
   /**
-   * `undefined` with `--no-type-check`, and in a debugger, which would attach to the process of the type check, too.
+   * The background type check. `undefined` with `--no-type-check`, and under a debugger, which would attach to that
+   * process, too.
    */
   private types: TypeCheck | undefined;
   private readonly progress: GradeProgress;
@@ -89,7 +90,7 @@ class Grading {
   private readonly saved: SavedGrades;
   private readonly known: KnownResults;
   private state: 'running' | 'complete' | 'interrupted' = 'running';
-  /** When no further report is begun, as `performance.now()` counts. */
+  /** The deadline for starting another report, as a value of `performance.now()`. */
   private reportsEndAt = Infinity;
 
   constructor(
@@ -109,7 +110,7 @@ class Grading {
 
   async run(): Promise<ExitCode> {
     const interrupt = (): void => this.interrupt();
-    // Not `once`: npm also passes on an interrupt that the terminal has sent already. The second one must not end the
+    // Use `on`, not `once`: Ctrl-C arrives twice, from the terminal and from npm. The second signal must not kill the
     // process.
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
     const tests = runTests(this.pool, this.folders, this.known.plans, {
@@ -121,7 +122,7 @@ class Grading {
       keepsOutput: this.printsRuns,
       budget: this.budget,
     });
-    // The first tests are in the queue, so they do not wait for it.
+    // Start the type check after the first tests are queued, so that it does not delay them.
     this.startTypeCheck();
     await tests;
     this.state = 'complete';
@@ -132,7 +133,7 @@ class Grading {
 
   private startTypeCheck(): void {
     const { selection, flags } = this;
-    // A suite that is not a part has no code of its own: the parts that it loads are checked.
+    // A suite that is not a part has no code of its own, so type-check the parts that it loads.
     const parts = selection.parts.flatMap((suite) =>
       suite.loads === undefined ? [suite] : PARTS.filter(({ folder }) => folder in this.folders),
     );
@@ -147,14 +148,14 @@ class Grading {
     if (this.printsRuns) process.stdout.write(printRun(run));
   }
 
-  /** One run per test is readable. */
+  /** Whether to print each run. That is readable only if there is one run per test. */
   private get printsRuns(): boolean {
     return this.flags.seed !== undefined || this.flags.replay !== undefined;
   }
 
   /**
-   * Keeps the finished tests. If all tests have finished, only the type check is cancelled, and the reports for which
-   * there is no time.
+   * Handles Ctrl-C, and keeps the results of the finished tests. If all tests have finished, it cancels only the type
+   * check and the reports that miss the deadline.
    */
   private interrupt(): void {
     this.types?.cancel();
@@ -191,14 +192,14 @@ class Grading {
   }
 
   /**
-   * Compares with the best grade of the same folder, and saves this one if it is as good. A grade of some tests or
-   * other seeds does neither.
+   * Compares this grade with the best grade of the same folder, and saves it if it is at least as good. Skipped if the
+   * grade ran only some tests or other seeds.
    */
   private difference(results: GradeResults): readonly GradeDifference[] {
     if (results.interrupted || this.flags.test !== undefined || !this.hasDefaultSeeds) return [];
     const differences = results.parts.flatMap((part) => {
       const best = part.assumed ? undefined : this.saved.best(part.part);
-      // To have more than nothing is no news.
+      // Do not report an improvement over a grade of 0 points.
       return best === undefined || best.earned === 0 ? [] : [compareGrades(best, part)];
     });
     this.saved.save(results);
@@ -228,7 +229,7 @@ function exitCode(results: GradeResults): ExitCode {
   return hasFailure(results) ? EXIT.pointsLost : EXIT.pass;
 }
 
-/** A test of a suite without points can fail, too. */
+/** Whether any test failed, including tests of suites without points. */
 function hasFailure({ earned, possible, parts }: GradeResults): boolean {
   return earned < possible || parts.some(({ tests }) => tests.some(({ verdict }) => verdict !== 'pass'));
 }

@@ -22,11 +22,11 @@ export class KnownResults {
   /** The graded parts had no type errors before, and their files are the same. */
   readonly hasNoTypeErrors: boolean;
   private readonly graded: readonly Part[];
-  /** `undefined` for runs with seeds of their own. */
+  /** The cache of results. `undefined` if the user has chosen the seeds. */
   private readonly remembered: RememberedResults | undefined;
   private readonly failedSeeds: FailedSeeds;
 
-  /** Make it before a worker gets a task. */
+  /** Construct this before any worker gets a task. */
   constructor(
     solution: Solution,
     folders: PartFolders,
@@ -48,7 +48,7 @@ export class KnownResults {
     return this.results.reduce((sum, { earned }) => sum + earned, 0);
   }
 
-  /** Saves the results of this grade. An interrupted grade has not confirmed its failures. */
+  /** Saves the results of this grade in the cache. The failures of an interrupted grade are unconfirmed. */
   save({ parts, interrupted }: GradeResults, types: TypeCheck | undefined): void {
     const all = parts.flatMap(({ tests }) => tests);
     if (this.remembered !== undefined) this.failedSeeds.save(all);
@@ -62,7 +62,10 @@ function hasUsualSeeds({ seed, seedBase, replay }: KnownResultsFlags): boolean {
   return [seed, seedBase, replay].every((option) => option === undefined);
 }
 
-/** Results in a file are for others, who expect that the tests ran. */
+/**
+ * Whether to bypass the cache. Results that are written to a file are for other people, who expect that the tests
+ * really ran.
+ */
 function runsAll(flags: KnownResultsFlags): boolean {
   return flags.fresh === true || writesResults(flags);
 }

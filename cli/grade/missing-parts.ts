@@ -3,7 +3,9 @@ import type { GradeResults } from '#grader/run/results';
 import { wrap } from '#harness/report/text/wrap';
 import { PARTS } from '#kit/parts';
 
-/** Says how to continue if tests have called stubs of a part that was not graded. Otherwise no text. */
+/**
+ * Tells the user how to continue if tests have called stubs of a part that was not graded. Otherwise prints nothing.
+ */
 export function printMissingParts({ parts }: Pick<GradeResults, 'parts'>, columns: number): string {
   const graded = PARTS.filter(({ name }) => parts.some(({ part }) => part === name)).map(({ folder }) => folder);
   const messages = parts.flatMap(({ tests }) => tests.flatMap(({ failure }) => failure?.message ?? []));

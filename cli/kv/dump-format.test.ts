@@ -4,7 +4,7 @@ import { entryLine, linesOf, parseDumpLine } from './dump-format';
 
 const anyBytes = fc.oneof(
   fc.uint8Array({ maxLength: 9 }),
-  // Among them are characters that other programs take for the end of a line.
+  // The keys and values include characters that other programs treat as line breaks.
   fc
     .string({ unit: fc.constantFrom('a', '"', '\n', '\r', '\u2028', '\ufeff', '\0', 'ü', '😀') })
     .map((text) => new TextEncoder().encode(text)),

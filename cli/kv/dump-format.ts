@@ -24,7 +24,7 @@ export interface DumpHeader {
 }
 
 export interface DumpEntry {
-  /** Missing for the data of transactions. */
+  /** The column family of a raw entry. Missing for transactional data. */
   readonly cf?: string;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -75,7 +75,7 @@ function objectIn(text: string): Partial<Record<string, unknown>> {
     const parsed = JSON.parse(text) as unknown;
     if (typeof parsed === 'object' && parsed !== null) return parsed;
   } catch {
-    // Reported below, as every other text that is no object.
+    // Invalid JSON is reported below, like any other text that is not an object.
   }
   throw new UsageError('it is not a JSON object');
 }
@@ -92,8 +92,8 @@ function bytesIn(value: unknown, name: string): Uint8Array {
 }
 
 /**
- * The lines of a stream of bytes, without their ends. Only a line feed ends a line.
- * @param ended whether the last line has its end
+ * Splits a stream of bytes into lines, without their newlines. Only a line feed ends a line.
+ * @param ended whether the last line ends with a newline
  */
 export async function* linesOf(
   source: AsyncIterable<Uint8Array>,

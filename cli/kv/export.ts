@@ -21,15 +21,15 @@ interface Progress {
   readonly bytes: number;
 }
 
-/** About this much text is written at once. */
+/** Output is buffered until it has about this many characters. */
 const WRITE_CHARACTERS = 64 * 1024;
 
 /**
- * Writes all data of a cluster: those of transactions as of one timestamp, then those outside of transactions.
+ * Exports all data of a cluster: first the transactional data as of one timestamp, then the raw data.
  *
- * @param file continues it if an earlier export did not finish it. `undefined`: the standard output
+ * @param file the output file, or `undefined` for standard output. An unfinished export in the file is resumed
  * @returns the number of entries
- * @throws UsageError if the file is complete, or no export; Unavailable
+ * @throws UsageError if the file is already complete or is not an export; Unavailable
  */
 export async function exportData(cluster: ClusterClient, times: CallTimes, file: string | undefined): Promise<number> {
   const progress = file !== undefined && existsSync(file) ? await progressOf(file) : undefined;
@@ -60,14 +60,14 @@ function begin(cluster: ClusterClient, times: CallTimes, progress: Progress | un
 }
 
 interface Source {
-  /** `undefined`: the data of transactions. */
+  /** The column family of raw data, or `undefined` for transactional data. */
   readonly cf: string | undefined;
   readonly data: Data;
 }
 
 function sourcesOf(cluster: ClusterClient, times: CallTimes, transaction: ClientTransaction | undefined): Source[] {
   const raw = DATA_COLUMN_FAMILIES.map((cf) => ({ cf, data: new RawData(cluster.keys(times), cf) }));
-  // First, because old versions are deleted after some time.
+  // Export the transactional data first, because garbage collection deletes old versions after some time.
   return [...(transaction === undefined ? [] : [{ cf: undefined, data: new Transaction(transaction) }]), ...raw];
 }
 
@@ -79,7 +79,10 @@ async function* entriesAfter(last: DumpEntry | undefined, sources: readonly Sour
   }
 }
 
-/** @throws UsageError if there is nothing to continue */
+/**
+ * Reads how far an earlier export got.
+ * @throws UsageError if the file cannot be resumed
+ */
 async function progressOf(file: string): Promise<Progress | undefined> {
   const refuse = (reason: string): never => {
     throw new UsageError(`${file} ${reason}. Use another name, or delete the file.`);
@@ -105,19 +108,19 @@ async function progressOf(file: string): Promise<Progress | undefined> {
     if (pending !== undefined) take(pending);
     pending = text;
   }
-  // The last line can be cut off.
+  // Ignore the last line if it is truncated.
   if (pending !== undefined && isComplete) take(pending);
   return number === 0 ? undefined : { timestamp, entries, last, bytes };
 }
 
-/** Collects lines, and writes many at once. */
+/** Buffers lines, and writes them in batches. */
 class Output {
   private lines: string[] = [];
   private characters = 0;
 
   constructor(private readonly file: FileHandle | undefined) {}
 
-  /** @param bytes what stays of the file */
+  /** @param bytes the number of bytes to keep at the start of an existing file */
   async begin(bytes = 0): Promise<void> {
     await this.file?.truncate(bytes);
   }
@@ -143,7 +146,7 @@ class Output {
     await outputWritten();
   }
 
-  /** What was read before an error is written, so that the next export continues there. */
+  /** Flushes the buffer, also after an error, so that the next export can resume from there. */
   async close(): Promise<void> {
     if (this.lines.length > 0) await this.write();
     await this.file?.sync();

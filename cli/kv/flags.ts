@@ -8,7 +8,7 @@ export interface KvFlags {
   readonly prefix?: string;
   /** The number of lines that an import skips. */
   readonly skip: number;
-  /** Seconds. */
+  /** The timeout, in seconds. */
   readonly timeout: number;
   /** Keys and values are hexadecimal, in the input and in the output. */
   readonly hex?: boolean;

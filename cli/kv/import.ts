@@ -10,19 +10,19 @@ import { Unavailable } from '#kit/unavailable';
 
 import { type DumpEntry, linesOf, parseDumpLine } from './dump-format';
 
-// It sets no timers, so no callback can fail.
+// The error handler is empty: this runtime sets no timers, so no callback can fail.
 const runtime = new ProcessRuntime(() => undefined);
 
-/** How an import has ended. */
+/** The outcome of an import. */
 export interface Imported {
   /** All entries up to this line are written. */
   readonly lines: number;
   readonly entries: number;
-  /** Why it did not continue. */
+  /** The error that stopped the import. */
   readonly error?: Error;
 }
 
-/** The limits of a batch. A larger entry is alone. */
+/** The limits of a batch. An entry that exceeds them gets a batch of its own. */
 const BATCH_ENTRIES = 256;
 const BATCH_BYTES = 512 * 1024;
 
@@ -30,8 +30,8 @@ const BATCH_BYTES = 512 * 1024;
 const BATCHES_MAX = 8;
 
 /**
- * Writes the entries of an export. An entry that is there already is written again, so an import can be repeated.
- * @param skip the number of lines that are written already
+ * Imports the entries of an export. Existing entries are overwritten, so an import can be repeated safely.
+ * @param skip the number of lines that were already imported
  */
 export async function importData(
   cluster: ClusterClient,
@@ -70,7 +70,7 @@ function parsedLine(text: string, line: number): ReturnType<typeof parseDumpLine
   }
 }
 
-/** Writes entries in batches, several at the same time, and knows up to which line all are written. */
+/** Writes entries in concurrent batches, and tracks the line up to which all entries are written. */
 class BatchWriter {
   entries = 0;
   private readonly transactions: TransactionClient | undefined;
@@ -78,7 +78,7 @@ class BatchWriter {
   private batch: DumpEntry[] = [];
   private bytes = 0;
   private lastLine = 0;
-  /** In the order of their lines. */
+  /** The batches in flight, in line order. */
   private readonly running: { readonly lastLine: number; readonly written: Promise<void> }[] = [];
   private writtenLine = 0;
 
@@ -107,7 +107,10 @@ class BatchWriter {
     this.writtenLine = lastLine;
   }
 
-  /** Waits for the batches in progress. @returns up to which line all entries are written */
+  /**
+   * Waits for the batches in flight.
+   * @returns the line up to which all entries are written
+   */
   async stop(): Promise<number> {
     await this.flush().catch(() => undefined);
     await Promise.allSettled(this.running.map(({ written }) => written));
@@ -126,7 +129,7 @@ class BatchWriter {
     const { batch, lastLine } = this;
     [this.batch, this.bytes] = [[], 0];
     const written = this.write(batch);
-    // Reported when it is the first one.
+    // Avoid an unhandled rejection. The error is reported when this batch is the oldest one in flight.
     written.catch(() => undefined);
     this.running.push({ lastLine, written });
     if (this.running.length >= BATCHES_MAX) await this.first();
@@ -156,7 +159,7 @@ class BatchWriter {
     }, this.times.timeoutMs);
   }
 
-  /** The same values again do no harm, so a write without an answer is repeated. */
+  /** Retries a write that got no answer. That is safe, because writing the same values again changes nothing. */
   private async repeat(write: () => Promise<void>): Promise<void> {
     const deadline = performance.now() + this.times.timeoutMs;
     for (const backoff = new Backoff(runtime); ; await backoff.wait()) {

@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 import { LineReader } from './line-reader';
 
-// Without it, the terminal of the tests may be one that cannot edit lines.
+// The tests override TERM, because the terminal that runs them may not support line editing.
 const { TERM } = process.env;
 beforeAll(() => void (process.env.TERM = 'xterm'));
 afterAll(() => void (process.env.TERM = TERM ?? ''));
@@ -52,7 +52,7 @@ class TypedShell {
   }
 }
 
-/** All callbacks that do not wait for a timer have run. */
+/** Waits until all pending callbacks, except timers, have run. */
 async function settled(): Promise<void> {
   for (let i = 0; i < 10; i++) await new Promise((resolve) => setImmediate(resolve));
 }
@@ -62,7 +62,7 @@ test('what is typed while a line runs belongs to the next line, in order', async
   await shell.type('first\r');
   await shell.type('sec');
   await shell.finishLine();
-  // A key alone: several at once are taken for pasted text.
+  // Type one key at a time: several keys at once are treated as pasted text.
   for (const key of 'ond\r') await shell.type(key);
   expect(shell.ran).toEqual(['first', 'second']);
 });

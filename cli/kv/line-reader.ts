@@ -4,7 +4,7 @@ export interface LineReaderOptions {
   readonly input: NodeJS.ReadableStream;
   /** The terminal in which a person types the lines; `undefined` if they come from a pipe. */
   readonly terminal: NodeJS.WritableStream | undefined;
-  /** The lines of earlier times, the last one first. */
+  /** The lines from earlier sessions, newest first. */
   readonly history: string[];
   historyChanged(history: readonly string[]): void;
   prompt(): string;
@@ -17,10 +17,10 @@ const HISTORY_LINES = 1_000;
 
 const IS_EXIT = /^\s*(?:exit|quit)\s*$/;
 
-/** Runs one line after the other, until `exit` or the end of the input. People can type the next lines meanwhile. */
+/** Runs input lines sequentially, until `exit` or the end of the input. The user can type ahead meanwhile. */
 export class LineReader {
   private readonly lines: Interface;
-  /** Stops waiting for the line that runs. */
+  /** Stops waiting for the line that is currently running. */
   private interrupt: (() => void) | undefined;
 
   constructor(private readonly options: LineReaderOptions) {
@@ -42,7 +42,7 @@ export class LineReader {
     for await (const line of this.lines) {
       if (IS_EXIT.test(line)) return this.end(false);
       const print = await this.untilInterrupted(this.options.run(line));
-      // What was typed meanwhile is shown again behind the prompt.
+      // Show the text that the user typed ahead again, after the prompt.
       if (terminal && this.lines.line !== '') {
         cursorTo(terminal, 0);
         clearLine(terminal, 0);
@@ -51,7 +51,7 @@ export class LineReader {
       await print();
       this.prompt();
     }
-    // After Ctrl-D, the cursor is behind the prompt.
+    // After Ctrl-D, the cursor is still on the prompt's line.
     terminal?.write('\n');
     return false;
   }
@@ -82,8 +82,7 @@ export class LineReader {
   private prompt(): void {
     if (this.options.terminal === undefined) return;
     this.lines.setPrompt(this.options.prompt());
-    // With the cursor where it is: otherwise, the rest of a line that was begun meanwhile would be inserted before its
-    // begin.
+    // Preserve the cursor position. Otherwise, the rest of a typed-ahead line would be inserted before its beginning.
     this.lines.prompt(true);
   }
 }

@@ -1,4 +1,4 @@
-/** The program of `npx typekv kv`. It runs as one compiled file, which has no other command. */
+/** The entry point of `npx typekv kv`. It is bundled into one file that contains no other command. */
 import { define } from '#cli/commands/kv';
 import { main } from '#cli/main';
 

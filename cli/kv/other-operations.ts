@@ -15,7 +15,10 @@ import { complain } from './raw-operations';
 import { Shell } from './shell';
 import { runLines } from './txn';
 
-/** The minimum time for an election, and for what waits for it. An export or import should not end because of one. */
+/**
+ * The minimum timeout of an export or import. It is long enough to outlast a leader election and the requests that wait
+ * for it.
+ */
 const LONG_MS = 60_000;
 
 function patient(times: Required<CallTimes>): Required<CallTimes> {
@@ -83,7 +86,7 @@ export async function importEntries(
   return EXIT.failed;
 }
 
-/** Explains why a transaction or an export was not done. */
+/** Runs `work`, and prints an explanation if the transaction or export fails. */
 async function explained(work: () => Promise<ExitCode>): Promise<ExitCode> {
   try {
     return await work();

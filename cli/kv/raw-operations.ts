@@ -86,7 +86,7 @@ export async function scan(
   return EXIT.pass;
 }
 
-/** `undefined` if the entries do not fit into one response. A single entry always does. */
+/** The result of a scan, or `undefined` if the entries do not fit into one response. A single entry always fits. */
 async function unlessTooLarge<Result>(scanned: Promise<Result>, entries: number): Promise<Result | undefined> {
   try {
     return await scanned;

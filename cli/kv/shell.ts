@@ -17,7 +17,7 @@ import { LineReader } from './line-reader';
 import { STATEMENTS, parseStatement } from './statement';
 
 export interface ShellOptions {
-  /** The history is in this directory. */
+  /** The directory of the history file. */
   readonly directory: string;
   /** The default limit of a scan. */
   readonly limit: number;
@@ -50,7 +50,7 @@ export class Shell {
       cluster.scheduler && cluster.transactions({ timeoutMs: options.timeoutMs, lockWaitMs: options.timeoutMs });
   }
 
-  /** Completes at the end of the input. `failed` if an operation of a pipe has failed. */
+  /** Runs until the end of the input. Returns `failed` if the input is a pipe and an operation has failed. */
   async run(): Promise<ExitCode> {
     const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
     const reader = new LineReader({
@@ -106,7 +106,7 @@ export class Shell {
     return '';
   }
 
-  /** A conflict is not retried: the writes may depend on what the user has read. */
+  /** Commits or rolls back. A conflict is not retried, because the writes may depend on what the user has read. */
   private async end(how: 'commit' | 'rollback'): Promise<string> {
     const { open } = this;
     if (open === undefined) throw new Error('No transaction is open. Begin one with begin.');
@@ -120,7 +120,7 @@ export class Shell {
     throw new Error(`Not committed, and nothing was written: ${outcome.reason}. Begin again.`);
   }
 
-  /** Completes the name of an operation, or a key. */
+  /** Tab completion for the name of an operation, or for a key. */
   private async complete(line: string): Promise<[string[], string]> {
     const word = /\S*$/.exec(line)![0];
     const isRaw = /^raw\s/.test(line);
@@ -133,7 +133,7 @@ export class Shell {
     try {
       for await (const { key } of data.scan({ prefix: word, limit: 20 })) keys.push(notation.showInRow(key));
     } catch {
-      // Without an answer there are no suggestions.
+      // If the cluster does not answer, offer no completions.
     }
     return [keys.filter((key) => key.startsWith(word) && !/\s/.test(key)), word];
   }
@@ -156,7 +156,7 @@ export class Shell {
     try {
       writeFileSync(this.historyFile, `${history.join('\n')}\n`, { mode: 0o600 });
     } catch {
-      // The shell works without a history, for example in a directory that cannot be written.
+      // Ignore the error, for example of a read-only directory: the shell also works without a history.
     }
   }
 }

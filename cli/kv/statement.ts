@@ -61,12 +61,12 @@ export function parseStatement(line: string, limit: number): Statement {
   return { isWrite: syntax.isWrite, run: (data) => syntax.run(data, bytes, options) };
 }
 
-/** A word is text between spaces, or a JSON string. */
+/** Splits a line into words. A word is text between spaces, or a JSON string. */
 function wordsOf(line: string): string[] {
   return line.match(/"(?:[^"\\]|\\.)*"(?!\S)|\S+/g) ?? [];
 }
 
-/** The same notation as in the rows of a scan: `0x00ff` are bytes, and every other word is text. */
+/** Parses a word in the notation of scan output: `0x00ff` is hexadecimal, and any other word is text. */
 function bytesIn(word: string): Uint8Array {
   if (/^0x/.test(word)) return new ByteNotation(true).parse(word);
   if (!word.startsWith('"')) return bytesOf(word);

@@ -8,10 +8,10 @@ import { type Statement, parseStatement } from './statement';
 const ENDS = ['commit', 'rollback'];
 
 /**
- * Runs operations in one transaction. The operations do not depend on what was read, so they can be repeated after a
- * conflict. The output is complete only then, so it is returned at the end.
+ * Runs operations in one transaction. The operations do not depend on what was read, so they are retried after a
+ * conflict. A retry can change the output, so the output is returned only at the end.
  *
- * @param lines one operation each; empty lines, and those that begin with `#`, are skipped
+ * @param lines one operation each; empty lines and lines that begin with `#` are skipped
  * @throws UsageError before anything is done, NotCommitted, OutcomeUnknown
  */
 export async function runLines(

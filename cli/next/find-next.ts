@@ -40,7 +40,7 @@ export async function findNext(
   return undefined;
 }
 
-/** The tests of a part by the tasks on its page, in the order of the page. */
+/** Groups the tests of a part by the tasks on its page, in page order. */
 function tasksOf(tests: readonly PlannedTest[]): readonly (readonly PlannedTest[])[] {
   const numbers = tests.map(({ test }) => taskOfTest(test.id));
   return [...new Set(numbers)]
@@ -49,7 +49,7 @@ function tasksOf(tests: readonly PlannedTest[]): readonly (readonly PlannedTest[
 }
 
 class PartGrading {
-  /** `undefined` until a test must run. */
+  /** The worker pool. It is created when the first test has to run. */
   private pool: GradePool | undefined;
 
   constructor(
@@ -64,10 +64,10 @@ class PartGrading {
     const tests = this.options.tests.filter(({ test }) => test.part === this.part.name);
     for (const task of tasksOf(tests.filter(({ test }) => test.kind === 'simulated'))) {
       failed.push(...(await this.resultsOf(task)).filter(({ failure }) => failure !== undefined));
-      // Then the first task with a failure comes first, whatever the tests of later tasks find.
+      // In a part with stubs, the first failing task is shown anyway, so skip the tests of later tasks.
       if (failed.map(kindOf).some(isMissing)) break;
     }
-    // Results of tests on real sockets are not remembered, and they come after all others.
+    // Tests on real sockets run last, because their results are not cached.
     if (failed.length === 0) {
       const results = await this.resultsOf(tests.filter(({ test }) => test.kind === 'real'));
       failed.push(...results.filter(({ failure }) => failure !== undefined));

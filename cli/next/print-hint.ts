@@ -5,7 +5,7 @@ import { wrap } from '#harness/report/text/wrap';
 
 import type { NextTest } from './print-next';
 
-/** @param number of the hint, from 1 on; 0 if the page has none about this failure */
+/** @param number the 1-based number of the hint; 0 if the page has no hint about this failure */
 export function printHint({ test, page, docs, section, hints, command, columns }: NextTest, number: number): string {
   const read =
     section === undefined

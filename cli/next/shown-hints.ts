@@ -2,7 +2,7 @@ import { SolutionCache } from '#grader/remembered/solution-cache';
 import type { Solution } from '#grader/run/plan/solution';
 
 interface Shown {
-  /** The hints of another failure begin again. */
+  /** Identifies the failure by its first hint. For another failure, the count starts again. */
   readonly first: string;
   readonly count: number;
 }
@@ -24,7 +24,7 @@ export class ShownHints {
     return shown !== undefined && shown.first === this.hints[0] ? shown.count : 0;
   }
 
-  /** At least `count` hints have been shown. */
+  /** Records that at least `count` hints have been shown. */
   save(count: number): void {
     if (count <= this.count) return;
     this.cache.write({ ...this.cache.read(), [this.testId]: { first: this.hints[0]!, count } });

@@ -13,8 +13,8 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { stubTexts } from './stub-texts';
 
 /**
- * Writes an npm package of this TypeKV. Its `labs/` has the stubs, also if somebody works in the `labs/` of this
- * checkout.
+ * Writes an npm package of this TypeKV. Its `labs/` contains the stubs, even if the `labs/` of this checkout has been
+ * edited.
  *
  * @param reference the folders of the parts whose reference is in the package. Default: all that this TypeKV has
  * @throws UsageError if npm fails
@@ -26,7 +26,7 @@ export async function packEdition(file: string, reference = thisEdition().refere
   try {
     const files = IS_INSTALLED ? installedFiles() : checkoutFiles();
     for (const path of files.filter((name) => isIncluded(name, edition))) copy(path, folder, edition);
-    // The package cannot build: it has these files already.
+    // Only a checkout can build `dist/`. An installed package already contains it.
     if (!IS_INSTALLED) await fromCheckout('buildDist')(join(folder, 'dist'), edition);
     for (const [path, text] of stubs) write(join(folder, path), text);
     writeFileSync(join(folder, 'package.json'), packageFile());
@@ -37,7 +37,7 @@ export async function packEdition(file: string, reference = thisEdition().refere
   }
 }
 
-/** All files of this package, except those that it has written. */
+/** All files of the installed package, except files that TypeKV has written there since the installation. */
 function installedFiles(): readonly string[] {
   const entries = readdirSync(PROJECT_ROOT, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const names = entries.map((entry) => relative(PROJECT_ROOT, join(entry.parentPath, entry.name)).split(sep).join('/'));
@@ -45,8 +45,8 @@ function installedFiles(): readonly string[] {
 }
 
 /**
- * What `files` of `package.json` selects. An earlier build in `dist/` is of another edition, and `labs/` may have
- * somebody's work.
+ * The files that `files` in `package.json` selects, without `dist/` and `labs/`: `dist/` may be a build of another
+ * edition, and `labs/` may have been edited.
  */
 function checkoutFiles(): readonly string[] {
   const output = runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']);
@@ -66,10 +66,10 @@ export function listedFiles(output: string): readonly string[] {
   return Object.values(packages).flatMap(({ files }) => files.map(({ path }) => path));
 }
 
-/** The package has no command that needs this dependency, and its installation downloads a program. */
+/** A dependency that is left out of the package: no command there needs it, and installing it downloads a binary. */
 const ONLY_IN_A_CHECKOUT = 'grpc-tools';
 
-/** Without the scripts, which need a checkout. */
+/** The `package.json` of the package. It omits the scripts, which need a checkout. */
 function packageFile(): string {
   const file = JSON.parse(textOf('package.json')) as {
     readonly optionalDependencies: Readonly<Record<string, string>>;
@@ -92,7 +92,10 @@ function copy(path: string, folder: string, edition: Edition): void {
   copyFileSync(join(PROJECT_ROOT, path), target);
 }
 
-/** The pages are in `node_modules/typekv/docs/` of a project, and the student's files in its `labs/`. */
+/**
+ * Adjusts the links of a page for a project: the pages are in `node_modules/typekv/docs/`, but the student's files are
+ * in the project's `labs/`.
+ */
 function withLinksToProject(page: string): string {
   return page.replaceAll('](../labs/', '](../../../labs/');
 }
@@ -106,7 +109,7 @@ function write(file: string, text: string): void {
   writeFileSync(file, text);
 }
 
-/** Returns the archive, which is in the folder itself. */
+/** Packs a folder with npm. Returns the archive, which is written into that folder. */
 function packFolder(folder: string): string {
   runNpm(folder, ['pack', '--ignore-scripts']);
   return join(

@@ -7,8 +7,8 @@ import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/tree-files';
 
 /**
- * The stubs by their paths: `labs/lab1/raw-api.ts`. In a checkout, `labs/` may have somebody's work, so they are
- * generated.
+ * The stubs by their paths: `labs/lab1/raw-api.ts`. In a checkout they are generated, because `labs/` may have been
+ * edited.
  */
 export function stubTexts(): Promise<ReadonlyMap<string, string>> {
   return (texts ??= readOrGenerate());

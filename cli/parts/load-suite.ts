@@ -5,8 +5,8 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
 
 /**
- * The graded tests of a folder, `undefined` if there is no file of them. Unlike the catalogue, it also works while a
- * part is being added.
+ * Loads the graded tests of a folder, or returns `undefined` if it has no test file. Unlike the catalogue, this also
+ * works while a part is being added.
  */
 export function loadSuite(folder: string): readonly GradedTest[] | undefined {
   if (!existsSync(join(PROJECT_ROOT, suiteFile(folder)))) return undefined;

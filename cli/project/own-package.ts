@@ -8,23 +8,23 @@ import { VERSION } from '#grader/version';
 import { OWN_FOLDER } from './saved-base';
 
 /**
- * Puts the TypeKV that runs into a project, as a file. So everybody who has the project can install it: the student,
- * the instructor, and the server that grades each push. The file has the same edition: what this TypeKV does not have
- * of the reference, the project does not have either.
+ * Copies the running TypeKV into a project, as a package archive. So everyone with the project can install it: the
+ * student, the instructor, and the server that grades each push. The archive is the same edition, so it contains no
+ * more of the reference than this TypeKV.
  *
- * @returns the dependency for its `package.json`
+ * @returns the dependency for the project's `package.json`
  */
 export async function addOwnPackage(project: string): Promise<string> {
   const unnamed = join(project, OWN_FOLDER, 'typekv.tgz');
   await packEdition(unnamed);
-  // npm takes another file with the same name for the one that it knows.
+  // Put a hash into the file name: npm would mistake a new archive with the same name for the one in its cache.
   const hash = createHash('sha256').update(readFileSync(unnamed)).digest('hex').slice(0, 8);
   const name = `typekv-${VERSION}-${hash}.tgz`;
   renameSync(unnamed, join(project, OWN_FOLDER, name));
   return `file:${OWN_FOLDER}/${name}`;
 }
 
-/** A `package.json` of a project that depends on another package of TypeKV in the project. Everything else stays. */
+/** Points the TypeKV dependency of a project's `package.json` at another archive. Everything else is unchanged. */
 export function withOwnPackage(text: string | undefined, dependency: string): string | undefined {
   return text?.replace(/"file:\.typekv\/typekv-[^"/]+\.tgz"/, JSON.stringify(dependency));
 }

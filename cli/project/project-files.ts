@@ -6,8 +6,8 @@ import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
 /**
- * Files that are the same in every project, by their names in `template/`. npm does not pack names that begin with a
- * point as they are.
+ * Files that are the same in every project, by their names in `template/`. The names there differ, because npm does not
+ * pack dotfiles unchanged.
  */
 const COPIED: Readonly<Record<string, string>> = {
   'README.md': 'cli/project/template/README.md',
@@ -49,21 +49,24 @@ function json(value: object): string {
 }
 
 /**
- * For the student's own tests and scripts. A program that only uses the database does not need them, so they are no
- * dependencies of TypeKV.
+ * Packages for the student's own tests and scripts. They are not dependencies of TypeKV, because a program that only
+ * uses the database does not need them.
  */
 const TOOLS = ['@swc/jest', '@types/jest', 'jest', 'ts-node'];
 
 /**
- * The tools need them, too, in any version. With the versions of TypeKV, npm installs each only once: another copy of
- * the compiler has 13 MB.
+ * Packages that both TypeKV and the tools need. With TypeKV's versions, npm installs each only once; a second copy of
+ * the compiler would take 13 MB.
  */
 const SHARED_WITH_TOOLS = ['@swc/core', '@types/node', 'typescript'];
 
-/** Packages that have a script for their installation. None needs it: they come compiled for all usual systems. */
+/**
+ * Packages that have an install script. None of the scripts is needed: the packages ship binaries for all common
+ * systems.
+ */
 const WITH_INSTALL_SCRIPT = ['@parcel/watcher', '@swc/core', 'classic-level', 'protobufjs', 'unrs-resolver'];
 
-/** pnpm ends with an error if nobody has decided about an installation script. */
+/** pnpm fails unless each install script is explicitly allowed or denied. */
 const PNPM_SETTINGS = `# Settings for pnpm. npm does not read this file.
 # No package needs its installation script.
 strictDepBuilds: false
@@ -85,7 +88,7 @@ function packageFile(name: string, dependency: string): object {
   };
 }
 
-/** Settings of the compiler that are about the folders of TypeKV itself. */
+/** Compiler options that apply only to the folder layout of TypeKV itself. */
 const OF_TYPEKV = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
 
 /**
@@ -94,7 +97,7 @@ const OF_TYPEKV = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
  */
 const OTHER_PACKAGES = '(?:^|/)node_modules/(?!\\.pnpm/|typekv/)';
 
-/** The compiler is as strict as in a grade. */
+/** The project's compiler settings, which are as strict as those of a grade. */
 function compilerSettings(): object {
   const { compilerOptions, 'ts-node': tsNode } = JSON.parse(textOf('tsconfig.json')) as {
     compilerOptions: object;
@@ -111,7 +114,7 @@ interface LaunchFile {
   readonly configurations: readonly { readonly args: readonly string[] }[];
 }
 
-/** As in a checkout, with the programs of the package. */
+/** The project's debugger configuration: that of a checkout, adapted to the programs of the package. */
 function debuggerSettings(): object {
   const text = textOf('.vscode/launch.json').replaceAll('}/typekv"', '}/node_modules/typekv/typekv"');
   const launch = JSON.parse(text) as LaunchFile;

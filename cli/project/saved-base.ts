@@ -20,10 +20,10 @@ export function saveBase(project: string, files: ReadonlyMap<string, string>): v
 }
 
 /**
- * The files to save after an update. A new file that the student declined counts as not given, so the next update
- * offers it again.
+ * The files to save as the base after an update. A new file that the student declined is not recorded, so the next
+ * update offers it again.
  *
- * @param before the files as they were given before the update
+ * @param before the base files before the update
  */
 export function withoutDeclined(
   files: ReadonlyMap<string, string>,

@@ -7,17 +7,17 @@ export interface UnmergedFile {
   readonly path: string;
   /** See `placesIn`. */
   readonly places: string;
-  /** Where the new file was written. `undefined`: the student declined it. */
+  /** Where the new version of the file was written. `undefined` if the student declined it. */
   readonly beside: string | undefined;
 }
 
-/** `rawGet and the comment above rawPut` */
+/** Lists the places of the conflicts: `rawGet and the comment above rawPut`. */
 export function placesIn(conflicts: readonly Conflict[]): string {
   const names = [...new Set(conflicts.map(({ name }) => name ?? 'the same lines'))];
   return names.length === 1 ? names[0]! : `${names.slice(0, -1).join(', ')} and ${names.at(-1)!}`;
 }
 
-/** The end of an update that changed something. */
+/** The final message of an update that changed something. */
 export function summary(files: readonly UnmergedFile[]): string {
   if (files.length === 0) return 'Your project has the files of this TypeKV. Your functions were not changed.';
   const lines = files.map(({ path, places, beside }) =>
@@ -30,7 +30,7 @@ export function summary(files: readonly UnmergedFile[]): string {
   );
 }
 
-/** @param isAbove a file with this name is in the folder above the project, where the first one was */
+/** @param isAbove whether a file with this name exists in the parent folder of the project */
 export function noSuchFile(file: string, isAbove: boolean): string {
   const above = `npx typekv update ../${basename(file)}`;
   const advice = isAbove

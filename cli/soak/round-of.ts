@@ -1,7 +1,7 @@
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { type PlannedTest, isSeedless } from '#grader/run/plan/plan';
 
-/** A grade runs few seeds, so that it is fast. A round of a soak runs this many times as many. */
+/** A round of a soak runs this many times as many seeds as a grade, which runs few seeds to be fast. */
 const GRADES_PER_ROUND = 10;
 
 /** The minimum number of seeds of a test in a full round. A test with few seeds by default gets more of them. */
@@ -11,10 +11,10 @@ const ROUND_SEEDS_MIN = 100;
 const FIRST_SHARES = [1 / 8, 1 / 4, 1 / 2];
 
 /**
- * The tests of a round with their seeds: those after the seeds of the rounds before. Tests that do not depend on the
- * seed run once.
+ * The tests of a round, with the seeds that follow those of the earlier rounds. Tests that do not depend on the seed
+ * run only once.
  *
- * @param round 0 for the first one
+ * @param round 0 for the first round
  */
 export function roundOf(tests: readonly PlannedTest[], seedBase: number, round: number): readonly PlannedTest[] {
   return tests
@@ -30,6 +30,6 @@ function planRound(plan: PlannedTest, seedBase: number, round: number): PlannedT
     0,
   );
   const next = { ...plan, firstSeed: seedBase + before, seeds: seedsOf(round) };
-  // The soak of such a suite reports the coverage of all its rounds at the end.
+  // For a suite without points, coverage is not required per round: the soak reports it for all rounds at the end.
   return isWithoutPoints(plan.test.part) ? { ...next, isCoverageOptional: true } : next;
 }

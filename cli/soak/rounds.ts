@@ -8,7 +8,7 @@ import type { TestRun } from '#grader/run/test-run';
 import { Reports } from '#grader/output/write-report';
 import type { PartFolders } from '#grader/worker/task';
 
-/** Where the rounds of a soak run. */
+/** Runs the rounds of a soak. */
 export interface Rounds {
   run(plans: readonly PlannedTest[]): Promise<void>;
   /** The results since the last call, also of a round that is still running. Writes the reports of failures. */

@@ -28,25 +28,25 @@ export interface SqlFlags extends ProtectionFlags {
   readonly solution: string;
 }
 
-/** The transactions on which a SQL server runs. */
+/** The transactional data store on which a SQL server runs. */
 export interface SqlData {
   readonly client: TransactionClient;
-  /** For people: where the data are. */
+  /** Tells the user where the data is stored. */
   readonly description: string;
   /** The parts of lab4 that the reference provides for data in memory, because the solution lacks them. */
   readonly fromReference?: readonly string[];
-  /** Of the cluster. */
+  /** The security settings of the cluster. */
   readonly security?: Security;
   close(): void;
 }
 
-/** The maximum time to find out that no store can be reached, in milliseconds. */
+/** The timeout for connecting to any store, in milliseconds. */
 const CONNECT_MS = 2_000;
 
 /**
- * Opens the running cluster. If none runs, the data are in memory.
- * @param isNamed whether only this cluster will do
- * @param code for data in memory
+ * Connects to the running cluster. If none is running, the data is kept in memory.
+ * @param isNamed whether the user has named the cluster; if so, there is no fallback to memory
+ * @param code the code to use for data in memory
  */
 export async function openData(
   flags: SqlFlags,
@@ -79,7 +79,7 @@ export async function openData(
 }
 
 async function find(flags: SqlFlags): Promise<ReachableCluster | undefined> {
-  // A certificate and its key are for clients of SQL. The cluster needs only the other two files.
+  // The certificate and its key are for SQL clients. Connecting to the cluster needs only the CA and the token.
   const { directory, address, ca, tokenFile } = flags;
   try {
     return await reachCluster({ directory, address, ca, tokenFile });

@@ -13,16 +13,16 @@ export interface ProtectionFlags {
   readonly tokenFile?: string;
 }
 
-/** How a SQL server knows its clients, and how it proves who it is. */
+/** How a SQL server authenticates its clients, and itself. */
 export interface Protection {
   readonly password?: string;
   readonly identity?: NonNullable<Security['identity']>;
 }
 
 /**
- * On loopback, a server needs no protection, except the password if the cluster has one. From other machines, it needs
- * a certificate and a password.
- * @param cluster the security of the cluster
+ * The protection that a server needs. On loopback, it needs only the password, if the cluster has one. If other
+ * machines can reach it, it needs a certificate and a password.
+ * @param cluster the security settings of the cluster
  */
 export function protectionOf(
   { listen, ca, cert, key, tokenFile }: ProtectionFlags,

@@ -20,7 +20,7 @@ export function sqlParts(solution: string): FoundParts {
   return findParts(solution, SQL_PARTS, 'The SQL server');
 }
 
-/** The modules of `sql/` with some parts. */
+/** Loads the modules of `sql/`, linked to the parts in `folders`. */
 export function sqlModules(folders: PartFolders, log: (line: string) => void): ModuleScope {
   return loadModules(folders, ['sql'], log);
 }

@@ -5,7 +5,7 @@ import type { NewKeys } from './new-keys';
 import type { Registers } from './registers';
 import type { Transfers } from './transfers';
 
-/** The files of a run, beside the data of its stores. */
+/** The files that record a torture run. They are stored next to the data of the stores. */
 export class Evidence {
   constructor(readonly directory: string) {}
 

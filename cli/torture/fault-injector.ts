@@ -16,7 +16,7 @@ export interface FaultInjectorOptions {
   readonly scheduler: () => Promise<number | undefined>;
   readonly findings: Findings;
   readonly report: (line: string) => void;
-  /** For details that are only in the log. */
+  /** Writes a line to the log file only. */
   readonly log: (line: string) => void;
   /** The time in milliseconds since the beginning of the run. */
   readonly now: () => number;
@@ -31,7 +31,7 @@ const SLOW_MS = 100;
 /** Executes the faults of a plan, and records what they did. */
 export class FaultInjector {
   readonly counts = { kills: 0, pauses: 0, cuts: 0, slow: 0, disks: 0 };
-  /** When each kill happened. Those of several stores at once are one. */
+  /** The time of each kill. Killing several stores at once counts as one kill. */
   readonly killedAt: number[] = [];
   readonly absences: Absence[] = [];
   /** The stores whose disks are full. */
@@ -57,7 +57,7 @@ export class FaultInjector {
     );
   }
 
-  /** A process has ended by itself. */
+  /** Handles a store process that exited on its own. */
   ended(storeId: number, { failure, code, signal }: StoreEnd): void {
     if (this.full.has(storeId))
       return this.options.report(`store ${storeId} stopped: ${failure?.message ?? `exit code ${code}`}`);
@@ -134,14 +134,15 @@ export class FaultInjector {
     this.full.add(storeId);
     await this.without([storeId], async () => {
       await sleep(lastsMs);
-      // If it wrote nothing in this time, it still runs. The limit ends with the process.
+      // A store that wrote nothing meanwhile is still running. Kill it, because the disk limit ends only with the
+      // process.
       await cluster.kill(storeId);
       this.full.delete(storeId);
       await this.restart([storeId]);
     });
   }
 
-  /** Lets paused stores continue, and starts no store from now on. */
+  /** Resumes paused stores, and starts no more stores. */
   stop(): void {
     this.isStopped = true;
     this.resume();

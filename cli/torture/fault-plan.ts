@@ -1,7 +1,7 @@
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 
-/** What can happen to the stores, with its weight in the draw. */
+/** The kinds of faults, with their relative probabilities. */
 const WEIGHTS = {
   /** Kills one store. */
   kill: 36,
@@ -11,13 +11,13 @@ const WEIGHTS = {
   two: 6,
   /** Kills all stores at the same time. */
   all: 4,
-  /** Stops the process of a store for a while, without its knowledge. */
+  /** Pauses the process of a store for a while. */
   pause: 14,
-  /** Nothing passes between one or two stores and the others, perhaps in one direction only. */
+  /** Partitions one or two stores from the others, possibly in one direction only. */
   cut: 12,
-  /** All messages from and to one store are late. */
+  /** Delays all messages from and to one store. */
   slow: 6,
-  /** The disk of a store accepts no more bytes. */
+  /** Makes the disk of a store full. */
   disk: 4,
 };
 
@@ -30,22 +30,21 @@ const KILLS: readonly FaultKind[] = ['kill', 'scheduler', 'two', 'all'];
 /** The shortest and the longest duration of a fault, in milliseconds. */
 const FAULT_MS = { min: 500, max: 3_000 };
 /**
- * The same for a killed store. The start of its process takes a second or more in addition, and for so long the store
- * is away, too.
+ * The shortest and the longest time before a killed store is restarted. Its startup adds a second or more of downtime.
  */
 const KILLED_MS = { min: 0, max: 1_500 };
 
 export interface Fault {
   readonly kind: FaultKind;
   /**
-   * The stores that it concerns. A fault of the scheduler concerns the store that is the scheduler then, and this one
-   * if there is none.
+   * The affected stores. A `scheduler` fault hits the store that is the scheduler at that time, or this store if there
+   * is none.
    */
   readonly stores: readonly number[];
-  /** For a cut: the direction in which messages are lost, as seen from the stores. */
+  /** For a partition: the direction in which messages are blocked, as seen from the affected stores. */
   readonly direction: 'both' | 'from' | 'to';
   readonly lastsMs: number;
-  /** The time without a fault after it, in milliseconds. */
+  /** The fault-free time after this fault, in milliseconds. */
   readonly calmMs: number;
 }
 
@@ -71,7 +70,7 @@ export class FaultPlan {
     this.choices = new SeededChoices(options.seed, 'torture');
   }
 
-  /** @param number from 0 on */
+  /** @param number the 0-based index of the fault */
   fault(number: number): Fault {
     const { choices } = this;
     const kind = this.kind(number);

@@ -1,11 +1,11 @@
-/** Everything that should not have happened, each with a sentence. The run continues after the first one. */
+/** Collects the violations of a run, one sentence each. The run continues after the first violation. */
 export class Findings {
   readonly messages: string[] = [];
 
   constructor(private readonly report: (line: string) => void) {}
 
   add(message: string): void {
-    // One cause often has many effects, and all of them are in the evidence.
+    // Skip duplicates: one cause often has many effects, and the run's files record all of them.
     if (this.messages.includes(message)) return;
     this.messages.push(message);
     this.report(`FOUND: ${message}`);

@@ -1,12 +1,18 @@
 /** Keys are spread over the whole range, so that every region has some of each kind. */
 const SLOTS = 256;
 
-/** A key outside of transactions. @param position from 0 to 1 */
+/**
+ * A raw (non-transactional) key.
+ * @param position its place in the key space, from 0 to 1
+ */
 export function rawKey(position: number, name: string): string {
   return `raw/${slot(position)}/${name}`;
 }
 
-/** A key of transactions. @param position from 0 to 1 */
+/**
+ * A transactional key.
+ * @param position its place in the key space, from 0 to 1
+ */
 export function transactionKey(position: number, name: string): string {
   return `txn/${slot(position)}/${name}`;
 }

@@ -5,11 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { formatListenAddress, parseListenAddress } from '#server/grpc/listen-address';
 
 /**
- * The network between one store and another: a proxy in front of the other's address. Every connection through it can
- * be cut and slowed down. As in TCP, bytes are late while the link is cut, but never lost.
+ * The network link from one store to another: a TCP proxy in front of the target's address. It can block or delay all
+ * connections. As in TCP, bytes are delayed while the link is blocked, but never lost.
  */
 export class Link {
-  /** The time that each piece of data takes, in milliseconds. */
+  /** The delay of each chunk of data, in milliseconds. */
   delayMs = 0;
   private readonly server: Server;
   private readonly sockets = new Set<Socket>();
@@ -33,7 +33,7 @@ export class Link {
     return formatListenAddress({ host: '127.0.0.1', port: (this.server.address() as AddressInfo).port });
   }
 
-  /** Nothing passes from now on, until `mend`. */
+  /** Blocks all traffic until `mend` is called. */
   cut(): void {
     this.restored ??= new Promise((resolve) => (this.restore = resolve));
   }
@@ -51,7 +51,7 @@ export class Link {
 
   private add(socket: Socket): void {
     this.sockets.add(socket);
-    // A connection that breaks is reported to the other end below.
+    // Ignore errors here: the code below propagates a broken connection to the other end.
     socket.setNoDelay().on('error', () => undefined);
     socket.on('close', () => this.sockets.delete(socket));
   }

@@ -12,12 +12,12 @@ import { Transfers } from './transfers';
 const LOAD = purpose('torture: what a client does');
 const TWO_TO_32 = 2 ** 32;
 
-/** The mean pause between two operations of a client, in milliseconds: the processes of the stores need time, too. */
+/** The mean pause between two operations of a client, in milliseconds. It leaves processor time for the stores. */
 const PAUSE_MS = 50;
 const CLIENTS = { newKeys: 5, registers: 4, transfers: 4 };
-/** Reads that check the data. They are longer than the other operations. */
+/** The pause between reads that verify the data. It is longer, because these reads are more expensive. */
 const CHECK_PAUSE_MS = 500;
-/** After this time, data that should be there count as not readable, in milliseconds. */
+/** The timeout of the final read, in milliseconds. After it, the data counts as unreadable. */
 const LAST_READ_MS = 60_000;
 
 /** Clients that use the cluster at the same time, until they are stopped. */

@@ -11,8 +11,8 @@ const SCAN_LIMIT = 50;
 type Outcome = 'in flight' | 'answered' | 'refused' | 'unknown';
 
 /**
- * Puts new keys, each once, and scans them. So it is known of each key whether it must exist: a put that was
- * acknowledged is never lost, one that was refused is never applied.
+ * A workload that writes each new key once, and scans the keys. It checks that an acknowledged put is never lost, and
+ * that a refused put is never applied.
  */
 export class NewKeys {
   /** The outcome of each put, by its key. */
@@ -47,7 +47,7 @@ export class NewKeys {
     const before = new Set(
       [...this.outcomes].filter(([key, outcome]) => outcome === 'answered' && key >= from).map(([key]) => key),
     );
-    // Other keys are in the same range, too.
+    // The range also contains keys of other workloads.
     const result = await this.kv.scan({
       startKey: bytesOf(from),
       limit: limit === Infinity ? this.outcomes.size + SCAN_LIMIT : limit,

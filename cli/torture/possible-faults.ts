@@ -7,7 +7,7 @@ const NEEDS: Partial<Record<FaultKind, Feature>> = { pause: 'pause', disk: 'full
 
 export interface PossibleFaults {
   readonly kinds: readonly FaultKind[];
-  /** The other kinds, each with the reason: `disk: macOS has no prlimit`. */
+  /** The kinds that this machine cannot inject, each with the reason: `disk: macOS has no prlimit`. */
   readonly leftOut: readonly string[];
 }
 

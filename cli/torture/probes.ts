@@ -9,7 +9,7 @@ import type { Answer } from './recovery';
 const PROBES = 8;
 const PAUSE_MS = 150;
 
-/** Reads keys in all parts of the key space, again and again, to see when some of them have no answer. */
+/** Continuously reads keys across the whole key space, to detect when some of them are unavailable. */
 export class Probes {
   readonly answers: readonly Answer[][] = Array.from({ length: PROBES }, () => []);
   private isStopped = false;
@@ -22,7 +22,7 @@ export class Probes {
 
   start(): void {
     this.running = Promise.all(this.answers.map((answers, number) => this.probe(answers, number)));
-    // `stop` reports an error. After an interrupt nobody calls it.
+    // Avoid an unhandled rejection: `stop` reports the error, but is not called after an interrupt.
     this.running.catch(() => undefined);
   }
 

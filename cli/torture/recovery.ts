@@ -4,11 +4,11 @@ export interface Answer {
   readonly answeredAt: number;
 }
 
-/** A store did not run, or could not reach the others, for this time. */
+/** An interval in which a store was down, or could not reach the other stores. */
 export interface Absence {
   readonly storeId: number;
   readonly from: number;
-  /** `Infinity` while it lasts. */
+  /** The end of the interval. `Infinity` while the store is still unavailable. */
   until: number;
 }
 
@@ -16,13 +16,13 @@ export interface Recovery {
   readonly killedAt: number;
   /** The time until every probe had an answer to a request that it sent after the kill. `Infinity` if one had none. */
   readonly tookMs: number;
-  /** Whether a majority of each region ran all the time. */
+  /** Whether a majority of each region's peers was running the whole time. */
   readonly hadMajority: boolean;
 }
 
 /**
- * How long some key had no answer after each kill.
- * @param probes the answers of each probe, in their order. Each reads another part of the key space, again and again
+ * Computes for each kill how long some key was unavailable.
+ * @param probes the answers of each probe, in order. Each probe continuously reads a different part of the key space
  * @param replicas the number of peers of each region
  */
 export function recoveries(
@@ -49,7 +49,9 @@ function firstAfter(answers: readonly Answer[], time: number): number {
   return answers[low]?.answeredAt ?? Infinity;
 }
 
-/** The maximum number of stores that were away at the same time. It can only grow when one goes away. */
+/**
+ * The maximum number of stores that were unavailable at the same time. It suffices to check the start of each absence.
+ */
 function absentAtOnce(absences: readonly Absence[], from: number, until: number): number {
   const during = absences.filter((absence) => absence.from <= until && absence.until >= from);
   const moments = [from, ...during.map((absence) => absence.from).filter((time) => time > from)];
@@ -60,7 +62,7 @@ function absentAtOnce(absences: readonly Absence[], from: number, until: number)
   );
 }
 
-/** The value at a share of the sorted list, from 0 to 1. */
+/** @param share the percentile as a fraction, from 0 to 1 */
 export function percentile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((left, right) => left - right);
   return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? NaN;

@@ -1,6 +1,6 @@
 import type { Region } from '#kit/wire/meta';
 
-/** Counts how regions change, from what the scheduler knows of them from time to time. */
+/** Counts region changes by comparing periodic snapshots of the scheduler's view. */
 export class RegionChanges {
   splits = 0;
   /** How often a region got a peer on another store. */

@@ -37,7 +37,7 @@ export class Registers {
       );
   }
 
-  /** @returns whether all could be read */
+  /** @returns whether all keys could be read */
   async readAll(client: number): Promise<boolean> {
     const ends = await Promise.all(Array.from({ length: REGISTERS }, (_, number) => this.get(client, keyOf(number))));
     return ends.every((end) => end === 'answered');

@@ -31,7 +31,7 @@ export interface TortureOptions {
   readonly replicas: number;
   readonly kinds: readonly FaultKind[];
   readonly program: StoreProgram;
-  /** Whether the directory stays also if there are no findings. */
+  /** Whether to keep the directory even if there are no findings. */
   readonly keep: boolean;
   readonly print: (line: string) => void;
 }
@@ -47,16 +47,16 @@ export interface TortureResult {
   /** The longest time between two commits, in milliseconds. */
   readonly longestGapMs: number;
   readonly recoveries: readonly Recovery[];
-  /** The most memory that a store has used, in MiB. Undefined if this system does not say it. */
+  /** The peak memory use of any store, in MiB. Undefined if this system does not report it. */
   readonly memory: number | undefined;
 }
 
-/** Small, so that regions split and move all the time. */
+/** The maximum region size is small, so that regions split and move all the time. */
 const REGION_MAX_BYTES = 50_000;
 const WATCH_MS = 1_000;
 /**
- * If some key has no answer for so long while all stores run, the cluster does not recover. Long enough for a busy
- * machine.
+ * If a key is unavailable for this long while all stores run, the cluster has failed to recover. It is long enough for
+ * a busy machine.
  */
 const RECOVERY_MS_MAX = 60_000;
 
@@ -68,7 +68,7 @@ export class Torture {
   private readonly changes = new RegionChanges();
   private memory: number | undefined;
   private isOver = false;
-  /** After an interrupt, the run is still in the middle of something. What it reports then means nothing. */
+  /** Set during cleanup. After an interrupt, operations are still in flight, and their errors must be ignored. */
   private isCleaning = false;
   private starting: Promise<void> | undefined;
   private readonly closing: (() => void | Promise<void>)[] = [];
@@ -120,7 +120,7 @@ export class Torture {
     this.closing.push(async () => {
       injector.stop();
       await cluster.stop();
-      // A start that was interrupted may have made more processes.
+      // Wait for an interrupted start: it may still spawn processes.
       await this.starting?.catch(() => undefined);
       await cluster.stop();
     });
@@ -135,7 +135,7 @@ export class Torture {
     const probes = new Probes(client.keys(), now);
     probes.start();
     const watching = this.watch(cluster, client);
-    // After an interrupt nobody waits for it, and the client is closed.
+    // Avoid an unhandled rejection: after an interrupt, the client is closed and this promise is never awaited.
     watching.catch(() => undefined);
 
     const plan = new FaultPlan({ seed, stores, kinds });
@@ -214,12 +214,12 @@ export class Torture {
   }
 }
 
-/** To find the scheduler, each member is asked alone. */
+/** Timeouts without retries: to find the scheduler, each member is asked individually. */
 const ONE_TRY = { tryTimeoutMs: 500, timeoutMs: 0 };
 
 const COLUMNS = 80;
 
-/** The first line, as far as it fits into a terminal. The log has everything. */
+/** The first line of the text, truncated to fit a terminal. The log has the full text. */
 function shortened(text: string): string {
   const [first = ''] = text.split('\n');
   return first.length > COLUMNS ? `${first.slice(0, COLUMNS - 1)}…` : first;

@@ -11,7 +11,7 @@ import { transactionKey } from './key-space';
 
 const ACCOUNTS = 16;
 const FIRST_BALANCE = 100;
-/** Written by each transfer in a record of its own, so that regions grow and split. */
+/** Each transfer writes this padding into a new record, so that regions grow and split. */
 const PADDING = '.'.repeat(300);
 const STEPS = 20_000_000;
 
@@ -125,7 +125,7 @@ function accounts(): string[] {
   return Array.from({ length: ACCOUNTS }, (_, number) => accountKey(number));
 }
 
-/** Names the writer, so that no two writes are equal. */
+/** Encodes a balance together with its writer, so that all written values are distinct. */
 function valueOf(balance: number, writer: string): string {
   return `${balance} by ${writer}`;
 }

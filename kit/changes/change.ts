@@ -3,17 +3,17 @@ export interface Change {
   readonly key: Uint8Array;
   /** `undefined`: the key was deleted. */
   readonly value: Uint8Array | undefined;
-  /** Of the transaction. */
+  /** The start timestamp of the transaction. */
   readonly startTimestamp: bigint;
-  /** Of the transaction. No other one has the same. */
+  /** The commit timestamp of the transaction. No other transaction has the same one. */
   readonly commitTimestamp: bigint;
 }
 
-/** What a transaction has changed, in all regions. */
+/** All changes of one transaction, across all regions. */
 export interface ChangedTransaction {
   readonly startTimestamp: bigint;
   readonly commitTimestamp: bigint;
-  /** In ascending order of keys. At least one. */
+  /** The changes, in ascending order of keys. There is at least one. */
   readonly changes: readonly Change[];
 }
 

@@ -17,6 +17,6 @@ export interface CopyTransaction {
   delete(key: Uint8Array): void;
   /** The timestamp of the source up to which the target has all changes. */
   position(): Promise<bigint>;
-  /** The target remembers the position with the other writes of this transaction. */
+  /** Stores the position in the target, atomically with the other writes of this transaction. */
   setPosition(position: bigint): void;
 }

@@ -3,7 +3,7 @@ import type { StorageReader } from '#kit/storage';
 
 import type { Change } from './change';
 
-/** What a store gives to the feed of one region (part lab6c). */
+/** The services that a store provides to the change feed of one region (part lab6c). */
 export interface RegionFeedHost {
   /**
    * Allocates a timestamp of the cluster. It is greater than every timestamp that was allocated before the call.
@@ -22,25 +22,25 @@ export interface RegionFeedHost {
 }
 
 export interface RegionRead {
-  /** The data of the region, as far as the feed is about them. The feed closes it. */
+  /** A snapshot of the region's data, limited to the keys that the feed covers. The feed must close it. */
   readonly reader: StorageReader;
   /**
-   * The batches that the region has applied since the previous call, in their order. The reader sees all of them, and
-   * it can already see the first of those that come with the next call. Empty in the first call.
+   * The batches that the region has applied since the previous call, in order. `reader` sees all of them, and may
+   * already see the first batches of the next call. Empty in the first call.
    */
   readonly applied: readonly WriteBatch[];
 }
 
 export interface RegionFeedOptions {
-  /** The feed has the changes with commit timestamps above this one. */
+  /** The feed delivers the changes whose commit timestamps are greater than this one. */
   readonly from: bigint;
   /** Whether the feed leaves out changes that were copied from another cluster: those whose record has an `origin`. */
   readonly skipsCopies: boolean;
 }
 
-/** What the feed of a region has found. */
+/** The result of one poll of a region's feed. */
 export interface RegionChanges {
-  /** In any order. */
+  /** The new changes, in any order. */
   readonly changes: readonly Change[];
   /** All changes with commit timestamps up to this one were returned, in this call or before. */
   readonly resolved: bigint;

@@ -2,7 +2,9 @@ import fc from 'fast-check';
 import { bytesOf, compareBytes, concatBytes, toHex } from '#kit/bytes';
 import { decodeBytes, encodeBytes } from './memcomparable';
 
-/** Few different bytes, so that prefixes, padding and marker values meet often; lengths around two groups. */
+/**
+ * Use few distinct bytes, so that prefixes, padding and marker values often collide. The lengths are around two groups.
+ */
 const byteStrings = fc.uint8Array({ maxLength: 20 }).chain((bytes) =>
   fc.constantFrom(
     bytes,

@@ -15,12 +15,12 @@ export function encodeBytes(bytes: Uint8Array): Uint8Array {
   return encodeWithRoom(bytes, 0);
 }
 
-/** `encodeBytes` with so many zero bytes behind: a key of several parts needs one allocation. */
+/** Like `encodeBytes`, followed by `room` zero bytes, so that a key of several parts needs only one allocation. */
 export function encodeWithRoom(bytes: Uint8Array, room: number): Uint8Array {
   const { length } = bytes;
   const groups = Math.floor(length / GROUP_BYTES) + 1;
   const encoded = new Uint8Array(groups * (GROUP_BYTES + 1) + room);
-  // Byte by byte: for such short pieces, views take longer.
+  // Copy byte by byte: for such short pieces, creating views is slower.
   for (let i = 0; i < length; i++) encoded[encodedPosition(i)] = bytes[i]!;
   for (let group = 1; group < groups; group++) encoded[group * (GROUP_BYTES + 1) - 1] = MARKER_MORE;
   encoded[groups * (GROUP_BYTES + 1) - 1] = MARKER_MORE - GROUP_BYTES + (length % GROUP_BYTES);
@@ -60,13 +60,13 @@ export function decodeFirstBytes(encoded: Uint8Array): Uint8Array {
   const padding = MARKER_MORE - encoded[groups * (GROUP_BYTES + 1) - 1]!;
   const bytes = new Uint8Array(groups * GROUP_BYTES - padding);
   for (let i = 0; i < bytes.length; i++) bytes[i] = encoded[encodedPosition(i)]!;
-  // Otherwise two encodings would decode to the same bytes.
+  // Require the padding to be zero. Otherwise two encodings would decode to the same bytes.
   for (let i = bytes.length; i < groups * GROUP_BYTES; i++)
     if (encoded[encodedPosition(i)] !== 0) throw malformed('the padding of the last group is not zero');
   return bytes;
 }
 
-/** The number of groups up to the one whose marker says that it is the last. */
+/** Counts the groups, up to the first one whose marker says that it is the last. */
 function countGroups(encoded: Uint8Array): number {
   for (let groups = 1; ; groups++) {
     const marker = encoded[groups * (GROUP_BYTES + 1) - 1];

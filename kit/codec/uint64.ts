@@ -18,7 +18,7 @@ export function encodeUint64(value: bigint): Uint8Array {
   return bytes;
 }
 
-/** One view for all calls: to make one takes longer than everything else. */
+/** A buffer and view that all calls share, because creating a `DataView` costs more than the encoding itself. */
 const SHARED = new Uint8Array(UINT64_BYTES);
 const SHARED_VIEW = new DataView(SHARED.buffer);
 
@@ -41,7 +41,10 @@ export function encodeIndex(value: number): Uint8Array {
   return bytes;
 }
 
-/** Writes the 8 bytes of `encodeIndex` into `bytes`, from `at` on: a key of several parts needs one allocation. */
+/**
+ * Writes the 8 bytes of `encodeIndex` into `bytes` at the offset `at`, so that a key of several parts needs only one
+ * allocation.
+ */
 export function putIndex(bytes: Uint8Array, at: number, value: number): void {
   if (!Number.isSafeInteger(value) || value < 0)
     throw new TypeKVError('InvalidArgument', `${value} is not an integer from 0 to 2^53 - 1`);
@@ -58,7 +61,9 @@ function uint32At(bytes: Uint8Array, at: number): number {
   return bytes[at]! * 2 ** 24 + ((bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!);
 }
 
-/** Without a DataView, which for so few bytes takes longer than everything else in building a key. */
+/**
+ * Writes a big-endian 32-bit integer. It avoids a `DataView`, whose creation would dominate the cost of building a key.
+ */
 function putUint32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at] = value >>> 24;
   bytes[at + 1] = value >>> 16;
@@ -86,7 +91,8 @@ export function uint64At(bytes: Uint8Array, at: number): bigint {
 }
 
 /**
- * With every bit inverted, so that the largest number comes first: the newest version of a key before older ones.
+ * Like `encodeUint64`, but with every bit inverted, so that larger numbers sort first: the newest version of a key
+ * comes before older ones.
  * @throws TypeKVError `InvalidArgument` if `value` is negative or longer than 64 bits
  */
 export function encodeUint64Descending(value: bigint): Uint8Array {

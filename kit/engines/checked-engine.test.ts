@@ -66,7 +66,7 @@ test(
     const iterator = snapshot.iterator('default');
     const write = engine.write([], NO_SYNC);
     const closing = [engine.close(), engine.close()];
-    // A close that does not wait would complete in this time.
+    // Give `close` time to complete, which it would if it did not wait.
     await new Promise((resolve) => setImmediate(resolve));
     finishWriting();
     await Promise.all([write, ...closing, engine.close()]);

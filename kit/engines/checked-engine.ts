@@ -70,7 +70,7 @@ export class CheckedEngine implements Engine {
   async #close(): Promise<void> {
     this.#lifecycle.closed();
     for (const snapshot of this.#snapshots) snapshot.close();
-    // Their callers handle the results.
+    // Only wait for these calls to end. Their own callers handle the results and errors.
     await Promise.allSettled([this.#opening, ...this.#writes]);
     await this.#backend.close();
   }

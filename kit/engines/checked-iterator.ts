@@ -25,7 +25,7 @@ export class CheckedIterator implements EngineIterator {
     this.#busy = true;
     try {
       const entry = await this.#cursor.next();
-      // If it was closed meanwhile, engines differ in what they return: reject the call.
+      // Reject the call if the iterator was closed meanwhile: backends differ in what they return then.
       this.#requireOpen();
       return entry;
     } finally {

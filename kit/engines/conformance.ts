@@ -11,10 +11,11 @@ import { describeModel } from './conformance/model';
 import { describeSnapshots } from './conformance/snapshots';
 
 /**
- * Holds an implementation to the contract in `kit/engine`, sentence by sentence. To be called from a test file.
+ * The conformance suite: tests an implementation against each sentence of the contract in `kit/engine`. Call it from a
+ * test file.
  *
- * The suite needs nothing but promises, so it also runs on an engine whose promises complete only while a simulated
- * world runs: `subject.run` then runs the body of each test inside that world.
+ * The suite uses only promises, so it also works for an engine whose promises complete only inside a simulated world.
+ * `subject.run` then runs the body of each test in that world.
  */
 export function describeEngine<E extends Engine>(name: string, subject: EngineSubject<E>): void {
   describe(`${name} keeps the contract of Engine`, () => {

@@ -21,10 +21,16 @@ export interface EngineBackend {
 }
 
 export interface BackendView {
-  /** A copy. @throws TypeKVError `UnknownColumnFamily`, `DiskError` */
+  /**
+   * Returns a copy of the value.
+   * @throws TypeKVError `UnknownColumnFamily`, `DiskError`
+   */
   get(cf: string, key: Uint8Array): MaybePromise<Uint8Array | undefined>;
 
-  /** Takes copies of the bounds. @throws TypeKVError `UnknownColumnFamily` */
+  /**
+   * Opens a cursor. It copies the bounds of the range.
+   * @throws TypeKVError `UnknownColumnFamily`
+   */
   cursor(cf: string, range: IteratorRange): BackendCursor;
 
   /** Called once, after every cursor is closed. */
@@ -32,7 +38,10 @@ export interface BackendView {
 }
 
 export interface BackendCursor {
-  /** Copies; `undefined` after the last entry, and then always. @throws TypeKVError `DiskError` */
+  /**
+   * Returns a copy of the next entry. After the last entry, every call returns `undefined`.
+   * @throws TypeKVError `DiskError`
+   */
   next(): MaybePromise<KeyValue | undefined>;
 
   /** Called once, perhaps while a call of `next` is in flight. */
@@ -41,7 +50,7 @@ export interface BackendCursor {
 
 export type MaybePromise<T> = T | Promise<T>;
 
-/** Calls `act` with the value: at once, if it is there. */
+/** Calls `act` with the value: synchronously if it is not a promise, otherwise when the promise resolves. */
 export function withValue<T, Result>(
   value: MaybePromise<T>,
   act: (value: T) => MaybePromise<Result>,
@@ -49,7 +58,7 @@ export function withValue<T, Result>(
   return value instanceof Promise ? value.then(act) : act(value);
 }
 
-/** For a promise whose error is reported elsewhere, or whose result is not needed. */
+/** Suppresses the rejection of a promise whose error is reported elsewhere, or whose result is not needed. */
 export function ignoreError(value: MaybePromise<unknown>): void {
   if (value instanceof Promise) value.catch(() => undefined);
 }

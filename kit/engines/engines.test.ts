@@ -39,7 +39,7 @@ describe.each([{ writesBehind: false }, { writesBehind: true }])('%j', ({ writes
      */
     async crash(engine) {
       const copy = join(root, String(databases++));
-      // First the number of the last synced write: the log may grow while it is copied.
+      // Copy the number of the last synced write first, because the log may grow while it is copied.
       await cp(join(directories.get(engine)!, 'SYNCED'), join(copy, 'SYNCED')).catch(() => undefined);
       await cp(directories.get(engine)!, copy, { recursive: true, force: false });
       await engine.close();

@@ -15,7 +15,7 @@ type LevelIterator = Iterator<ClassicLevel<Uint8Array, Uint8Array>, Uint8Array, 
 const FIRST_FETCH = 8;
 const LARGEST_FETCH = 1_000;
 
-/** A fetch ends when it has more bytes. */
+/** A fetch stops when it has read more than this many bytes. */
 export const FETCH_BYTES = 256 * 1024;
 
 /** Prefetches from an iterator of LevelDB and removes the column family from its keys. */
@@ -38,7 +38,7 @@ export class LevelCursor implements BackendCursor {
   ) {
     this.#iterator = iterator;
     this.#fetchSize = Math.min(LARGEST_FETCH, firstFetch);
-    // Each fetch gets the error.
+    // Avoid an unhandled rejection: each fetch reports the error.
     ignoreError(iterator);
   }
 
@@ -52,14 +52,14 @@ export class LevelCursor implements BackendCursor {
 
   close(): void {
     this.#isClosed = true;
-    // Completes after the fetch in flight. Closing the database waits for it.
+    // The iterator closes after the fetch in flight. Closing the database waits for that.
     ignoreError(withValue(this.#iterator, (iterator) => iterator.close()));
   }
 
   async #fetch(): Promise<void> {
     this.requireIntact();
     try {
-      // The caller of a closed cursor is refused.
+      // If the cursor was closed meanwhile, the result does not matter: the caller gets an error anyway.
       const fetch = (iterator: LevelIterator): MaybePromise<[Uint8Array, Uint8Array][]> =>
         this.#isClosed ? [] : iterator.nextv(this.#fetchSize);
       this.#fetched = await withValue(this.#iterator, fetch);

@@ -184,7 +184,7 @@ test(
     const write = jest
       .spyOn(await batchPrototype(), 'write')
       .mockRejectedValueOnce(new Error('No space left on device'));
-    // The second one waits for the first one, so LevelDB has not seen it when that fails.
+    // The second write waits for the first, so it has not reached LevelDB when the first one fails.
     const results = await Promise.allSettled([
       engine.write([put('b', '1')], SYNC),
       engine.write([put('c', '1')], SYNC),
@@ -319,7 +319,7 @@ test.each(['TypeKV data format 1\n', undefined])(
     const again = await opened();
     expect(await contents(again)).toEqual(['"a"="1"']);
     expect(await readFile(file, 'latin1')).toBe('TypeKV data format 2\n');
-    // A process that cannot open the data does not change their format.
+    // A process that cannot open the database must not change its format file.
     await writeFile(file, 'TypeKV data format 1\n');
     await expect(new LevelEngine({ directory }).open()).rejects.toMatchObject({ code: 'DiskError' });
     expect(await readFile(file, 'latin1')).toBe('TypeKV data format 1\n');

@@ -18,13 +18,14 @@ import { makeFolder } from './make-folder';
 export interface LevelEngineOptions {
   /** The directory of the database. Created with its parents if it does not exist. Only one engine can have it open. */
   readonly directory: string;
-  /** Called after each write that was synced to disk. Batches can share one. */
+  /** Called after each write that was synced to disk. Several batches can share one such write. */
   readonly synced?: () => void;
-  /** Called before each such write. There is one at a time. */
+  /** Called before each write that is synced. Only one such write runs at a time. */
   readonly syncs?: () => void;
   /**
-   * Whether a write without a sync completes before LevelDB has it. Readers see it all the same. It is lost if the
-   * process is killed in the next few milliseconds; without this option, only if the machine fails. Default false.
+   * Write-behind: whether an unsynced write completes before it has reached LevelDB. Readers see it all the same. It is
+   * lost if the process is killed in the next few milliseconds; without this option, only if the machine fails. Default
+   * false.
    */
   readonly writesBehind?: boolean;
 }
@@ -109,13 +110,16 @@ class LevelBackend implements EngineBackend {
   }
 }
 
-/** The number of the last write in a directory, all of which is checked. @throws Damage, LevelError */
+/**
+ * Verifies all files in a directory, and returns the sequence number of the last write.
+ * @throws Damage, LevelError
+ */
 async function lastWriteIn(directory: string): Promise<number> {
   try {
     return await checkFiles(directory, readSynced(directory));
   } catch (error) {
-    // While another process writes, the files do not fit together. With these options, LevelDB reports that and changes
-    // nothing.
+    // The files look inconsistent while another process writes them. Probe for such a process: with these options,
+    // LevelDB reports its lock and changes nothing.
     const probe = new ClassicLevel(directory, { errorIfExists: true, createIfMissing: false });
     const refusal: unknown = await probe.open().catch((reason: unknown) => reason);
     throw isLocked(refusal) ? refusal : error;

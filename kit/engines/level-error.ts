@@ -8,7 +8,10 @@ export function levelError(what: string, error: unknown): TypeKVError {
   return error instanceof TypeKVError ? error : new TypeKVError('DiskError', `${what}: ${reason(error as LevelError)}`);
 }
 
-/** Not checked with `instanceof Error`: errors of native code can be of another realm. */
+/**
+ * The shape of LevelDB's errors. `instanceof Error` does not work, because errors from native code can belong to
+ * another realm.
+ */
 interface LevelError {
   readonly message: string;
   readonly code?: string;

@@ -14,15 +14,15 @@ export class LevelView implements BackendView {
   private isClosed = false;
 
   /**
-   * @param snapshot a promise while LevelDB does not have all that the snapshot must see
-   * @param requireIntact called before each read. @throws TypeKVError `DiskError` if the database is damaged
+   * @param snapshot a promise if some writes that the snapshot must see have not reached LevelDB yet
+   * @param requireIntact called before each read; throws TypeKVError `DiskError` if the database is damaged
    */
   constructor(
     private readonly database: Database,
     private readonly snapshot: MaybePromise<OpenSnapshot>,
     private readonly requireIntact: () => void,
   ) {
-    // Each read gets the error.
+    // Avoid an unhandled rejection: each read reports the error.
     ignoreError(snapshot);
   }
 
@@ -47,14 +47,17 @@ export class LevelView implements BackendView {
     );
   }
 
-  /** Completes after the reads in flight. Closing the database waits for it. */
+  /** The snapshot closes after the reads in flight. Closing the database waits for that. */
   close(): void {
     this.isClosed = true;
     ignoreError(withValue(this.snapshot, (snapshot) => snapshot.close()));
   }
 }
 
-/** Synchronous: the round trip to LevelDB's threads takes twenty times as long as a read that hits its cache. */
+/**
+ * Reads synchronously, because a round trip to LevelDB's threads takes twenty times as long as a read that hits its
+ * cache.
+ */
 function getSync(database: Database, key: Uint8Array, snapshot: LevelSnapshot): Uint8Array | undefined {
   try {
     const value = database.getSync(key, { snapshot });

@@ -14,7 +14,10 @@ export interface SyncEvents {
   readonly synced?: () => void;
 }
 
-/** @param lost the error, if a batch that had completed could not be written */
+/**
+ * A callback that runs after a group is written.
+ * @param lost the error, if a batch that was already acknowledged could not be written
+ */
 type Follower = (lost: TypeKVError | undefined) => void;
 
 /** Batches that LevelDB writes as one. */
@@ -28,7 +31,7 @@ interface Group {
   readonly end: (error?: TypeKVError) => void;
 }
 
-/** Beyond this size, more batches in a group save nothing. */
+/** The maximum size of a group. Larger groups would not be any faster. */
 const GROUP_BYTES_MAX = 1024 * 1024;
 
 /**
@@ -37,21 +40,21 @@ const GROUP_BYTES_MAX = 1024 * 1024;
 const NOTHING = Uint8Array.of(0);
 
 /**
- * Writes batches to LevelDB, one after the other. Batches that arrive while another one is written form a group, and
- * share one sync.
+ * Writes batches to LevelDB sequentially, with group commit: batches that arrive during a write form a group, and share
+ * one sync.
  *
- * After a failed write, every later write is refused. LevelDB would accept it, but the end of its log is broken then:
- * the next start would not find anything that was written behind it.
+ * After a failed write, every later write is refused. LevelDB would accept it, but the end of its log is corrupt, so
+ * the next start would lose everything that was written after the failure.
  */
 export class LevelWriter {
   private readonly groups: Group[] = [];
   private isWriting = false;
-  /** Completes when no group waits any more. */
+  /** Completes when all queued groups are written. */
   private writing = Promise.resolve();
   private failure: TypeKVError | undefined;
-  /** The group with a batch that has completed already (`writeBehind`). */
+  /** The group that contains a batch which `writeBehind` has already acknowledged. */
   private behind: Group | undefined;
-  /** Why such a batch could not be written. */
+  /** The error, if an acknowledged batch could not be written. */
   private lost: TypeKVError | undefined;
   private readonly snapshots: SharedSnapshots;
 
@@ -73,14 +76,14 @@ export class LevelWriter {
     const group = this.add(batch, false);
     if (this.behind !== undefined) return group.written;
     this.behind = group;
-    // Later calls get the error.
+    // Avoid an unhandled rejection: later calls report the error.
     ignoreError(group.written);
     return undefined;
   }
 
   /**
-   * A snapshot with all batches that have completed, and no later ones. The caller closes it. It is a promise while
-   * LevelDB does not have all of them yet.
+   * A snapshot with all completed batches and no later ones. The caller must close it. The result is a promise if some
+   * of these batches have not reached LevelDB yet.
    * @throws TypeKVError `DiskError`, or rejects with it, if one of the batches is lost
    */
   snapshot(): MaybePromise<OpenSnapshot> {
@@ -92,7 +95,7 @@ export class LevelWriter {
     );
   }
 
-  /** Completes when nothing waits any more. */
+  /** Completes when all queued batches are written. */
   async drain(): Promise<void> {
     await this.writing;
   }
@@ -104,7 +107,7 @@ export class LevelWriter {
 
   private add(batch: WriteBatch, sync: boolean): Group {
     if (this.failure !== undefined) throw this.failure;
-    // Before anything is added to a group, so that a wrong operation leaves nothing in it.
+    // Validate all operations first, so that an invalid one does not leave a partial batch in the group.
     const keys = batch.map(checkedKey);
     const group = this.groupFor(sync);
     // One call per operation: LevelDB's adapter takes three times as long for a list of operations.
@@ -118,7 +121,9 @@ export class LevelWriter {
     return group;
   }
 
-  /** A batch that needs no sync may wait for that of others, but does not cause one. */
+  /**
+   * The group that a batch joins. An unsynced batch may wait for the sync of other batches, but never causes a sync.
+   */
   private groupFor(sync: boolean): Group {
     const last = this.groups.at(-1);
     if (last !== undefined && last.bytes < GROUP_BYTES_MAX && last.followers.length === 0) {

@@ -20,7 +20,7 @@ test('a file in the way is an error', () => {
   expect(() => makeFolder(join(home, 'file', 'below'))).toThrow(/EEXIST|ENOTDIR/);
 });
 
-// There, the recursive mkdir of Node 20 tries forever.
+// Under /proc, the recursive mkdir of Node 20 retries forever.
 (existsSync('/proc/self') ? test : test.skip)('a folder that cannot be created is an error', () => {
   expect(() => makeFolder('/proc/x')).toThrow('ENOENT');
   expect(() => makeFolder('/proc/x/y')).toThrow('ENOENT');

@@ -2,8 +2,8 @@ import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Creates a folder, and its parents, unless they exist. The same as `mkdirSync` of Node with `recursive`, which never
- * returns in a folder that exists but in which no folder can be created, such as `/proc`.
+ * Creates a folder and its parents, unless they exist. It replaces Node's recursive `mkdirSync`, which hangs inside a
+ * folder in which no folder can be created, such as `/proc`.
  *
  * @throws Error of the file system
  */

@@ -1,4 +1,4 @@
-/** LevelDB is a native module: what runs in a browser must not load it. */
+/** LevelDB is a native module, so code that runs in a browser must not load it. */
 jest.mock('classic-level', () => {
   throw new Error('classic-level was loaded');
 });

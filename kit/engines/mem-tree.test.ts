@@ -66,7 +66,7 @@ test('a cursor at its end stays there', () => {
   ]);
 });
 
-/** Few keys, so that they meet again; some are prefixes of others. */
+/** Use few keys, so that operations collide. Some keys are prefixes of others. */
 const keys = fc.uint8Array({ max: 3, maxLength: 3 });
 const operations = fc.oneof(
   {
@@ -77,7 +77,7 @@ const operations = fc.oneof(
 );
 const batches = fc.array(operations, { maxLength: 5 });
 
-/** The obvious map: keys as lists of numbers, sorted when read. */
+/** A trivially correct model of the map: keys are lists of numbers, and are sorted on each read. */
 class ModelMap {
   constructor(readonly content: ReadonlyMap<string, Uint8Array>) {}
 

@@ -6,10 +6,10 @@ import type { IteratorRange, KeyRange, KeyValue, WriteBatch, WriteOperation } fr
 import { emptyPersistentTree, type PersistentTree } from './persistent-tree';
 
 /**
- * An engine's whole content as an immutable value, with synchronous reads: an ordered map for each column family.
+ * The whole content of an engine as an immutable value, with synchronous reads: one ordered map per column family.
  *
- * A batch gives a new version and leaves the old one as it was, so a snapshot is a reference to a version, and so is
- * what a disk holds durably. Versions share what they have in common; a change costs O(log n).
+ * Applying a batch returns a new version and leaves the old one unchanged. So a snapshot, or the durable state of a
+ * disk, is just a reference to a version. Versions share their unchanged nodes; a change costs O(log n).
  */
 export class MemTree {
   /** A tree for each of `COLUMN_FAMILIES`, in that order. */
@@ -29,7 +29,7 @@ export class MemTree {
   }
 
   /**
-   * The version that follows this one by `batch`. Keys and values are copied.
+   * Returns the version that results from applying `batch`. Keys and values are copied.
    * @throws TypeKVError `UnknownColumnFamily`
    */
   apply(batch: WriteBatch): MemTree {
@@ -42,7 +42,7 @@ export class MemTree {
   }
 
   /**
-   * A copy of the value of `key`, or `undefined` where there is none.
+   * A copy of the value of `key`, or `undefined` if the key does not exist.
    * @throws TypeKVError `UnknownColumnFamily`
    */
   get(cf: string, key: Uint8Array): Uint8Array | undefined {
@@ -51,8 +51,8 @@ export class MemTree {
   }
 
   /**
-   * The value of `key` itself, which must not be changed. Versions share it: while no batch writes the key, it is the
-   * same object.
+   * The value of `key` without a copy; do not modify it. It is the same object in all versions until a batch writes the
+   * key.
    * @throws TypeKVError `UnknownColumnFamily`
    */
   shared(cf: string, key: Uint8Array): Uint8Array | undefined {
@@ -84,7 +84,7 @@ export class MemTree {
 }
 
 export interface MemTreeCursor {
-  /** A copy of the next entry, or `undefined` after the last one, and then always. */
+  /** A copy of the next entry. After the last entry, every call returns `undefined`. */
   next(): KeyValue | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Guards what we take from memdown's private tree: each member that `PersistentTree` declares, and that old versions
- * never change. A new release of memdown must pass here before its version in package.json may change.
+ * Tests our assumptions about memdown's private tree: each member that `PersistentTree` declares, and that old versions
+ * never change. A new release of memdown must pass these tests before package.json may use it.
  */
 import fc from 'fast-check';
 
@@ -106,8 +106,8 @@ interface TreeNode {
 }
 
 /**
- * Makes a write to the node throw, since memdown's tree runs in strict mode. Nodes below a frozen one are frozen
- * already.
+ * Freezes a subtree, so that a write to it throws (memdown's tree runs in strict mode). The descendants of a frozen
+ * node are frozen already.
  */
 function freeze(node: TreeNode | null): void {
   if (!node || Object.isFrozen(node)) return;

@@ -2,20 +2,20 @@ import type { Database, LevelSnapshot } from './level-database';
 
 export interface OpenSnapshot {
   readonly snapshot: LevelSnapshot;
-  /** Called once. Reads in flight continue. */
+  /** Releases the snapshot. Call it once. Reads in flight continue. */
   readonly close: () => void;
 }
 
 /**
- * A snapshot of LevelDB for all who need the same one. Many reads begin between two writes, and each snapshot costs as
- * much as a read.
+ * Shares one LevelDB snapshot among all readers that start between two writes. There are many of them, and each
+ * snapshot costs as much as a read.
  */
 export class SharedSnapshots {
   private current: { readonly snapshot: LevelSnapshot; users: number } | undefined;
 
   constructor(private readonly database: Database) {}
 
-  /** A snapshot with everything that is written. */
+  /** Opens a snapshot that contains all writes so far. */
   open(): OpenSnapshot {
     const shared = (this.current ??= { snapshot: this.database.snapshot(), users: 0 });
     shared.users++;
@@ -29,7 +29,7 @@ export class SharedSnapshots {
     };
   }
 
-  /** Something was written: the next snapshot is a new one. */
+  /** Call it after each write, so that the next reader gets a new snapshot. */
   written(): void {
     this.current = undefined;
   }

@@ -1,4 +1,4 @@
-/** Goal: the data of transactions are described in words, and data of raw requests are not taken for them. */
+/** Goal: transactional data is described in words, and raw data is not mistaken for it. */
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { describeBatch, describeKey, describeRecord } from '#kit/store/describe-record';

@@ -18,13 +18,13 @@ export function describeMvccOperation(operation: WriteOperation): string | undef
   return orUndefined(() => (operation.type === 'put' ? describePut(operation) : describeDelete(operation)));
 }
 
-/** A record that was read: `write of "k" at 7: put by transaction 5`. */
+/** Describes a stored record: `write of "k" at 7: put by transaction 5`. */
 export function describeMvccRecord(cf: string, key: Uint8Array, value: Uint8Array): string | undefined {
   const place = describeMvccKey(cf, key);
   return place && orUndefined(() => `${place}: ${describeValue(cf, value)}`);
 }
 
-/** The place of a record: `lock of "k"`, `write of "k" at 7`, `value of "k" by transaction 5`. */
+/** Describes the key of a record: `lock of "k"`, `write of "k" at 7`, `value of "k" by transaction 5`. */
 export function describeMvccKey(cf: string, key: Uint8Array): string | undefined {
   if (!canBeOfTransaction({ cf, key })) return undefined;
   return orUndefined(() => {
@@ -50,7 +50,7 @@ export function describeWrite({ kind, startTimestamp }: Write): string {
   return `${describeKind(kind)} by transaction ${printTimestamp(startTimestamp)}`;
 }
 
-/** What a transaction did to a key. The kind `Lock` alone would read like a lock that still exists. */
+/** Describes what a transaction did to a key. The bare word `Lock` would suggest that the lock still exists. */
 export function describeKind(kind: WriteKind): string {
   return kind === WriteKind.Lock ? 'no change (kind Lock)' : WriteKind[kind].toLowerCase();
 }
@@ -82,12 +82,12 @@ function describeValue(cf: string, value: Uint8Array): string {
   return cf === 'write' ? describeWrite(decodeWrite(value)) : printBytes(value);
 }
 
-/** The length tells most other keys apart, at a small part of the cost of an error. */
+/** A quick filter: the key's length rules out most raw keys, which is much cheaper than a failed decoding. */
 function canBeOfTransaction({ cf, key }: { readonly cf: string; readonly key: Uint8Array }): boolean {
   return key.length > GROUP_BYTES && key.length % (GROUP_BYTES + 1) === (cf === 'lock' ? 0 : UINT64_BYTES);
 }
 
-/** Data that cannot be decoded do not belong to a transaction. */
+/** Returns `undefined` if `describe` throws: data that cannot be decoded does not belong to a transaction. */
 function orUndefined(describe: () => string | undefined): string | undefined {
   try {
     return describe();

@@ -108,8 +108,8 @@ function describeKeys(keys: readonly Uint8Array[]): string {
 }
 
 /**
- * `"k" is locked by transaction 5, primary key "a", TTL 3000 ms`, `write conflict of transaction 5 on "k", written at
- * 7`, or `abort: …` with the message. All fields that are set, if it has more than one.
+ * Describes a key error: `"k" is locked by transaction 5, primary key "a", TTL 3000 ms`, `write conflict of transaction
+ * 5 on "k", written at 7`, or `abort: …` with the message. If several fields are set, all are described.
  */
 export function describeKeyError({ locked, conflict, abort, retryable }: KeyError): string {
   const parts = [
@@ -140,7 +140,7 @@ const DESCRIPTIONS = {
 /** The methods of a store whose requests can be described. */
 export type DescribedMethod = keyof typeof DESCRIPTIONS;
 
-/** A request in words, by the method that it calls. */
+/** Describes a request to the given method in words. */
 export function describeRequest<Method extends DescribedMethod>(
   method: Method,
   request: Parameters<(typeof DESCRIPTIONS)[Method]>[0],

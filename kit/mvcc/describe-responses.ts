@@ -30,7 +30,7 @@ const DESCRIPTIONS: Partial<Record<DescribedMethod, (response: never) => string>
     (commitTs > 0n ? `committed at ${printTimestamp(commitTs)}` : quantity(locks.length, 'lock')),
 };
 
-/** A response in words. Undefined for an error of the region, and for other methods. */
+/** Describes a response in words. Undefined for a region error, and for other methods. */
 export function describeResponse(
   method: DescribedMethod,
   response: { readonly regionError?: unknown },
@@ -42,13 +42,16 @@ function describeError(error: KeyError | undefined): string | undefined {
   return error && describeKeyError(error);
 }
 
-/** With one-phase commit, the keys are committed already. With async commit, the earliest possible commit timestamp. */
+/**
+ * Describes a successful prewrite. With one-phase commit, the keys are already committed. With async commit, it shows
+ * the earliest possible commit timestamp.
+ */
 function describePrewritten({ minCommitTs, onePcCommitTs }: PrewriteResponse): string {
   if (onePcCommitTs > 0n) return `committed at ${printTimestamp(onePcCommitTs)}`;
   return minCommitTs > 0n ? `prewritten, commit at ${printTimestamp(minCommitTs)} or later` : 'prewritten';
 }
 
-/** `2 keys: "a", "b"`, and the locks that it met. */
+/** Describes the result of a scan, `2 keys: "a", "b"`, and the locks that the scan found. */
 function describePairs({ pairs }: ScanResponse): string {
   const found = pairs.map(({ key, error }) => describeError(error) ?? printBytes(key)).join(', ');
   return pairs.length === 0 ? 'no keys' : `${quantity(pairs.length, 'key')}: ${found}`;

@@ -80,14 +80,14 @@ test('no user key is between a key and the next one, or the last one before it',
 test('exactly the user keys from the first one on are in a region that begins at any bytes', () => {
   const bytes = fc.constantFrom(0, 1, 2, 3, 0xf6, 0xf7, 0xf8, 0xfe, 0xff);
   const anyStart = fc.array(bytes, { maxLength: 20 }).map((some) => Uint8Array.from(some));
-  // The first bytes are those of an encoded key, so that the start is often close to one.
+  // Generate bytes that begin like an encoded key, so that the start is often close to one.
   const near = fc
     .tuple(userKeys, fc.nat({ max: 27 }), anyStart)
     .map(([key, length, rest]) => concatBytes(lockKey(key).subarray(0, length), rest));
   const others = fc.oneof(userKeys, anyStart);
   const property = fc.property(fc.oneof(anyStart, near), others, (start, other) => {
     const first = firstUserKeyFrom(start);
-    // Without `expect`, which would take most of the time.
+    // Return a boolean instead of calling `expect`, which would dominate the run time.
     return [other, first, first.slice(0, -1), nextUserKey(first)].every(
       (key) => compareBytes(lockKey(key), start) >= 0 === compareBytes(key, first) >= 0,
     );

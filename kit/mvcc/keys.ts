@@ -60,7 +60,7 @@ export function versionKey(userKey: Uint8Array, timestamp: bigint): Uint8Array {
   return versionBytes(userKey, timestamp, 0);
 }
 
-/** @param room the number of zero bytes behind the key */
+/** @param room the number of zero bytes to append to the key */
 function versionBytes(userKey: Uint8Array, timestamp: bigint, room: number): Uint8Array {
   const key = encodeWithRoom(userKey, UINT64_BYTES + room);
   putUint64Descending(key, key.length - UINT64_BYTES - room, timestamp);
@@ -75,7 +75,7 @@ export function versionRange(
   userKey: Uint8Array,
   { newest = MAX_TIMESTAMP, oldest = 0n }: { newest?: bigint; oldest?: bigint },
 ): KeyRange {
-  // The next key after the one of the oldest version: that key and a zero byte.
+  // The end is exclusive, so use the successor of the oldest version's key: that key followed by a zero byte.
   return { start: versionKey(userKey, newest), end: versionBytes(userKey, oldest, 1) };
 }
 
@@ -105,9 +105,9 @@ export function decodeUserKey(key: Uint8Array): Uint8Array {
 }
 
 /**
- * Where a region can end, at or before `key`: all versions of a user key belong to one region. So for the key of a
- * version it is the key of the lock. Keys outside of transactions have no versions, and a region can end at each of
- * them.
+ * The nearest valid region boundary at or before `key`. All versions of a user key must be in one region, so for the
+ * key of a version, the boundary is the key of its lock. Raw keys have no versions, so each of them is a valid
+ * boundary.
  */
 export function regionBoundary(key: Uint8Array): Uint8Array {
   const end = key.length - UINT64_BYTES;
@@ -136,14 +136,16 @@ function piecesFrom(key: Uint8Array): Uint8Array[] {
   const marker = key[GROUP_BYTES] ?? 0;
   const rest = key.subarray(GROUP_BYTES + 1);
   if (marker === MARKER_MORE) return [group, ...piecesFrom(rest)];
-  // The encoding pads a group with zeros, so without its last zeros it is the first one with these bytes.
+  // The encoding pads a group with zeros. So the smallest user key that encodes to these bytes is the one without the
+  // trailing zeros.
   const filled = group.findLastIndex((byte) => byte !== 0) + 1;
-  // If something follows the last group, the key is after the encoding of these bytes, and one more zero is needed.
+  // If more bytes follow the last group, `key` sorts after the encoding of this user key. The next user key has one
+  // more zero.
   const marked = marker - (MARKER_MORE - GROUP_BYTES) + (rest.length > 0 ? 1 : 0);
   return [key.slice(0, Math.max(filled, marked))];
 }
 
-/** The greatest user key before `userKey`, which is not empty. */
+/** The greatest user key before `userKey`. `userKey` must not be empty. */
 export function lastUserKeyBefore(userKey: Uint8Array): Uint8Array {
   const last = userKey.at(-1)!;
   if (last === 0) return userKey.slice(0, -1);

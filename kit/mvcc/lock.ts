@@ -6,42 +6,45 @@ import { TypeKVError } from '#kit/errors';
 import { WriteKind } from './write';
 
 /**
- * The lock of a key (Percolator, section 2.2). A prewrite puts it, and commit or rollback delete it. While it exists,
- * nobody knows whether the write of its transaction will be visible.
+ * The lock of a key (Percolator, section 2.2). A prewrite creates it, and a commit or rollback deletes it. While it
+ * exists, it is unknown whether the transaction's write will become visible.
  */
 export interface Lock {
-  /** The user key whose lock decides: the transaction has committed as soon as the write of this key has. */
+  /**
+   * The transaction's primary key, as a user key. The transaction has committed as soon as the write of this key has
+   * committed.
+   */
   readonly primary: Uint8Array;
   /** The start timestamp of the transaction that has the lock. It identifies the transaction. */
   readonly startTimestamp: bigint;
   /**
-   * In milliseconds, from the physical part of the start timestamp on. After this time others may roll back the
-   * transaction, because its client may have crashed.
+   * The time to live in milliseconds, counted from the physical part of the start timestamp. After this time, others
+   * may roll back the transaction, because its client may have crashed.
    */
   readonly ttlMs: number;
   /** The change that the transaction makes to the key. Never `Rollback`. */
   readonly kind: WriteKind;
   /** Only if the transaction uses async commit. The labs never set it. */
   readonly asyncCommit?: AsyncCommitLock;
-  /** See `Write`. The labs never set it. */
+  /** See `Write.origin`. The labs never set it. */
   readonly origin?: number;
 }
 
 /** With async commit, a transaction has committed as soon as all of its keys are locked. */
 export interface AsyncCommitLock {
-  /** The transaction commits at the greatest of these timestamps of its locks. */
+  /** The transaction's commit timestamp is the maximum of this field over all its locks. */
   readonly minCommitTimestamp: bigint;
   /** All other keys of the transaction, in the lock of the primary key. Empty in the other locks. */
   readonly secondaries: readonly Uint8Array[];
 }
 
-/** The kind, the start timestamp and the TTL. */
+/** The size of the fixed fields of an encoded lock: the kind, the start timestamp and the TTL. */
 const FIXED_BYTES = 1 + 2 * UINT64_BYTES;
 
-/** Added to the kind if the fields of async commit and their length come before it. */
+/** A flag in the kind byte: the async commit fields and their length precede that byte. */
 const HAS_ASYNC_COMMIT = 0x80;
 
-/** Added to the kind if one byte with the origin comes before it. */
+/** A flag in the kind byte: one byte with the origin precedes that byte. */
 const HAS_ORIGIN = 0x40;
 
 /** The primary key, one byte for the kind, then start timestamp and TTL, both big-endian: the format of TinyKV. */

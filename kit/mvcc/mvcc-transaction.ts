@@ -2,8 +2,8 @@ import type { WriteOperation } from '#kit/engine';
 import type { StorageReader } from '#kit/storage';
 
 /**
- * A transaction in one request: what the request reads, and what it will write. The functions of lab4a read and change
- * it.
+ * A transaction's state during one request: the snapshot that the request reads, and the batch that it will write. The
+ * functions of lab4a read and change it.
  */
 export interface MvccTransaction {
   /**

@@ -1,4 +1,4 @@
-/** Goal: copies have a mark, and the bytes of all other records are those of earlier releases. */
+/** Goal: copied records are marked with their origin, and all other records are encoded as in earlier releases. */
 import { bytesOf, toHex } from '#kit/bytes';
 
 import { type Lock, decodeLock, encodeLock, hasOrigin } from './lock';

@@ -7,13 +7,15 @@ import { Op } from '#kit/wire/kvrpc';
  * The change that a transaction made to a key. The numbers are part of the on-disk format; they are those of TinyKV.
  */
 export enum WriteKind {
-  /** It wrote the value that is stored under its start timestamp. */
+  /** The transaction wrote the value that is stored under its start timestamp. */
   Put = 1,
-  /** It deleted the key. */
+  /** The transaction deleted the key. */
   Delete = 2,
-  /** It was rolled back. The record prevents that it writes the key later. */
+  /** The transaction was rolled back. The record blocks a late prewrite of the key by this transaction. */
   Rollback = 3,
-  /** It locked the key and did not change it. Other transactions conflict with this as with a write. */
+  /**
+   * The transaction locked the key without changing it. Other transactions conflict with this record as with a write.
+   */
   Lock = 4,
 }
 
@@ -32,9 +34,9 @@ export interface Write {
   readonly origin?: number;
 }
 
-/** A record with the timestamp of its key. */
+/** A write record, together with the timestamp from its key. */
 export interface CommittedWrite extends Write {
-  /** For a rollback: the start timestamp of the transaction. */
+  /** The commit timestamp. For a rollback, it is the start timestamp of the transaction. */
   readonly commitTimestamp: bigint;
 }
 

@@ -52,11 +52,11 @@ export interface RaftConfig {
   readonly changesMembers?: boolean;
 
   /**
-   * What this node does with PreVote (part lab5a). `none`: it calls nothing of that part. `answers`: it answers
-   * pre-votes, and ignores vote requests while it hears from a leader, but campaigns without asking. `asks`: it also
-   * asks before it campaigns. As long as one member has `none`, no other may ask: it would wait for answers forever.
-   * Needs `checkQuorum`: a leader that nobody answers must step down, because its members ignore all vote requests
-   * while they hear from it. Default `none`.
+   * How this node uses PreVote (part lab5a). `none`: it calls nothing of that part. `answers`: it answers pre-votes,
+   * and ignores vote requests while it hears from a leader, but campaigns without a pre-vote. `asks`: it also asks for
+   * pre-votes before it campaigns. As long as one member has `none`, no member may have `asks`, because it would wait
+   * for answers forever. Needs `checkQuorum`: a leader that gets no answers must step down, because its members ignore
+   * all vote requests while they hear from it. Default `none`.
    */
   readonly preVote?: 'none' | 'answers' | 'asks';
 
@@ -67,15 +67,16 @@ export interface RaftConfig {
   readonly jointConsensus?: boolean;
 
   /**
-   * Whether reads need not go through the log (part lab5b). If false, the node calls nothing of that part. A node that
-   * has it off does not answer those that have it on, so all members must have it. Default false.
+   * Whether reads can bypass the log (part lab5b). If false, the node calls nothing of that part. A node with this
+   * option off does not answer nodes that have it on, so all members must have it. Default false.
    */
   readonly readsWithoutLog?: boolean;
 
   /**
-   * With a clock, a leader has leases: for some time after a round it reads without asking anyone (part lab5b). All
-   * members must have it. Needs `readsWithoutLog` and `checkQuorum`. With `changesMembers`, it also needs `preVote`,
-   * which marks the vote requests of a leader transfer. Default null: no leases.
+   * The clock for leader leases (part lab5b): for some time after a round of heartbeats, the leader serves reads
+   * without contacting other members. All members must have it. Needs `readsWithoutLog` and `checkQuorum`. With
+   * `changesMembers`, it also needs `preVote`, which marks the vote requests of a leader transfer. Default null: no
+   * leases.
    */
   readonly lease?: LeaseClock | null;
 

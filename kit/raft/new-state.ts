@@ -5,7 +5,7 @@ import { ascending, newConfState } from '#kit/raft/conf-state';
 import type { LogState, RaftState } from '#kit/raft/state';
 import type { RaftStorage } from '#kit/raft/storage';
 
-/** The numbers at which the rounds of an incarnation can begin. */
+/** The number of possible starting values for the round counter of an incarnation. */
 const ROUNDS = 2 ** 30;
 
 /**
@@ -41,7 +41,7 @@ export function newRaftState(config: RaftConfig, storage: RaftStorage): RaftStat
     transferTarget: 0,
     transferElapsed: 0,
     pendingConfIndex: 0,
-    // Without PreVote, nothing is drawn: the other random numbers are the same as before.
+    // Draw a random number only with PreVote, so that runs without it keep their sequence of random numbers.
     preVoteRound: complete.preVote === 'none' ? 0 : complete.random(ROUNDS),
     preVotes: new Set(),
     reads: newReads(complete.lease),
@@ -49,9 +49,9 @@ export function newRaftState(config: RaftConfig, storage: RaftStorage): RaftStat
 }
 
 /**
- * A copy of `fields` in which no accessor can replace a field: the invariants read what the parts read. A solution may
- * add fields of its own. To define a new property costs a quarter of a change to an existing one, and explorations make
- * many thousand states.
+ * A copy of `fields` whose properties cannot be redefined as accessors, so that the invariant checks read the same
+ * values as the parts. A solution may still add fields of its own. It is a copy because defining a new property costs a
+ * quarter of redefining one, and explorations create many thousand states.
  */
 function fixed<State extends object>(fields: State): State {
   const state = {};

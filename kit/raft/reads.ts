@@ -1,8 +1,8 @@
-/** A read that waits until its leader is confirmed. */
+/** A read that waits until the leader has confirmed that it still leads. */
 export interface ReadRequest {
-  /** The node that asks: the leader itself, or a follower. */
+  /** The node that requested the read: the leader itself, or a follower. */
   readonly from: number;
-  /** By this the node that asks recognizes the read. No other read of this node has the same one. */
+  /** Identifies the read at the node that requested it. No other read of that node has the same context. */
   readonly context: Uint8Array;
 }
 
@@ -36,16 +36,16 @@ export interface Reads {
   round: number;
   /** Leader only: the reads of the round in flight. Empty if there is none. */
   confirming: ReadRequest[];
-  /** Leader only: the commit index when that round began. */
+  /** Leader only: the commit index when the round in flight began. */
   index: number;
-  /** Leader only: the nodes that have answered in that round, this node included. */
+  /** Leader only: the nodes that have answered in the round in flight, this node included. */
   answered: Set<number>;
-  /** The reads of this node whose index is known, until it is applied. */
+  /** The reads of this node whose index is known. They stay here until that index is applied. */
   confirmed: ReadState[];
 
   /**
-   * Only with leases: when this node has last promised its leader to vote for no other node, on its own clock. At
-   * first, when it started.
+   * Only with leases: when this node last promised its leader not to vote for another node, on its own clock.
+   * Initially, the time at which it started.
    */
   promisedAt: number;
   /** Leader only, with leases: when the latest round began, on its clock. */
@@ -56,7 +56,7 @@ export interface Reads {
   hasTransferred: boolean;
 }
 
-/** @param clock null: no leases */
+/** @param clock the clock for leases, or null to use no leases */
 export function newReads(clock: LeaseClock | null): Reads {
   const ofRounds = { waiting: [], round: 0, confirming: [], index: 0, answered: new Set<number>(), confirmed: [] };
   return { ...ofRounds, promisedAt: clock?.now() ?? 0, roundBeganAt: 0, leaseEndsAt: -Infinity, hasTransferred: false };

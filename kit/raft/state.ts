@@ -67,12 +67,12 @@ export interface RaftState {
   pendingConfIndex: number;
 
   /**
-   * The number of the latest round of pre-votes of this node (lab5a). It begins at a random number, so that answers to
-   * an earlier incarnation belong to no round of this one. `RaftNode` also increases it when this node forgets its
-   * leader and may not ask: answers from before count no more.
+   * The number of this node's latest round of pre-votes (lab5a). It begins at a random number, so that answers to an
+   * earlier incarnation match no round of this one. `RaftNode` also increases it when this node forgets its leader and
+   * may not ask for pre-votes, so that earlier answers no longer count.
    */
   preVoteRound: number;
-  /** The nodes that agreed in that round, this node included (lab5a). */
+  /** The nodes that granted a pre-vote in round `preVoteRound`, this node included (lab5a). */
   preVotes: Set<number>;
 
   /** The reads that do not go through the log (lab5b). */

@@ -54,7 +54,7 @@ export class MemoryRaftStorage implements RaftStorage {
     this.conf = { nodes: [...members] };
   }
 
-  /** Who the members are, and which of them vote. */
+  /** Sets the members, and which of them vote. */
   setConfState({ nodes, v2 }: ConfState): void {
     this.conf = { nodes: [...nodes], v2: v2 && ConfStateV2.fromPartial(v2) };
   }
@@ -83,7 +83,7 @@ export class MemoryRaftStorage implements RaftStorage {
     this.start = { index, term: entry.term };
   }
 
-  /** Replaces the state by that after a snapshot: no entries, and these members. */
+  /** Resets the storage to the state after a snapshot: no entries, and these members. */
   reset(index: number, term: number, members: readonly number[]): void {
     this.start = { index, term };
     this.kept = [];

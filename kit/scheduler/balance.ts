@@ -1,4 +1,4 @@
-/** The input from which part lab3c decides a move, and the move. */
+/** The input and the output of the balancing decision of part lab3c. */
 import type { RegionInfo } from './region-info';
 
 /** The cluster at the moment of a decision. */

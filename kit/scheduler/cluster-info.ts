@@ -14,15 +14,15 @@ export class ClusterInfo {
 export interface StoreCounters {
   /** The number of peers. */
   regionCount: number;
-  /** How many of them lead their region. */
+  /** The number of peers that lead their region. */
   leaderCount: number;
-  /** How many of them are pending. */
+  /** The number of pending peers. */
   pendingCount: number;
-  /** The sum of the approximate sizes of their regions, in bytes. */
+  /** The sum of the approximate sizes of the peers' regions, in bytes. */
   regionSize: number;
 }
 
-/** Shared by all stores without peers, so it is frozen: copy it to count. */
+/** Zero counters. All stores without peers share this object, so it is frozen: copy it before you change it. */
 export const NO_COUNTERS: Readonly<StoreCounters> = Object.freeze({
   regionCount: 0,
   leaderCount: 0,

@@ -9,7 +9,9 @@ export interface RegionInfo {
   readonly term: number;
   /** The peers that are too far behind to count as replicas. */
   readonly pendingPeers: readonly Peer[];
-  /** How many kilobytes of their snapshots the leader has sent to the pending peers. Missing if it does not say. */
+  /**
+   * How many kilobytes of snapshots the leader has sent to the pending peers. Missing if the leader does not report it.
+   */
   readonly snapshotKilobytes?: number | undefined;
   /** The size of the region's data, in bytes. At least 1: the scheduler counts an empty region as a small one. */
   readonly approximateSize: number;

@@ -59,7 +59,7 @@ test('the regions cover all keys only if there is no gap', () => {
     expect(partial.coversAllKeys()).toBe(false);
 });
 
-/** The obvious version: a list that is searched completely. */
+/** A trivially correct model of the tree: a list with linear search. */
 class RegionList {
   infos: RegionInfo[] = [];
 

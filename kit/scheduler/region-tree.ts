@@ -124,7 +124,7 @@ function endsAfter({ region }: RegionInfo, key: Uint8Array): boolean {
   return !isAtOrAfterEnd(key, region.endKey);
 }
 
-/** @param endKey of a range; empty: it has no end */
+/** @param endKey the end of a range; empty means unbounded */
 function isAtOrAfterEnd(key: Uint8Array, endKey: Uint8Array): boolean {
   return endKey.length > 0 && compareBytes(key, endKey) >= 0;
 }

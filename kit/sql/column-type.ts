@@ -1,16 +1,19 @@
 /** The type of a column, as `CREATE TABLE` names it. */
 export interface ColumnType {
   readonly name: ColumnTypeName;
-  /** Texts: characters. Binary types: bytes. Integers: the display width, which has no effect. */
+  /**
+   * The maximum length: in characters for text, in bytes for binary types. For integers, it is the display width, which
+   * has no effect.
+   */
   readonly length?: number;
-  /** Decimals: all digits. */
+  /** For decimals: the total number of digits. */
   readonly precision?: number;
-  /** Decimals: the digits after the point. Times: those of the fraction of a second. */
+  /** For decimals: the number of digits after the point. For times: the number of digits of fractional seconds. */
   readonly scale?: number;
   readonly isUnsigned?: boolean;
 }
 
-/** What the values of a column are: see `Value`. */
+/** The kind of values that a column holds: see `Value`. */
 export type ValueKind = 'integer' | 'decimal' | 'double' | 'text' | 'binary' | 'date' | 'datetime' | 'time';
 
 const KINDS = {

@@ -29,7 +29,7 @@ export class Decimal {
     return new Decimal(value, 0);
   }
 
-  /** Half is rounded away from zero. */
+  /** Rounds to `scale` digits after the point. Ties are rounded away from zero. */
   round(scale: number): Decimal {
     if (scale >= this.scale) return new Decimal(this.unscaled * power(scale - this.scale), scale);
     const divisor = power(this.scale - scale);
@@ -56,8 +56,8 @@ export class Decimal {
   }
 
   /**
-   * Has at least `moreDigits` more digits after the point than this number, as MySQL computes it.
-   * @param other not 0
+   * Divides as MySQL does: the quotient has at least `moreDigits` more digits after the point than this number.
+   * @param other must not be 0
    */
   divide(other: Decimal, moreDigits: number): Decimal {
     const groups = [this.scale, other.scale].map((scale) => Math.ceil(scale / GROUP_DIGITS) * GROUP_DIGITS);
@@ -67,7 +67,10 @@ export class Decimal {
     return new Decimal((this.unscaled * power(scale + other.scale - this.scale)) / other.unscaled, scale);
   }
 
-  /** The remainder has the sign of this number. @param other not 0 */
+  /**
+   * The remainder has the sign of this number.
+   * @param other must not be 0
+   */
   remainder(other: Decimal): Decimal {
     const scale = Math.max(this.scale, other.scale);
     return new Decimal(this.round(scale).unscaled % other.round(scale).unscaled, scale);

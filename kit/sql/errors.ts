@@ -11,7 +11,10 @@ export class SqlError extends Error {
   }
 }
 
-/** What SQL has and this server does not. It is refused by name, never misread. */
+/**
+ * The error for a SQL feature that this server does not support. Such a feature is rejected by name, never
+ * misinterpreted.
+ */
 export function unsupported(what: string): SqlError {
   return new SqlError(1235, '42000', `TypeKV does not support ${what}`);
 }
@@ -36,12 +39,18 @@ export function outOfRange(type: string, where: string): SqlError {
   return new SqlError(1690, '22003', `${type} value is out of range in '${where}'`);
 }
 
-/** MySQL's code for a transaction that lost against another one. Clients know it: they repeat the transaction. */
+/**
+ * MySQL's error for a transaction that lost a conflict with another one. Clients recognize its code, and retry the
+ * transaction.
+ */
 export function conflict(reason: string): SqlError {
   return new SqlError(1213, '40001', `Deadlock found when trying to get lock; try restarting transaction (${reason})`);
 }
 
-/** The transaction began before a change of the table, so it cannot write it. Clients repeat it, too. */
+/**
+ * The error for a transaction that writes a table whose definition has changed since the transaction began. Clients
+ * retry it like a conflict.
+ */
 export function tableChanged(name: string): SqlError {
   return new SqlError(1412, 'HY000', `Table definition has changed, please retry transaction (${name})`);
 }

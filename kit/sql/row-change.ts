@@ -12,13 +12,13 @@ export interface StoredRow {
 export interface RowChange {
   /** The row as the transaction sees it. */
   readonly old?: StoredRow;
-  /** The row afterwards. If an update changes the primary key, it has another handle. */
+  /** The row after the change. If an update changes the primary key, the row gets another handle. */
   readonly next?: StoredRow;
 }
 
 /** Another row that has the same primary key, or the same values in a unique index. */
 export interface RowConflict {
   readonly handle: Uint8Array;
-  /** `undefined`: the primary key. */
+  /** The violated unique index; `undefined` for the primary key. */
   readonly index: Index | undefined;
 }

@@ -26,7 +26,7 @@ export interface SchemaHost {
   /** Begins a transaction that adds entries to indexes of a table. */
   beginBatch(table: Table): Promise<BackfillBatch>;
 
-  /** Deletes all entries of an index that nobody writes any more. */
+  /** Deletes all entries of an index that no node writes any more. */
   deleteEntries(table: Pick<Table, 'id'>, index: Pick<Index, 'id'>): Promise<void>;
 
   /** The ids of the nodes whose leases have not expired. */

@@ -1,6 +1,6 @@
 /**
- * What a SQL node has told the others about its schema. The node may use it until the lease expires. Then it starts no
- * commit until it has renewed the lease.
+ * The lease with which a SQL node tells the other nodes which schema it uses. The node may use that schema until the
+ * lease expires. After that, it starts no commit until it has renewed the lease.
  */
 export interface SchemaLease {
   /** The id of the node. */
@@ -12,6 +12,6 @@ export interface SchemaLease {
    * definition.
    */
   readonly older: Readonly<Record<number, number>>;
-  /** The physical time of the cluster's timestamps, in milliseconds. */
+  /** When the lease expires: a physical time of the cluster's timestamps, in milliseconds. */
   readonly expiresAtMs: number;
 }

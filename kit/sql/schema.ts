@@ -1,8 +1,8 @@
 import type { Index, IndexState, Table } from './table';
 
-/** A change of several steps that a node works on. If the node dies, another one continues. */
+/** A schema change of several steps, which one node carries out. If that node dies, another node continues it. */
 interface Job {
-  /** The id of the node. */
+  /** The id of the node that carries out the job. */
   readonly owner: string;
   readonly tableId: number;
 }
@@ -34,8 +34,8 @@ export interface Schema {
   readonly nextTableId: number;
   readonly jobs: readonly SchemaJob[];
   /**
-   * How the rows of the tables are written, as each solution of lab6a has its own format. Missing: as the reference
-   * writes them.
+   * The row encoding of the tables: each solution of lab6a has its own. If missing, it is the encoding of the
+   * reference.
    */
   readonly rowFormat?: string;
 }
@@ -50,7 +50,7 @@ export function withTable(schema: Schema, table: Table): Schema {
   };
 }
 
-/** The index of a job with its table; `undefined`: one of them does not exist. */
+/** The index that a job changes, with its table; `undefined` if either does not exist. */
 export function indexOf(
   { tables }: Schema,
   job: IndexJob,
@@ -60,7 +60,7 @@ export function indexOf(
   return table && index && { table, index };
 }
 
-/** The schema with another state of the index of a job. `absent` removes the index. */
+/** Returns the schema with the job's index in another state. The state `absent` removes the index. */
 export function withIndexState(schema: Schema, job: IndexJob, state: IndexState | 'absent'): Schema {
   const found = indexOf(schema, job);
   if (found === undefined) return schema;
@@ -76,12 +76,12 @@ function isSameJob({ owner: _, ...left }: SchemaJob, { owner: __, ...right }: Sc
   return JSON.stringify(left) === JSON.stringify(right);
 }
 
-/** The job as the schema has it now, maybe with another owner; `undefined`: it is done. */
+/** The current version of a job in the schema, possibly with another owner; `undefined` if the job is done. */
 export function findJob({ jobs }: Pick<Schema, 'jobs'>, job: SchemaJob): SchemaJob | undefined {
   return jobs.find((other) => isSameJob(other, job));
 }
 
-/** The schema with another job in the place of one; without it if there is no other. */
+/** Returns the schema with `job` replaced by `other`, or with `job` removed if `other` is missing. */
 export function replaceJob(schema: Schema, job: SchemaJob, other?: SchemaJob): Schema {
   return { ...schema, jobs: schema.jobs.flatMap((old) => (isSameJob(old, job) ? (other ?? []) : old)) };
 }

@@ -2,7 +2,7 @@ import type { ColumnType } from './column-type';
 
 /**
  * A column. Its id is its position in `Table.columns`, and in every row in memory. So rows stay valid when other
- * columns come and go.
+ * columns are added or dropped.
  */
 export interface Column {
   readonly name: string;
@@ -16,11 +16,11 @@ export interface Column {
   readonly updatesToNow?: boolean;
   readonly isAutoIncrement?: boolean;
   readonly comment?: string;
-  /** The value, as text, of rows that were written before the column existed. */
+  /** The value that the column has in rows that were written before the column existed, as text. */
   readonly original?: string | null;
   /**
-   * `hidden`: nodes keep the values of the column when they write a row, and no statement sees it. It is the step
-   * between absent and public. `dropped`: only its place is left.
+   * `hidden`: nodes preserve the column's values when they write a row, but no statement sees the column. It is the
+   * step between absent and public. `dropped`: the column is gone, and only its position remains reserved.
    */
   readonly state: 'hidden' | 'public' | 'dropped';
 }
@@ -60,7 +60,7 @@ export interface Table {
   readonly columns: readonly Column[];
   /** The ids of the public columns, as `SELECT *` shows them. */
   readonly order: readonly number[];
-  /** The ids of the columns of the primary key. None: each row has a number that nobody sees. */
+  /** The ids of the columns of the primary key. If empty, each row is identified by a hidden number. */
   readonly primaryKey: readonly number[];
   readonly indexes: readonly Index[];
   readonly nextIndexId: number;

@@ -9,6 +9,6 @@ export interface Callback {
    */
   answer(response: RaftCmdResponse, reader?: EngineSnapshot): void;
 
-  /** It is not known here, and never will be, whether the command took effect. */
+  /** Reports that this store does not know, and never will, whether the command took effect. */
   outcomeUnknown(): void;
 }

@@ -46,8 +46,8 @@ export function decodeCommand(data: Uint8Array): RaftCmdRequest {
 }
 
 /**
- * The command with which a region leaves its joint configuration. Raft proposes it without the host, so it names no
- * epoch.
+ * The command with which a region leaves its joint configuration. Raft proposes it on its own, without the host, so it
+ * has no epoch.
  */
 const LEAVE_JOINT = encodeCommand({
   requests: [],

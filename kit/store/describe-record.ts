@@ -21,7 +21,10 @@ export function describeBatch(batch: WriteBatch): string {
   return items.join('; ') || 'nothing (an empty batch)';
 }
 
-/** The position of the last operation that, with those from `first` on, deletes consecutive entries of one region. */
+/**
+ * Finds the end of a run of operations, starting at `first`, that delete consecutive entries of one region. Returns the
+ * position of the last one.
+ */
 function lastOfDeletedEntries(batch: WriteBatch, first: number): number {
   let last = first;
   let before = deletedEntry(batch[first]!);
@@ -74,7 +77,7 @@ export function describeKey(cf: string, key: Uint8Array): string {
   return `${regionPrefix(record)}${record.kind}${record.kind === 'entry' ? ` ${record.index}` : ''}`;
 }
 
-/** Most runs have one region, region 1. */
+/** The prefix that names a record's region. It is empty for region 1, which is the only region in most runs. */
 function regionPrefix({ regionId }: RecordKey): string {
   return regionId === undefined || regionId === 1 ? '' : `region ${regionId}: `;
 }

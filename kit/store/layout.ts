@@ -72,7 +72,7 @@ export function entryRange(regionId: number): KeyRange {
   return { start: raftKey(regionId, ENTRY), end: raftKey(regionId, ENTRY + 1) };
 }
 
-/** @param length of the key in bytes. The rest of it is not written */
+/** @param length the total length of the key in bytes; the caller fills in the bytes after `kind` */
 function raftKey(regionId: number, kind: number, length = RAFT_KEY_BYTES): Uint8Array {
   const key = new Uint8Array(length);
   key[0] = RAFT;

@@ -58,10 +58,11 @@ export function putRegion(region: Region): PutOperation {
 }
 
 /**
- * The record of a region whose peer `removed` was removed from this store. The store deletes the region's keys. The
- * record names the removed peer, so that no late message creates it again.
+ * Writes the tombstone of a region whose peer `removed` was removed from this store. The store deletes the region's
+ * keys. The tombstone names the removed peer, so that no late message creates it again.
  *
- * @param committed what the peer knew to be committed. Only the store gives it, when it has deleted the peer's log
+ * @param committed the last entry that the peer knew to be committed. Only the store passes it, when it has deleted the
+ *   peer's log
  */
 export function putTombstone(region: Region, removed: Peer, committed?: CommittedEntry): PutOperation {
   const tombstone = withRemoved(region, removed);

@@ -18,7 +18,7 @@ export function notLeader(regionId: number, leader: Peer | undefined): RegionErr
   });
 }
 
-/** Another leader's entry took the command's index, or the command was for an earlier term. */
+/** The error for a command whose index was taken by another leader's entry, or that was made for an earlier term. */
 export function staleCommand(): RegionError {
   return RegionError.create({
     message: 'the command was lost to a change of leader, and did not take effect',
@@ -35,7 +35,7 @@ export function storeNotMatch(requestStoreId: number, actualStoreId: number): Re
   return RegionError.create({ message, storeNotMatch: { requestStoreId, actualStoreId } });
 }
 
-/** The store had another peer of the region before. */
+/** The error for a request to an earlier peer of the region on this store. */
 export function peerNotMatch(regionId: number, requestPeerId: number, actualPeerId: number): RegionError {
   const message =
     `the request is for peer ${requestPeerId} of region ${regionId}, and this store has peer ` + `${actualPeerId}`;

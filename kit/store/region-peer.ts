@@ -20,18 +20,20 @@ export interface RegionPeer extends StorePeer {
   hardStateOf(regionId: number): HardState;
 
   /**
-   * The tombstone of this store's peer of `region`, a region that a split creates: a region with the epoch at which the
-   * peer was removed. `undefined` if the peer was not removed. Its peer on this store is the removed one; its other
-   * peers are those at that epoch, as far as they are known.
+   * The tombstone of this store's peer of `region`, which is a region that a split creates. `undefined` if the peer was
+   * not removed. The tombstone is a region with the epoch at which the peer was removed. Its peer on this store is the
+   * removed one; its other peers are those at that epoch, as far as they are known.
    */
   tombstoneOf(region: Region): Region | undefined;
 
-  /** Starts the peer of a region that a split created. Its records are on disk: call it in `afterWrite`. */
+  /**
+   * Starts the peer of a region that a split created. The peer's records must be on disk, so call it in `afterWrite`.
+   */
   startPeer(initial: InitialPeer): void;
 
   /**
-   * The store stops the peer that was removed, and deletes its log and all keys of `region` before it does anything
-   * else. A tombstone with this region is on disk: call it in `afterWrite`.
+   * Makes the store stop the removed peer, and delete its log and all keys of `region`, before it does anything else. A
+   * tombstone with this region must be on disk, so call it in `afterWrite`.
    */
   discard(region: Region): void;
 }

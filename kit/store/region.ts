@@ -23,7 +23,7 @@ export function peerOnStore({ peers }: Region, store: number): Peer | undefined 
   return peers.find(({ storeId }) => storeId === store);
 }
 
-/** The region of a tombstone: its peer on the store of `removed` is the removed one. */
+/** The region to record in a tombstone: `region`, with `removed` as its peer on that store. */
 export function withRemoved(region: Region, removed: Peer): Region {
   return { ...region, peers: [...region.peers.filter(({ storeId }) => storeId !== removed.storeId), removed] };
 }

@@ -4,13 +4,14 @@ import type { Entry, Message } from '#kit/wire/raft';
 import type { PeerRaft } from './store-peer';
 
 /**
- * What a store gives to its `Replicator` (part lab5d): its Raft node, the commands of its clients, a disk, the links to
- * the other stores, and a state machine. Every object is of this store only, and of the time until its next crash.
+ * The services that a store provides to its `Replicator` (part lab5d): its Raft node, the commands of its clients, a
+ * disk, the links to the other stores, and a state machine. Every object belongs to this store only, and lives until
+ * its next crash.
  */
 export interface ReplicatorHost {
   /**
    * The Raft node of this store. The host passes ticks and messages to it. A ready can be advanced before it is
-   * processed; then the next one has only what is new, and the replicator must remember what it still has to do.
+   * processed. The next ready then contains only new work, so the replicator must remember the unfinished work itself.
    */
   readonly raft: Pick<PeerRaft, 'hasReady' | 'ready' | 'advance' | 'status'>;
 
@@ -23,7 +24,7 @@ export interface ReplicatorHost {
   /** The number of commands that this store has proposed and not answered yet. */
   pending(): number;
 
-  /** The maximum of `pending`: the store has no memory for more. */
+  /** The upper limit for `pending`: the store has no memory for more commands. */
   readonly maxPending: number;
 
   /** Proposes the oldest waiting commands, at most `count`, as one entry. Does nothing if none waits. */

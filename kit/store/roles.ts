@@ -1,6 +1,6 @@
 /**
- * The roles of a region's peers. They say which configuration its Raft group has (`ConfStateV2`): a region on disk, in
- * a snapshot or in a heartbeat needs no other record of it.
+ * The roles of a region's peers. The roles determine the configuration of its Raft group (`ConfStateV2`), so a region
+ * on disk, in a snapshot or in a heartbeat needs no separate record of that configuration.
  */
 import { ascending } from '#kit/raft/conf-state';
 import { type Peer, PeerRole, type Region } from '#kit/wire/meta';
@@ -17,7 +17,7 @@ export function isLearner(peer: Peer): boolean {
   return roleOf(peer) === PeerRole.Learner;
 }
 
-/** Whether two groups of voters decide together: the region is changing from one to the other. */
+/** Whether the region is in a joint configuration: the old and the new voters decide together. */
 export function isJoint({ peers }: Pick<Region, 'peers'>): boolean {
   return peers.some((peer) => roleOf(peer) === PeerRole.IncomingVoter || roleOf(peer) === PeerRole.DemotingVoter);
 }
@@ -80,7 +80,7 @@ function nextRole(votes: boolean, willVote: boolean, isJointChange: boolean): Pe
   return willVote ? PeerRole.IncomingVoter : PeerRole.DemotingVoter;
 }
 
-/** A voter has no role in its record, as before there were roles. */
+/** Returns the peer with another role. A voter's record omits the role, so it is encoded as before roles existed. */
 export function withRole({ id, storeId }: Peer, role: PeerRole): Peer {
   return role === PeerRole.Voter ? { id, storeId } : { id, storeId, role };
 }

@@ -36,7 +36,8 @@ export function encodeSnapshotEntries(entries: readonly SnapshotEntry[]): Uint8A
 export function decodeSnapshotData(data: Uint8Array): SnapshotData {
   const { region, data: pairs } = RaftSnapshotData.decode(data);
   assert(region !== undefined, 'the data of a snapshot has no region');
-  // The peer keeps its region. Decoded keys are views, which would keep all of the data in memory.
+  // Copy the bounds, because the peer keeps its region. Decoded keys are views, which would keep the whole snapshot in
+  // memory.
   const { startKey, endKey } = region;
   const own: Region = { ...region, startKey: copyBytes(startKey), endKey: copyBytes(endKey) };
   const entries = pairs.map(({ key, value }) => ({ cf: columnFamilyOf(key), key: decodeColumnFamilyKey(key), value }));

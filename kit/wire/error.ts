@@ -1,6 +1,6 @@
 /**
- * Why a region did not take a request. The protocol's `Error` is `RegionError` here, so that it does not hide the
- * built-in one. Their fields, with comments, are in `gen/errorpb`.
+ * The reasons why a region rejects a request. The protocol's `Error` is named `RegionError` here, so that it does not
+ * shadow the built-in one. The fields, with comments, are in `gen/errorpb`.
  */
 export {
   EpochNotMatch,

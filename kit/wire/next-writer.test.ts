@@ -8,7 +8,7 @@ let encode: (data: Uint8Array, term?: number) => BinaryWriter;
 let dataOf: (bytes: Uint8Array) => Uint8Array;
 
 beforeAll(async () => {
-  // Read when the module is loaded.
+  // Set the flag first: the module reads it when it is loaded.
   Object.assign(globalThis, { typekvReusesWriters: true });
   ({ nextWriter } = await import('#kit/wire/next-writer'));
   const { Entry } = await import('#kit/wire/raft');

@@ -4,17 +4,17 @@ import { BinaryWriter } from '@bufbuild/protobuf/wire';
 const KEPT_BYTES_MAX = 64 * 1024;
 
 /**
- * Whether writers are used again. Only the process of a real store sets this name, before it loads anything else
- * (cli/reuse-writers). In a graded run, the stores share this module, so a solution could hide state in a writer that
- * it gets again after a crash.
+ * Whether writers are reused. Only the process of a real store sets this global, before it loads anything else
+ * (cli/reuse-writers). In a graded run, the stores share this module, so a solution could use a reused writer to keep
+ * state across a crash.
  */
 const REUSES_WRITERS = (globalThis as { readonly typekvReusesWriters?: boolean }).typekvReusesWriters === true;
 
 let free: ReusedWriter | undefined;
 
 /**
- * Can be used again as soon as it has returned its bytes, which are a copy. If an encoder throws before, the writer is
- * lost.
+ * A writer that can be reused as soon as it has returned a copy of its bytes. If an encoder throws before that, the
+ * writer is abandoned.
  */
 class ReusedWriter extends BinaryWriter {
   override finish(): Uint8Array<ArrayBuffer> {
@@ -28,7 +28,10 @@ function keep(writer: ReusedWriter): void {
   free = writer;
 }
 
-/** The writer for one message. New buffers would take most of the time in which small messages are encoded. */
+/**
+ * The writer for the next message. Reusing it matters, because allocating a buffer dominates the cost of encoding a
+ * small message.
+ */
 export function nextWriter(): BinaryWriter {
   if (!REUSES_WRITERS) return new BinaryWriter();
   const writer = free ?? new ReusedWriter();

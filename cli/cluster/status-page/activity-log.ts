@@ -25,22 +25,21 @@ export interface Activity {
 
 interface Entry extends Omit<Activity, 'text'> {
   readonly storeId: number;
-  /** Empty if it concerns the store itself. */
+  /** The affected regions. Empty if the activity concerns the store itself. */
   regions: readonly number[];
 }
 
 const MAX_ENTRIES = 100;
 
 /**
- * Regions to which the same happens within this time share one entry: the death of a store can cause a hundred
- * elections.
+ * Equal events of several regions within this time share one entry: the death of a store can cause a hundred elections.
  */
 const SAME_ENTRY_MS = 2_000;
 
-/** More regions are only counted. */
+/** An entry names at most this many regions, and only counts the rest. */
 const MAX_NAMED_REGIONS = 8;
 
-/** Remembers what has happened in a cluster lately. */
+/** A log of the recent events in a cluster. */
 export class ActivityLog {
   private readonly entries: Entry[] = [];
   private readonly regions = new Map<number, PeerInspection>();
@@ -49,7 +48,7 @@ export class ActivityLog {
   /** @param now the time in milliseconds since 1970 */
   constructor(private readonly now: () => number) {}
 
-  /** Oldest first. */
+  /** The recorded activities, oldest first. */
   get activities(): Activity[] {
     return this.entries.map(({ id, at, kind, storeId, regions }) => ({
       id,
@@ -59,16 +58,16 @@ export class ActivityLog {
     }));
   }
 
-  /** Something has happened to a store. */
+  /** Records an event of a store. */
   store(kind: ActivityKind, storeId: number): void {
     this.add(kind, storeId, []);
   }
 
-  /** A store has become the leader of a region, or the region that it leads has changed. */
+  /** Records that a store has become the leader of a region, or that a region which it leads has changed. */
   leads(storeId: number, region: PeerInspection): void {
     const { regionId } = region;
     const last = this.regions.get(regionId);
-    // A late message of an old leader.
+    // Ignore a late message from an old leader.
     if (last !== undefined && last.term > region.term) return;
     this.regions.set(regionId, region);
     if (last === undefined || last.term < region.term) this.add('elected', storeId, [regionId]);

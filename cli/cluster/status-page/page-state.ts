@@ -5,7 +5,7 @@ import { requestCount, type StoreMetrics } from '#server/store-process/store-met
 import type { Activity, ActivityLog } from './activity-log';
 import type { StoreWatch } from './store-watch';
 
-/** What the status page shows. Its script asks for it again and again. */
+/** The data that the status page shows. The page's script polls for it. */
 export interface PageState {
   /** In milliseconds since 1970. */
   readonly at: number;
@@ -16,7 +16,7 @@ export interface PageState {
 }
 
 export interface ProcessState {
-  /** A paused process does not answer. Its figures are then those of its last answer. */
+  /** Whether the process answers. A paused process does not; the other fields then come from its last answer. */
   readonly answers: boolean;
   /** Totals since the start of the process. */
   readonly requests: number;

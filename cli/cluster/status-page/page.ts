@@ -1,6 +1,6 @@
 import { COLORS } from '#harness/report/html/style';
 
-/** The page without data: its script asks for them, and shows them as text. */
+/** The static HTML of the status page. Its script fetches the data and inserts it as text. */
 export const PAGE = `<!doctype html>
 <html lang="en">
 <head>
@@ -55,7 +55,7 @@ export const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"
 <path fill="#8447c6" d="M1 6.5h14v3H1z"/><path fill="#16806f" d="M1 11h14v3H1z"/></svg>
 `;
 
-/** Store 8 has the colour of store 1, and so on. The numbers of the stores are always shown, too. */
+/** The colours of the stores. They repeat from store 8 on, so the page always shows the store's number, too. */
 export const STORE_COLORS = ['append', 'slow', 'snapshot', 'operations', 'other-1', 'other-2', 'other-3'];
 
 export const STYLE = `${COLORS}

@@ -16,8 +16,7 @@ const SCRIPT = {
 };
 
 /**
- * The page itself, and the metrics. They have no keys and no values, so everybody on this machine gets them without a
- * token.
+ * The status page and the metrics. They contain no keys or values, so any local user may fetch them without a token.
  */
 export function publicFiles(cluster: LocalCluster): PublicFiles {
   return { ...PAGE_FILES, '/metrics': async () => ({ type: PROMETHEUS_TYPE, content: await metricsText(cluster) }) };
@@ -39,7 +38,7 @@ const PAGE_FILES: PublicFiles = {
   '/icon.svg': () => ({ type: 'image/svg+xml', content: ICON }),
 };
 
-/** The requests of the page's script. */
+/** The HTTP routes that the page's script calls. */
 export function pageRoutes(cluster: LocalCluster, log: ActivityLog, faults: StoreFaults): ControlRoutes {
   const watch = new StoreWatch(cluster);
   return {
@@ -51,7 +50,7 @@ export function pageRoutes(cluster: LocalCluster, log: ActivityLog, faults: Stor
   };
 }
 
-/** The token is after the `#`, which a browser does not send. */
+/** The URL of the status page. The token is in the fragment, which a browser does not send to the server. */
 export function pageAddress({ port, token }: { readonly port: number; readonly token: string }): string {
   return `http://127.0.0.1:${port}/#${token}`;
 }

@@ -3,31 +3,32 @@ import type { LocalCluster } from '#server/supervisor/local-cluster';
 
 export type Fault = 'killed' | 'paused' | 'resumed' | 'started';
 
-/**
- * Kills, pauses, resumes and restarts the stores of a running cluster, for people who want to see what happens then.
- */
+/** Kills, pauses, resumes and restarts the stores of a running cluster, so that users can watch how it reacts. */
 export class StoreFaults {
-  /** @param happened called after each of them */
+  /** @param happened called after each injected fault */
   constructor(
     private readonly cluster: LocalCluster,
     private readonly happened: (fault: Fault, storeId: number) => void,
   ) {}
 
-  /** The store does not run again before `restart`. @throws ClusterError if it does not run */
+  /**
+   * Kills a store. It stays down until `restart` is called.
+   * @throws ClusterError if the store is not running
+   */
   async kill(storeId: number): Promise<void> {
     this.requireProcess(storeId);
     await this.cluster.kill(storeId);
     this.happened('killed', storeId);
   }
 
-  /** @throws ClusterError if it does not run, or if this system cannot pause a process */
+  /** @throws ClusterError if the store is not running, or if this system cannot pause a process */
   pause(storeId: number): void {
     this.requireProcess(storeId);
     this.cluster.pause(storeId);
     this.happened('paused', storeId);
   }
 
-  /** @throws ClusterError if it does not run */
+  /** @throws ClusterError if the store is not running */
   resume(storeId: number): void {
     this.requireProcess(storeId);
     this.cluster.resume(storeId);

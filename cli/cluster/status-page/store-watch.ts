@@ -13,13 +13,13 @@ interface LastAnswer {
   readonly atMs: number;
 }
 
-/** `look` does not wait longer for stores that are busy or paused. */
+/** The maximum time that `look` waits for busy or paused stores. */
 const WAIT_MS = 250;
 
-/** A store that has been silent for this time is shown as such. A busy one answers earlier. */
+/** A store that has not answered for this long is shown as unresponsive. A store that is merely busy answers sooner. */
 const SILENT_MS = 1_500;
 
-/** Looks at the stores of a cluster again and again, without waiting for those that do not answer. */
+/** Polls the stores of a cluster, without blocking on stores that do not answer. */
 export class StoreWatch {
   private readonly answers = new Map<number, LastAnswer>();
   private readonly asked = new Map<number, Promise<void>>();
@@ -37,14 +37,14 @@ export class StoreWatch {
     clearTimeout(timer);
     return stores.map((store) => {
       const last = this.answers.get(store.id);
-      // An answer of an earlier process says nothing about this one.
+      // Discard the cached answer if the store has restarted since then.
       if (last === undefined || last.process !== store.process)
         return { ...store, inspection: undefined, answers: false };
       return { ...store, inspection: last.inspection, answers: start - last.atMs < SILENT_MS };
     });
   }
 
-  /** A store gets no second question before it has answered the first one. */
+  /** Inspects a store. At most one request per store is in flight. */
   private ask(storeId: number, process: number): Promise<void> {
     const asking = this.asked.get(storeId) ?? this.askNow(storeId, process).finally(() => this.asked.delete(storeId));
     this.asked.set(storeId, asking);

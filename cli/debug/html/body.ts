@@ -1,6 +1,6 @@
 import { KEYS } from './keys';
 
-/** The parts of the page that are always there. Its program fills them. */
+/** The static HTML of the debugger page. The page's script fills it in. */
 export const BODY = `<header>
   <div class="what">
     <p class="verdict"><strong class="badge" id="verdict"></strong> <span class="property" id="property"></span> \

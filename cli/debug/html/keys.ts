@@ -1,4 +1,4 @@
-/** What the help says. `page/keyboard.ts` has the actions. */
+/** The text of the debugger's help. `page/keyboard.ts` implements the keys. */
 export const KEYS = `<h2>You decide what happens next</h2>
 <p>Each row of the picture is a client or a store. To the left of the line is the past. \
 To the right is what can happen next, in the row where it

@@ -7,7 +7,7 @@ import { START_ID, WORKER_ID } from './ids';
 import { STYLE } from './style';
 
 export interface DebuggerParts {
-  /** `undefined`: the page that opened this one sends it. */
+  /** The run to debug. If `undefined`, the page that opened this page sends the run. */
   readonly run: DebuggedRun | undefined;
   /** `browser/debugger/page/main.ts`, bundled. */
   readonly page: string;

@@ -12,7 +12,7 @@ interface Texts {
 type Pieces = ReadonlyMap<string, Piece>;
 
 /**
- * Merges code declaration by declaration, and the comments apart from the code.
+ * Merges code declaration by declaration. Comments and code are merged separately.
  *
  * @returns `undefined` if one of the texts, or the result, is not valid TypeScript
  */
@@ -69,8 +69,7 @@ class Merging {
   private mergeCode(own: Piece, base: Piece, given: Piece): string {
     const texts = { base: base.code, own: own.code, given: given.code };
     if (own.signature === undefined || own.code === base.code) return this.mergeText(own.name, texts);
-    // The student has written the function. A new message of the stub says nothing about it, and neither does a new
-    // format.
+    // The student has implemented the function, so ignore changes that affect only the stub's body or the formatting.
     const isSame =
       isStub(base) &&
       isStub(given) &&
@@ -85,12 +84,12 @@ class Merging {
     if (own === given || base === given) return own;
     const { text, conflicts } = mergeLines(base, own, given);
     if (conflicts.length === 0) return text;
-    // Half of a new sentence would say nothing.
+    // Report the whole text as the conflict: a fragment of a changed sentence would be meaningless.
     this.conflicts.push({ name, before: base, now: given });
     return own;
   }
 
-  /** Inserts what the newer TypeKV has added, each after the declaration that it follows there. */
+  /** Inserts the declarations that the newer TypeKV has added, each after its predecessor in the new file. */
   private addNew(merged: Piece[]): void {
     const given = [...this.given.values()];
     given.forEach((piece, i) => {

@@ -5,17 +5,17 @@ import type { Merge } from './merge-result';
 
 /** A file of a project in three versions. `undefined`: there is no such file. */
 export interface FileVersions {
-  /** As TypeKV gave it. */
+  /** The file as the older TypeKV provided it. */
   readonly base: string | undefined;
-  /** As it is in the project. */
+  /** The file as it is in the student's project. */
   readonly own: string | undefined;
-  /** As the newer TypeKV gives it. */
+  /** The file as the newer TypeKV provides it. */
   readonly given: string;
 }
 
 /**
- * Brings the changes of a newer TypeKV into a file that the student may have changed or deleted. What only one side has
- * changed is taken. A function that the student has written is never changed.
+ * Three-way merge of a newer TypeKV's changes into a file that the student may have changed or deleted. A change of
+ * only one side is accepted. A function that the student has written is never changed.
  */
 export function mergeFile(path: string, { base, own, given }: FileVersions): Merge {
   if (own === given || base === given) return { text: own, conflicts: [] };

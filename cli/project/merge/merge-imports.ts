@@ -4,7 +4,7 @@ import { IMPORTS, identifiersIn } from './pieces';
 
 /** One import statement. */
 interface Import {
-  /** The text before it: line ends and comments. */
+  /** The newlines and comments before the statement. */
   readonly before: string;
   readonly module: string;
   readonly isType: boolean;
@@ -23,8 +23,8 @@ export interface ImportVersions {
 const COLUMNS_MAX = 140;
 
 /**
- * Merges imports name by name. The student's imports stay, except those that TypeKV gave and that moved to another
- * module. What the merged code uses and the student does not import is added.
+ * Merges imports name by name. The student's imports stay, except names from TypeKV that have moved to another module.
+ * Missing imports that the merged code needs are added.
  *
  * @param code the merged file without its imports
  */
@@ -48,7 +48,7 @@ export function mergeImports({ base, own, given }: ImportVersions, code: string)
   return print(newer.reduce<readonly Import[]>((imports, each) => addUsed(imports, each, used), kept));
 }
 
-/** Adds the names of a given import that the code uses, and that no import has. */
+/** Adds the names of a new import that the code uses but does not import yet. */
 function addUsed(imports: readonly Import[], given: Import, used: ReadonlySet<string>): readonly Import[] {
   const names = namesOf(imports);
   const missing = (given.elements ?? [...namesOf([given]).keys()]).filter((element) => {
@@ -64,7 +64,7 @@ function addUsed(imports: readonly Import[], given: Import, used: ReadonlySet<st
   return imports.map((each, i) => (i === same ? withElements(each, [...each.elements!, ...missing]) : each));
 }
 
-/** `encode as encodeKey` is `encodeKey` in the file. */
+/** The local name of an import: `encodeKey` for `encode as encodeKey`. */
 function localName(element: string): string {
   return element.split(/\s+/).at(-1)!;
 }

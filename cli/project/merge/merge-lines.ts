@@ -1,15 +1,15 @@
 import { diffArrays } from 'diff';
 
-/** Lines that both have changed, in different ways. */
+/** Lines that the student and TypeKV have both changed, in different ways. */
 export interface LineConflict {
-  /** As TypeKV gave them. */
+  /** The lines as the older TypeKV provided them. */
   readonly before: string;
-  /** As the newer TypeKV gives them. */
+  /** The lines as the newer TypeKV provides them. */
   readonly now: string;
 }
 
 export interface MergedLines {
-  /** With the student's lines where there is a conflict. */
+  /** The merged text. In a conflict, it has the student's lines. */
   readonly text: string;
   readonly conflicts: readonly LineConflict[];
 }
@@ -37,7 +37,7 @@ export function mergeLines(base: string, own: string, given: string): MergedLine
       string,
       string,
     ];
-    // What the student has deleted stays deleted, without a question.
+    // Lines that the student has deleted stay deleted, and do not count as a conflict.
     const isConflict = ownChanges.length > 0 && givenChanges.length > 0 && mine !== theirs && mine !== '';
     if (isConflict) conflicts.push({ before: before.slice(begin, end).join(''), now: theirs });
     merged.push(ownChanges.length > 0 ? mine : theirs);
@@ -46,7 +46,7 @@ export function mergeLines(base: string, own: string, given: string): MergedLine
   return { text: [...merged, ...before.slice(at)].join(''), conflicts };
 }
 
-/** Each with its line end. */
+/** Splits a text into lines that keep their newlines. */
 function linesOf(text: string): string[] {
   return text.split(/(?<=\n)/);
 }

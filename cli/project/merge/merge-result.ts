@@ -1,10 +1,13 @@
-/** What both have changed. The student's version stays. */
+/** A place that the student and TypeKV have both changed. The student's version stays. */
 export interface Conflict {
-  /** `rawGet`, `the comment above rawGet`, `scripts.test`; `undefined` for lines of another file. */
+  /**
+   * Names the place: `rawGet`, `the comment above rawGet`, `scripts.test`. `undefined` in a file that is merged line by
+   * line.
+   */
   readonly name: string | undefined;
-  /** As TypeKV gave it. */
+  /** The text as the older TypeKV provided it. */
   readonly before: string;
-  /** As the newer TypeKV gives it. */
+  /** The text as the newer TypeKV provides it. */
   readonly now: string;
 }
 

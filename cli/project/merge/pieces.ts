@@ -1,15 +1,16 @@
 import * as ts from 'typescript';
 
 /**
- * A declaration of a file, or what is between declarations. The comments and codes of all pieces together are the file.
+ * A declaration of a file, or the text between declarations. Concatenating the comment and code of all pieces gives the
+ * file.
  */
 export interface Piece {
-  /** `rawGet`, `StandaloneStorage.write`, `imports` */
+  /** Identifies the piece: `rawGet`, `StandaloneStorage.write`, `imports`. */
   readonly name: string;
   /** Everything before the code: comments and empty lines. */
   readonly comment: string;
   readonly code: string;
-  /** Of a function or method: the code before its body. */
+  /** For a function or method: the code before its body. */
   readonly signature?: string;
 }
 
@@ -38,7 +39,7 @@ export function piecesOf(source: string): readonly Piece[] | undefined {
   return withUniqueNames(pieces);
 }
 
-/** The class without its members is two pieces: its beginning and its end. */
+/** Splits a class into pieces: its header, each member, and its closing brace. */
 function piecesOfClass(node: ts.ClassDeclaration, file: ts.SourceFile): readonly Piece[] {
   const name = node.name?.text ?? 'default';
   const text = file.text;
@@ -69,7 +70,7 @@ function nameOf(node: ts.Statement | ts.ClassElement, file: ts.SourceFile): stri
   return name?.getText(file) ?? node.getText(file);
 }
 
-/** Overloads, and the two accessors of a field, have one name. */
+/** Makes the names unique: overloads, and the getter and setter of a field, share a name. */
 function withUniqueNames(pieces: readonly Piece[]): readonly Piece[] {
   const counts = new Map<string, number>();
   return pieces.map((piece) => {

@@ -7,7 +7,7 @@ import { contents, put, NO_SYNC, reading, refused, rejected, remove, scan, toByt
 import type { EngineSubject } from './engine-subject';
 import { engineTest } from './engine-test';
 
-/** Keys at which an encoding of column families could go wrong, in ascending order. */
+/** Boundary keys that could break an encoding of column families, in ascending order. */
 const BORDER_KEYS = [
   new Uint8Array(0),
   ...[0, 1, 2, 3, 4, 5].map((byte) => Uint8Array.of(byte)),

@@ -42,7 +42,7 @@ function describeReopening<E extends Engine>(subject: EngineSubject<E>): void {
 }
 
 function describeCrashes<E extends Engine>(subject: EngineSubject<E>): void {
-  /** Runs `before`, crashes, and gives what is there afterwards. */
+  /** Defines a test that runs `before`, crashes the engine, and checks the data that survives. */
   const crashTest = (title: string, before: (engine: E) => Promise<void>, after: (left: string[]) => void) => {
     const run = subject.run ?? ((whole: () => Promise<void>) => whole());
     test(title, () =>

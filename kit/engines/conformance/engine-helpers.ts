@@ -2,7 +2,7 @@ import { bytesOf, printBytes } from '#kit/bytes';
 import type { Engine, EngineIterator, EngineSnapshot, IteratorRange, PutOperation, DeleteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 
-/** Short functions for the conformance suite. A text means its UTF-8 bytes. */
+/** Helpers for the conformance suite. A string stands for its UTF-8 bytes. */
 export type Bytes = string | Uint8Array;
 
 export function toBytes(bytes: Bytes): Uint8Array {
@@ -20,7 +20,7 @@ export function remove(key: Bytes, cf = 'default'): DeleteOperation {
 export const SYNC = { sync: true };
 export const NO_SYNC = { sync: false };
 
-/** `"key"="value"` of every entry that the iterator still has. Closes it. */
+/** Reads the remaining entries of the iterator as `"key"="value"`, and closes it. */
 export async function drain(iterator: EngineIterator): Promise<string[]> {
   const entries = [];
   for (let entry = await iterator.next(); entry; entry = await iterator.next()) {
@@ -35,7 +35,7 @@ export function scan(snapshot: EngineSnapshot, cf = 'default', range?: IteratorR
   return drain(snapshot.iterator(cf, range));
 }
 
-/** Calls `read` with a snapshot of now, and closes it. */
+/** Opens a snapshot, calls `read` with it, and closes it. */
 export async function reading<T>(engine: Engine, read: (snapshot: EngineSnapshot) => Promise<T>): Promise<T> {
   const snapshot = engine.snapshot();
   try {
@@ -50,7 +50,7 @@ export function contents(engine: Engine, cf = 'default'): Promise<string[]> {
   return reading(engine, (snapshot) => scan(snapshot, cf));
 }
 
-/** The code of the error with which a synchronous call is refused. */
+/** The code of the error that a synchronous call throws. */
 export function refused(call: () => unknown): string {
   try {
     call();

@@ -1,23 +1,21 @@
 import type { Engine } from '#kit/engine';
 
-/** An implementation of `Engine` as the conformance suite meets it. */
+/** An implementation of `Engine` under test in the conformance suite. */
 export interface EngineSubject<E extends Engine = Engine> {
   /** A new engine on an empty disk, not opened yet. */
   make(): Promise<E>;
 
-  /**
-   * A new engine, not opened yet, on the disk of `engine`, which was closed. Left out where nothing outlives an engine.
-   */
+  /** A new, unopened engine on the disk of the closed `engine`. Omit it for an engine without persistence. */
   reopen?(engine: E): Promise<E>;
 
   /**
-   * A new engine, not opened yet, on what is left of the disk of `engine` if it crashes now. `engine` may have calls in
-   * flight, and is not used again. Left out where nothing outlives an engine.
+   * A new, unopened engine on the data that survives if `engine` crashes now. `engine` may have calls in flight, and is
+   * not used again. Omit it for an engine without persistence.
    */
   crash?(engine: E): Promise<E>;
 
   openHandles?(engine: E): { readonly snapshots: number; readonly iterators: number };
 
-  /** Runs the body of a test until it has completed: inside a simulated world, say. Default: just calls it. */
+  /** Runs the body of a test to completion, for example inside a simulated world. Default: just calls it. */
   run?(body: () => Promise<void>): Promise<void>;
 }

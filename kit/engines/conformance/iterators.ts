@@ -28,7 +28,7 @@ const RANGES: readonly (readonly [claim: string, range: KeyRange | undefined, ke
 
 const MANY = 10_000;
 
-/** Different numbers of different lengths, in shuffled order. */
+/** Distinct numeric keys of various lengths, in shuffled order. */
 function shuffledKeys(): Uint8Array[] {
   return Array.from({ length: MANY }, (_, i) => toBytes(String((i * 7919) % MANY)));
 }

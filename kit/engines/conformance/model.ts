@@ -7,7 +7,7 @@ import type { Engine, EngineSnapshot, IteratorRange, WriteBatch } from '#kit/eng
 import { scan } from './engine-helpers';
 import type { EngineSubject } from './engine-subject';
 
-/** The obvious engine: a sorted list of entries for each column family, copied for every version. */
+/** A trivially correct model of an engine: a sorted list of entries per column family, copied for every version. */
 class ModelEngine {
   constructor(private readonly entries: readonly (readonly [cf: string, key: Uint8Array, value: Uint8Array])[] = []) {}
 
@@ -36,7 +36,7 @@ class ModelEngine {
   }
 }
 
-/** Few keys, so that they meet again; some are prefixes of others, and all bytes are at a border. */
+/** Use few keys, so that operations collide. Some keys are prefixes of others, and all bytes are boundary values. */
 const keys = fc.array(fc.constantFrom(0, 1, 0x80, 0xff), { maxLength: 2 }).map((bytes) => Uint8Array.from(bytes));
 const families = fc.constantFrom(...COLUMN_FAMILIES);
 const changes = fc.oneof(
@@ -75,12 +75,12 @@ const steps = fc.oneof(
 );
 type Step = typeof steps extends fc.Arbitrary<infer S> ? S : never;
 
-/** Plays `history` on the engine and on the model, and compares whatever can be read. */
+/** Runs `history` on the engine and on the model, and compares the results of all reads. */
 async function play(engine: Engine, history: readonly Step[]): Promise<void> {
   let model = new ModelEngine();
   const views: { snapshot: EngineSnapshot; model: ModelEngine }[] = [{ snapshot: engine.snapshot(), model }];
   for (const step of history) {
-    // Every view that is open may be read, old ones too; the first one is never closed.
+    // A step may read any open view, including old ones. The first view is never closed.
     const at = 'which' in step ? step.which % views.length : 0;
     const view = views[at]!;
     if (step.type === 'write') {

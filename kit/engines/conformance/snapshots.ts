@@ -40,7 +40,7 @@ export function describeSnapshots<E extends Engine>(subject: EngineSubject<E>): 
   });
 
   engineTest(subject, 'an open iterator does not see later writes, ahead of it or behind it', async (engine) => {
-    // More entries than an engine would fetch ahead.
+    // Use more entries than an engine would prefetch.
     const names = Array.from({ length: 3000 }, (_, i) => String(i).padStart(4, '0'));
     await engine.write(
       names.map((name) => put(name, 'old')),

@@ -31,8 +31,8 @@ async function write(count: number, length: number, options = SYNC): Promise<voi
 const files = (pattern: RegExp): string[] => readdirSync(directory).filter((name) => pattern.test(name));
 
 /**
- * Calls `check` with each byte of a file changed in one bit, and returns the places at which it did not name the file
- * as damaged.
+ * Flips one bit in each byte of a file in turn, and calls `check`. Returns the offsets at which the damage was not
+ * reported.
  */
 async function unnoticed(name: string): Promise<number[]> {
   const bytes = readFileSync(join(directory, name));
@@ -56,7 +56,7 @@ test('a changed bit is noticed at every place that matters, and the message name
   expect(more).toEqual([]);
   for (const name of files(/^CURRENT|^MANIFEST|\.log$/)) expect([name, await unnoticed(name)]).toEqual([name, []]);
   const end = readFileSync(join(directory, table!)).length;
-  // Between the two places of blocks and the magic number, a footer has bytes without a meaning.
+  // The footer has unused padding between its two block handles and the magic number.
   expect((await unnoticed(table!)).filter((at) => at < end - 42 || at >= end - 8)).toEqual([]);
 });
 
@@ -129,7 +129,7 @@ test('tables that passed at the last start are not read again, unless somebody h
   await write(1, 10);
   const [table] = files(/\.ldb$/);
   const path = join(directory, table!);
-  // A file that has changed just now is not remembered.
+  // Wait, because a file that has just changed is not cached as verified.
   await new Promise((resolve) => setTimeout(resolve, 1_100));
   await check();
   const remembered = readFileSync(join(directory, 'CHECKED'), 'latin1');

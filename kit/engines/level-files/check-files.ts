@@ -7,12 +7,12 @@ import { readLog, type UnreadableRest } from './log-file';
 import type { Manifest } from './manifest';
 
 /**
- * Checks every byte of a database that LevelDB would use, before LevelDB opens it; of tables that passed at the last
- * start, only whether the files are the same. LevelDB itself, as classic-level opens it, skips damaged records of its
- * logs without an error, and returns the bytes of damaged tables as they are.
+ * Verifies every byte that LevelDB would use, before LevelDB opens the database. For tables that passed at the last
+ * start, it only checks that the files are unchanged. This is needed because LevelDB, as classic-level opens it,
+ * silently skips damaged log records, and returns the bytes of damaged tables.
  *
- * @param synced the number of the last write that must be there, if it is known
- * @returns the number of the last write that is there; 0 if there is no database
+ * @param synced the sequence number of the last write that must exist, if it is known
+ * @returns the sequence number of the last write that exists; 0 if there is no database
  * @throws Damage that names the file
  */
 export async function checkFiles(directory: string, synced: number | undefined): Promise<number> {
@@ -21,7 +21,8 @@ export async function checkFiles(directory: string, synced: number | undefined):
 
 class FilesCheck {
   /**
-   * The first file whose end looks like an interrupted write. If something is missing in the end, this is the reason.
+   * The first file that seems to end in an interrupted write. If writes turn out to be missing, this file is reported
+   * as the cause.
    */
   private suspicion: string | undefined;
 
@@ -50,7 +51,7 @@ class FilesCheck {
     checked.save();
   }
 
-  /** The number of the last write, after a check that none before it is missing. */
+  /** Checks that no write is missing, and returns the sequence number of the last one. */
   private async lastWrite({ logNumber, lastSequence }: Manifest): Promise<number> {
     const numbers = readdirSync(this.directory).flatMap((name) => /^(\d+)\.log$/.exec(name)?.[1] ?? []);
     const inUse = numbers.map(Number).filter((number) => number >= logNumber);
@@ -70,11 +71,12 @@ class FilesCheck {
     return Math.max(last ?? 0, lastSequence);
   }
 
-  /** An interrupted write is no damage: nobody was told that it succeeded. */
+  /** Handles the unreadable end of a file. An interrupted write is not damage, because it was never acknowledged. */
   private suspect(name: string, rest: UnreadableRest | undefined): void {
     if (rest === undefined) return;
     const damage = `${name} is damaged: ${rest.reason}`;
-    // Only if it is known which writes were synced, it is certain that the last one was not.
+    // Accept a power failure as the cause only if the last synced write is known. Otherwise the lost write may have
+    // been synced.
     if (rest.interruptedBy === undefined || (rest.interruptedBy === 'power' && this.synced === undefined))
       throw new Damage(damage);
     this.suspicion ??= damage;
@@ -82,8 +84,8 @@ class FilesCheck {
 }
 
 /**
- * The numbers of the writes in a record of a log. It begins with the first number (8 bytes) and how many there are (4
- * bytes).
+ * The sequence numbers of the writes in a log record. The record begins with the first number (8 bytes) and the count
+ * (4 bytes).
  */
 function writesIn(record: Uint8Array): { readonly first: number; readonly count: number } {
   if (record.length < 12) throw new Damage('a record of a log is too short');

@@ -1,16 +1,19 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The file beside LevelDB's own with the tables that were checked. It costs nothing to lose it. */
+/**
+ * The file that lists the verified tables, next to LevelDB's own files. It is only a cache, so losing it is harmless.
+ */
 const NAME = 'CHECKED';
 
-/** A file system can give the same time to two changes that are this close together, in nanoseconds. */
+/**
+ * The granularity of file times, in nanoseconds: two changes this close together can get the same modification time.
+ */
 const CLOSE_NS = 1_000_000_000n;
 
 /**
- * Tables that were checked at an earlier start. LevelDB never changes a table. So only new ones, and those that
- * somebody has changed since, are checked again before a start; `patrolTables` checks all of them while the database is
- * open.
+ * A cache of the tables that were verified at an earlier start. LevelDB never modifies a table, so a start verifies
+ * only new and modified files. `patrolTables` verifies all tables while the database is open.
  */
 export class CheckedTables {
   private readonly before: ReadonlySet<string>;
@@ -20,23 +23,23 @@ export class CheckedTables {
     this.before = new Set(readLines(join(directory, NAME)));
   }
 
-  /** Calls `check` unless the file is as it was when it passed the last time. */
+  /** Calls `check`, unless the file is unchanged since it last passed. */
   async check(file: string, check: () => Promise<void>): Promise<void> {
     const stamp = this.stampOf(file);
     if (stamp === undefined || !this.before.has(stamp)) await check();
     if (stamp !== undefined) this.now.push(stamp);
   }
 
-  /** Every table has passed. */
+  /** Saves the list. Call it after every table has passed. */
   save(): void {
     try {
       writeFileSync(join(this.directory, NAME), this.now.map((stamp) => `${stamp}\n`).join(''));
     } catch {
-      // The next start checks all tables.
+      // Ignore the error: without the file, the next start verifies all tables.
     }
   }
 
-  /** `undefined` if the file does not exist, or has changed just now. */
+  /** A fingerprint of the file's metadata. `undefined` if the file does not exist, or has changed too recently. */
   private stampOf(file: string): string | undefined {
     const status = statSync(join(this.directory, file), { bigint: true, throwIfNoEntry: false });
     if (status === undefined || BigInt(Date.now()) * 1_000_000n - status.ctimeNs < CLOSE_NS) return undefined;

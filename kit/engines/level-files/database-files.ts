@@ -59,14 +59,18 @@ export async function currentManifest(directory: string): Promise<ManifestFile |
 }
 
 /**
- * The file of the table with this number. LevelDB reads tables of its first versions, too, which have another ending.
+ * The file name of the table with this number. Early versions of LevelDB used another extension, which it still reads.
  */
 export function tableName(directory: string, number: number): string {
   const old = fileName(number, 'sst');
   return existsSync(join(directory, old)) ? old : fileName(number, 'ldb');
 }
 
-/** Checks the table with this number. @param length in bytes, as the manifest has it. @throws Damage */
+/**
+ * Verifies the table with this number.
+ * @param length the size in bytes according to the manifest
+ * @throws Damage
+ */
 export function checkTableFile(directory: string, number: number, length: number): Promise<void> {
   return readDatabaseFile(directory, tableName(directory, number), (bytes) => {
     if (bytes.length !== length) throw new Damage(`it has ${bytes.length} bytes instead of ${length}`);

@@ -18,7 +18,7 @@ export class FieldReader {
     return this.position >= this.end;
   }
 
-  /** A number with 7 bits per byte, the lowest first; the highest bit says that more bytes follow. Exact up to 2^53. */
+  /** Reads a varint: 7 bits per byte, lowest first; the top bit says that more bytes follow. Exact up to 2^53. */
   varint(): number {
     let value = 0;
     for (let unit = 1; ; unit *= 128) {
@@ -28,7 +28,7 @@ export class FieldReader {
     }
   }
 
-  /** Bytes after their length. */
+  /** Reads a byte string that is prefixed with its length. */
   lengthPrefixed(): Uint8Array {
     return this.take(this.varint());
   }

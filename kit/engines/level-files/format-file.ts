@@ -13,7 +13,8 @@ const NAME = 'FORMAT';
 const TEXT = /^TypeKV data format (\d+)\r?\n$/;
 
 /**
- * Checks the version of the data in a directory. The first releases recorded none, and theirs is 1.
+ * Checks the format version of the data in a directory. The first releases did not record a version; their data is
+ * version 1.
  * @throws Damage if the version is unknown
  */
 export function checkFormat(directory: string): void {

@@ -16,12 +16,12 @@ export interface LogContent {
 }
 
 export interface UnreadableRest {
-  /** `at byte 4711, the checksum of a record does not match` */
+  /** Describes the problem: `at byte 4711, the checksum of a record does not match`. */
   readonly reason: string;
   /**
-   * How a write that was interrupted would explain it. `process`: the file ends in the middle of a record, or only
-   * zeros follow. `power`: a part of the last record is zeros, as after a power failure that came before the disk had
-   * written it. `undefined`: the file was damaged.
+   * The kind of interruption that would explain the unreadable bytes. `process`: the file ends in the middle of a
+   * record, or only zeros follow. `power`: a part of the last record is zeros, as after a power failure before the disk
+   * had written it. `undefined`: no interruption explains them, so the file is damaged.
    */
   readonly interruptedBy: 'process' | 'power' | undefined;
 }
@@ -45,7 +45,7 @@ interface Fragment {
   readonly end: number;
 }
 
-/** Reads a log from its beginning to the first byte that makes no sense. */
+/** Reads a log from its beginning up to the first invalid byte. */
 export function readLog(bytes: Uint8Array): LogContent {
   const records: Uint8Array[] = [];
   let begun: Uint8Array[] = [];
@@ -68,7 +68,7 @@ export function readLog(bytes: Uint8Array): LogContent {
 
 const CUT_OFF = 'a record is cut off';
 
-/** The fragment at `at`, or why there is none. */
+/** Parses the fragment at the offset `at`. If it is invalid, returns the reason. */
 function fragmentAt(bytes: Uint8Array, at: number): Fragment | string {
   if (at + HEADER_BYTES > bytes.length) return CUT_OFF;
   const start = at + HEADER_BYTES;

@@ -10,7 +10,7 @@ export interface Manifest {
   readonly tables: ReadonlyMap<number, number>;
 }
 
-/** The fields of a record of the manifest. 8 has no meaning any more. */
+/** The field tags of a manifest record. LevelDB no longer uses tag 8. */
 enum Tag {
   Comparator = 1,
   LogNumber = 2,
@@ -22,7 +22,10 @@ enum Tag {
   PreviousLogNumber = 9,
 }
 
-/** @param records each is a list of changes to the state before it. @throws Damage */
+/**
+ * @param records the edits of the manifest, each a list of changes to the previous state
+ * @throws Damage
+ */
 export function readManifest(records: readonly Uint8Array[]): Manifest {
   const manifest = { logNumber: 0, lastSequence: 0, tables: new Map<number, number>() };
   for (const record of records) {

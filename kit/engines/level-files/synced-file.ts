@@ -24,12 +24,12 @@ export function readSynced(directory: string): number | undefined {
   }
 }
 
-/** Records numbers, each in the place of the one before. */
+/** Writes the sequence number of the last synced write, overwriting the previous one. */
 export class SyncedFile {
   private readonly descriptor: number;
 
   constructor(directory: string) {
-    // Without emptying it: an old number is better than none.
+    // Open the file without truncating it: an old number is better than none.
     this.descriptor = openSync(join(directory, NAME), constants.O_RDWR | constants.O_CREAT);
   }
 

@@ -26,7 +26,7 @@ export function checkTable(bytes: Uint8Array): void {
   const filters = placeAt(places);
   const index = placeAt(places);
   const listed = [...placesIn(block(bytes, index)), ...placesIn(block(bytes, filters)), filters, index];
-  // The blocks fill the file, so a block that is not listed is noticed, too.
+  // Check that the blocks cover the file without gaps, so that an unlisted block is noticed, too.
   let end = 0;
   for (const place of listed) {
     if (place.offset !== end) throw new Damage(`at byte ${end}, a block is missing in the index`);
@@ -41,7 +41,7 @@ function placeAt(fields: FieldReader): Place {
 }
 
 function checkBlock(bytes: Uint8Array, { offset, length }: Place): void {
-  // The checksum covers the compression, too.
+  // The checksum also covers the byte with the compression type.
   const end = offset + length + 1;
   if (end + 4 > bytes.length) throw new Damage(`at byte ${offset}, a block is cut off`);
   if (!matchesMasked(uint32LittleEndian(bytes, end), bytes, offset, end))
@@ -57,9 +57,9 @@ function block(bytes: Uint8Array, place: Place): Uint8Array {
 }
 
 /**
- * The places that a block lists as the values of its entries. An entry is: how many bytes of its key are those of the
- * key before, how many follow, the length of the value; then these bytes and the value. After the entries comes a list
- * of offsets (4 bytes each) with its length.
+ * Parses the block handles (offset and length) that are the values of a block's entries. An entry consists of the
+ * length of the prefix that its key shares with the previous key, the length of the rest of the key, the length of the
+ * value, the rest of the key, and the value. After the entries comes a list of offsets (4 bytes each) with its length.
  */
 function placesIn(content: Uint8Array): Place[] {
   const offsets = uint32LittleEndian(content, content.length - 4);

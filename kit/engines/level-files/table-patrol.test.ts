@@ -47,7 +47,7 @@ test(
     expect(await read()).toEqual(bytesOf('2'));
 
     const [table] = readdirSync(directory).filter((name) => name.endsWith('.ldb'));
-    // In place: the patrol must not meet an empty file.
+    // Modify the file in place: the patrol must never see an empty file.
     const file = openSync(join(directory, table!), 'r+');
     writeSync(file, Uint8Array.of(readFileSync(file)[3]! ^ 4), 0, 1, 3);
     closeSync(file);

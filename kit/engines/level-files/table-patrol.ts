@@ -3,14 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { checkTableFile, currentManifest, MissingFile } from './database-files';
 import { Damage } from './file-reader';
 
-/** Most tables have 2 MB, so this costs about 3 ms of processor time per second. */
+/** The pause between two tables. Most tables have 2 MB, so the checks cost about 3 ms of processor time per second. */
 const PAUSE_MS = 1_000;
 
 /**
- * Checks the tables of an open database again and again, one per second. LevelDB does not notice that a table has
- * changed on the disk, and returns the changed bytes.
+ * A background scrubber: continuously verifies the tables of an open database, one per second. LevelDB itself does not
+ * notice that a table has changed on disk, and returns the changed bytes.
  *
- * @param found called with the first damage. Then the patrol ends
+ * @param found called with the first damage, after which the checks stop
  */
 export async function patrolTables(
   directory: string,
@@ -28,13 +28,14 @@ export async function patrolTables(
       }
     }
   } catch (error) {
-    // Otherwise it was stopped.
+    // Any other error means that the patrol was stopped.
     if (error instanceof Damage) found(error);
   }
 }
 
 /**
- * LevelDB deletes a table after it has merged it into others, and a process can have too many open files for a moment.
+ * Ignores errors other than damage: LevelDB deletes a table after compacting it, and a process can briefly have too
+ * many open files.
  */
 function unlessDamage(error: unknown): undefined {
   if (error instanceof Damage && !(error instanceof MissingFile)) throw error;
