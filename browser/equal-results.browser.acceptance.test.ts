@@ -7,10 +7,10 @@ import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BothHosts } from './testing/both-hosts';
 
-/** One of so many tests. The nightly test has all. */
+/** Only one test in this many is run. The nightly test runs all. */
 const SAMPLE = 8;
 
-/** Its failing run is one of three stores, and is shrunk. */
+/** A mutant whose failing run has three stores and gets shrunk. */
 const MUTANT = 'lab2b/reads-share-a-reader';
 
 describeInBrowser('the grader', () => {

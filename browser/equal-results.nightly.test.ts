@@ -34,7 +34,7 @@ describeInBrowser('the grader', () => {
     expect(browser).toEqual(node);
   });
 
-  // A test without a seed has real connections. A browser cannot load mutated given code.
+  // Skip tests without a seed, which use real connections, and mutants of given code, which a browser cannot load.
   const kills = Object.entries(readKnownKills()).flatMap(([name, { seed }]) =>
     seed === null || name.startsWith('production/') ? [] : [name],
   );

@@ -7,7 +7,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { HOST_FILES, NODE_MODULES } from './host-files';
 import { sharedModules } from './shared-modules';
 
-/** A program for a browser in one script, from a file such as `browser/worker/worker.ts`. */
+/** Bundles an entry point, such as `browser/worker/worker.ts`, into one script for a browser. */
 export async function bundle(entryPoint: string): Promise<string> {
   const { outputFiles } = await build({
     absWorkingDir: PROJECT_ROOT,
@@ -20,7 +20,7 @@ export async function bundle(entryPoint: string): Promise<string> {
     conditions: ['reference'],
     minifyWhitespace: true,
     minifySyntax: true,
-    // The names of classes and functions are in messages.
+    // Keep the names of classes and functions, because they appear in messages.
     minifyIdentifiers: false,
     banner: { js: '"use strict";' },
     alias: NODE_MODULES,

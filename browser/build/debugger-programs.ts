@@ -10,7 +10,7 @@ import { decodeText } from '#kit/decode-text';
 
 import { bundle } from './bundle';
 
-/** The folders with the sources of both programs. */
+/** The folders with the sources of the debugger's page and worker. */
 const SOURCES = ['browser', 'cli/debug', 'cluster', 'grader', 'harness', 'kit', 'releases', 'server', 'sql'];
 
 /**
@@ -24,7 +24,7 @@ export async function debuggerPrograms(): Promise<DebuggerPrograms> {
     return JSON.parse(decodeText(readFileSync(file))) as DebuggerPrograms;
   } catch {
     const { page, worker } = await buildPrograms();
-    // Under another name first, so that another process never reads an incomplete file.
+    // Write to a temporary name and rename, so that another process never reads an incomplete file.
     const unfinished = join(folder, unfinishedName('programs.json'));
     writeFileSync(unfinished, JSON.stringify({ page, worker }));
     replaceFile(unfinished, file);

@@ -1,6 +1,6 @@
 /**
- * The files that touch the host, and their counterparts in a browser. Everything else is the same code on both. A
- * counterpart exports what the browser's program needs of its file.
+ * The files that depend on Node, and their replacements in a browser. All other code is shared. A replacement exports
+ * only what the browser's program needs.
  */
 export const HOST_FILES: Readonly<Record<string, string>> = {
   'harness/simulation/yield': 'browser/host/yield',
@@ -10,7 +10,7 @@ export const HOST_FILES: Readonly<Record<string, string>> = {
   'grader/suites/lab1/grpc-calls': 'browser/host/no-connections',
 };
 
-/** Modules of Node that the shared code uses, and what a browser has instead. */
+/** The Node modules that the shared code uses, and their replacements in a browser. */
 export const NODE_MODULES: Readonly<Record<string, string>> = {
   'node:fs': './browser/host/file-system.ts',
   'node:path': 'path-browserify',

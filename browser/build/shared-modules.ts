@@ -3,12 +3,12 @@ import { join } from 'node:path';
 
 import { withSlashes } from '#server/system/files';
 
-/** Files of kit that need a process. */
+/** The files of kit that need Node, and cannot run in a browser. */
 const OF_PROCESSES = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.ts$)/;
 
 /**
- * The text of `grader/worker/shared-modules.ts` for a browser, which cannot load a module by a name that it gets at run
- * time: a table of all modules that stores share.
+ * Generates the browser's version of `grader/worker/shared-modules.ts`: a static table of all modules that stores
+ * share. A bundle cannot load a module by a name that is known only at run time.
  */
 export function sharedModules(root: string): string {
   const files = readdirSync(join(root, 'kit'), { recursive: true, encoding: 'utf8' })

@@ -5,7 +5,7 @@ import { below, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
-/** The declarations of the language, without those of browsers. */
+/** Matches TypeScript's declaration files for the language itself, without those for the DOM. */
 const LANGUAGE = /^lib\.(?:es\d+(?:\..+)?|decorators(?:\.legacy)?)\.d\.ts$/;
 
 /** The files that the compiler needs to check a solution: the language and the kit. */

@@ -15,7 +15,7 @@ export function enableArrowKeys(table: HTMLTableElement): void {
   });
 }
 
-/** Rows down, cells to the right. */
+/** The move of each arrow key: [rows down, cells to the right]. */
 const STEPS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [1, 0],
   ArrowUp: [-1, 0],
@@ -23,7 +23,7 @@ const STEPS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [0, -1],
 };
 
-/** The next link in this direction. Cells without one are skipped. */
+/** The next link in the given direction. Cells without a link are skipped. */
 function neighbour(cell: HTMLTableCellElement, down: number, right: number): HTMLElement | undefined {
   const rows = [...cell.closest('tbody')!.rows].filter((row) => !row.hidden);
   let row = rows.indexOf(cell.parentElement as HTMLTableRowElement) + down;

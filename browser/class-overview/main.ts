@@ -3,7 +3,7 @@ import { button, byId } from '#browser/report/element';
 
 import { enableArrowKeys } from './arrow-keys';
 
-/** The entry point of the page's script. Everything that it adds is also on the page without it. */
+/** The entry point of the page's script. It only adds convenience: all content is also there without JavaScript. */
 function main(): void {
   enableTheme();
   const table = byId<HTMLTableElement>('student-table');
@@ -18,7 +18,7 @@ function enableSort(header: HTMLTableCellElement, body: HTMLTableSectionElement)
   header.replaceChildren(
     button(label, {}, () => {
       const { ariaSort } = header;
-      // Names begin with A, points with the best.
+      // The first click sorts names from A to Z, and points from the highest down.
       const isText = header.cellIndex === 0;
       const order =
         ariaSort === 'none'
@@ -40,7 +40,7 @@ function sortRows(body: HTMLTableSectionElement, column: number, direction: 1 | 
   const rows = [...body.rows].map((row) => ({ row, text: row.cells[column]!.textContent ?? '' }));
   const compare = (one: string, other: string): number => {
     if (column === 0) return names.compare(one, other) * direction;
-    // A submission without points is not the worst one. It is at the end in both orders.
+    // A submission without a result sorts last in both orders, instead of counting as the worst.
     if (one === '' || other === '') return Number(one === '') - Number(other === '');
     return (Number(one) - Number(other)) * direction;
   };
@@ -58,10 +58,10 @@ function enableFilter(body: HTMLTableSectionElement): void {
   });
 }
 
-/** Letters that Unicode does not take for another letter with an accent. */
+/** ASCII replacements for letters that Unicode does not decompose into a base letter and an accent. */
 const OTHER_LETTERS: Readonly<Record<string, string>> = { ł: 'l', đ: 'd', ø: 'o', ı: 'i', ß: 'ss', æ: 'ae', œ: 'oe' };
 
-/** Without accents and capital letters: `celik` finds `Çelik`. */
+/** Removes accents and converts to lower case, so that a search for `celik` finds `Çelik`. */
 function simple(name: string): string {
   const lower = name.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
   return lower.replace(/[łđøıßæœ]/g, (letter) => OTHER_LETTERS[letter]!);

@@ -18,7 +18,10 @@ import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 
 const FOLDER = '/typekv/labs/lab2a';
 
-/** A voter does not check whether it has already voted. The text of a student stays text. */
+/**
+ * A run of a solution in which a voter does not check whether it has already voted. It also tests that the page never
+ * interprets a student's text as HTML.
+ */
 function mistakenElections(): DebuggedRun {
   const files = sourcesIn(join(PROJECT_ROOT, 'reference', 'lab2a'));
   const mistaken = files['election.ts']!.replace(

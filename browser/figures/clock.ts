@@ -1,10 +1,10 @@
 import { MICROSECONDS_PER_MILLISECOND } from './picture/moving-picture';
 
-/** The virtual time of a figure: it follows the real time, slower, and can be stopped. */
+/** The virtual clock of a figure. It follows real time in slow motion, and can be paused. */
 export class FigureClock {
   private isPlaying = true;
   private factor = 1;
-  /** Virtual microseconds at the real time `since`. */
+  /** The virtual time, in microseconds, at the real time `since`. */
   private base = 0;
   private since = performance.now();
   private mayStep = false;
@@ -13,7 +13,7 @@ export class FigureClock {
   /** @param speed virtual milliseconds per second */
   constructor(private readonly speed: number) {}
 
-  /** Virtual microseconds. */
+  /** The current virtual time, in microseconds. */
   get now(): number {
     return this.isPlaying ? this.base + (performance.now() - this.since) * this.perMillisecond : this.base;
   }
@@ -27,12 +27,12 @@ export class FigureClock {
     this.change(() => (this.factor = factor));
   }
 
-  /** Continues from another time. */
+  /** Sets the virtual time. */
   set(now: number): void {
     this.change(() => (this.base = now));
   }
 
-  /** Stops, and returns a clock that continues from another time. */
+  /** Stops this clock, and returns a new one that starts at `now`. */
   replaceAt(now: number): FigureClock {
     const next = new FigureClock(this.speed);
     next.base = now;
@@ -42,7 +42,7 @@ export class FigureClock {
     return next;
   }
 
-  /** The virtual time some seconds before another one, at the speed of the scene. */
+  /** The virtual time that lies `seconds` real seconds before `at`, at the speed of the scene. */
   before(at: number, seconds = 1): number {
     return Math.max(0, at - seconds * this.speed * MICROSECONDS_PER_MILLISECOND);
   }
@@ -69,7 +69,7 @@ export class FigureClock {
     this.wake();
   }
 
-  /** Lets the simulation look again at what comes next. */
+  /** Wakes the waiting simulation, so that it checks again which event is next. */
   interrupt(): void {
     this.wake();
   }

@@ -17,7 +17,10 @@ import { SCENES } from './scenes/all';
 /** The width of a page's text, in pixels. */
 const WIDTH = 736;
 
-/** Runs the scene. @returns the texts of its files in `docs/figures/`, by their names */
+/**
+ * Runs the scene.
+ * @returns the contents of its files in `docs/figures/`, by file name
+ */
 export async function figureFiles(scene: Scene): Promise<ReadonlyMap<string, string>> {
   const code = referenceCode();
   const packer = new Packer();
@@ -31,7 +34,7 @@ export async function figureFiles(scene: Scene): Promise<ReadonlyMap<string, str
   ]);
 }
 
-/** A moment of the first recording, for readers without JavaScript and for Git hosts. */
+/** A still picture from the first recording, for readers without JavaScript and for Git hosts. */
 function stillPicture(scene: Scene, { runs, words }: Recording): string {
   const picture = new MovingPicture(scene.spanMs);
   const end = scene.pictureMs * MICROSECONDS_PER_MILLISECOND;
@@ -47,7 +50,7 @@ function referenceCode(): CodeSource {
   return new ModuleLoader({ root: PROJECT_ROOT, parts, requireShared: require });
 }
 
-/** Writes the pictures and recordings of today into `docs/figures/`. */
+/** Regenerates the pictures and recordings in `docs/figures/`. */
 export async function updateFigures(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
   for (const scene of SCENES)

@@ -19,14 +19,17 @@ export interface LiveRunOptions {
   readonly pace: (nextAt: number | undefined) => Promise<void> | undefined;
 }
 
-/** A scene while it runs. It has no end, so it keeps no events: each frame takes those since the last one. */
+/**
+ * A running scene. It never ends, so it does not accumulate events: each frame takes the events since the previous
+ * frame.
+ */
 export class LiveRun implements Stage {
   readonly context: ScenarioContext;
   private readonly trace = new Trace({ keepEvents: true });
   private readonly simulation: Simulation;
   private readonly shown: ShownEvents;
   private readonly buttons: StageButton[] = [];
-  /** The stores that are cut off, with what connects them again. */
+  /** The isolated stores, each with the function that reconnects it. */
   private readonly cuts = new Map<number, () => void>();
   private readonly presses: Press[] = [];
   private shownPresses = 0;
@@ -74,7 +77,7 @@ export class LiveRun implements Stage {
     });
   }
 
-  /** The buttons that were pressed until a virtual time. With the same seed, they make the same run. */
+  /** The button presses up to a virtual time. With the same seed, they reproduce the run. */
   pressesUntil(end: number): readonly Press[] {
     return this.presses.filter(({ at }) => at <= end);
   }

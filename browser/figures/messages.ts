@@ -4,9 +4,9 @@ import type { Box } from './scene';
 
 /** What has happened since the last frame. */
 export interface Frame {
-  /** The run begins again: what was shown before is not a part of it. */
+  /** Whether the run starts again with this frame. The page must then discard what it has shown. */
   readonly isFirst?: boolean;
-  /** Virtual microseconds. */
+  /** The virtual time, in microseconds. */
   readonly now: number;
   readonly events: readonly ReportEvent[];
   readonly presses: readonly Press[];
@@ -18,7 +18,7 @@ export interface Frame {
 
 /** A button that was pressed. */
 export interface Press {
-  /** Virtual microseconds. */
+  /** The virtual time, in microseconds. */
   readonly at: number;
   readonly button: string;
   readonly actor: string | undefined;
@@ -30,11 +30,11 @@ export interface FrameButton {
   readonly label: string;
   readonly actor: string | undefined;
   readonly canPress: boolean;
-  /** Of several recordings, the one that is played. */
+  /** For a button that selects a recording: whether that recording is playing. */
   readonly isOn?: boolean;
 }
 
-/** From the page to the run of a figure. */
+/** A message from the page to the run of a figure. */
 export type ToFigure =
   | { readonly kind: 'start'; readonly scene: string }
   | { readonly kind: 'press'; readonly button: string }
@@ -42,7 +42,7 @@ export type ToFigure =
   | { readonly kind: 'play' }
   /** Runs the next event, and pauses. */
   | { readonly kind: 'step' }
-  /** Continues from an earlier moment. What the reader did after it has not happened. */
+  /** Rewinds to an earlier moment, and discards the reader's later button presses. */
   | { readonly kind: 'back' }
-  /** `factor` times the speed of the scene. */
+  /** Sets the speed to `factor` times the scene's normal speed. */
   | { readonly kind: 'speed'; readonly factor: number };

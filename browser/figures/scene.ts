@@ -4,9 +4,9 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 
 /** A small running system in a page. It runs in the simulation, with the code that is graded. */
 export interface Scene {
-  /** Also the name of its picture, and of the block `::: simulation NAME`. */
+  /** The scene's name. It is also the name of its picture, and is used in `::: simulation NAME`. */
   readonly name: string;
-  /** What the picture shows, for people who do not see it. */
+  /** A description of the picture, for screen readers. */
   readonly title: string;
   /** Virtual milliseconds per second. */
   readonly speed: number;
@@ -15,22 +15,22 @@ export interface Scene {
   readonly network: NetworkOptions;
   /** The region whose peers' roles are shown. Without it, a store with several regions has no role. */
   readonly region?: number;
-  /** Messages that would hide the others. */
+  /** Selects messages that are not drawn, because they would clutter the picture. */
   readonly omits?: (message: SentMessage) => boolean;
-  /** What readers do in the recorded runs: one for each answer to the question beside the figure. */
+  /** The scripts of the recorded runs: one for each answer to the question beside the figure. */
   readonly recordings: readonly [Script, ...Script[]];
-  /** The moment of the first recording that is the still picture. Virtual milliseconds. */
+  /** The time in the first recording at which the still picture is taken, in virtual milliseconds. */
   readonly pictureMs: number;
   /** Starts the system, and offers what a reader can do with it. It may run without end. */
   run(stage: Stage): Promise<void>;
 }
 
-/** A run without a reader. Times are virtual milliseconds. */
+/** The scripted button presses of a recorded run. Times are virtual milliseconds. */
 export interface Script {
-  /** The answer, as the text of a button. */
+  /** The text of the button that selects this recording. */
   readonly label: string;
   readonly endMs: number;
-  /** Default: 1. */
+  /** The seed of the run. Default: 1. */
   readonly seed?: number;
   /** The buttons that are pressed, in the order of their times. */
   readonly presses: readonly { readonly atMs: number; readonly button: string }[];
@@ -42,24 +42,27 @@ export interface SentMessage {
   readonly type: string;
 }
 
-/** What a scene uses besides the simulation. */
+/** The environment of a scene: the simulation, and the figure's buttons and boxes. */
 export interface Stage {
   readonly context: ScenarioContext;
-  /** The stores get buttons that kill, restart and cut off each of them. */
+  /** Adds buttons that kill, restart and isolate each of these stores. */
   control(stores: readonly SimulatedNode<unknown>[]): void;
   /** Cuts a store off from all others, as its button does, or connects it again. */
   cutOff(store: SimulatedNode<unknown>): void;
   connect(store: SimulatedNode<unknown>): void;
   /** Adds a button. `press` runs as an event of the simulation. */
   offer(button: StageButton): void;
-  /** Called before each picture: the boxes in the lane of each actor, for example the entries of its log. */
+  /**
+   * Registers a function that is called before each frame. It returns the boxes in each actor's lane, for example the
+   * entries of its log.
+   */
   show(boxes: () => Readonly<Record<string, readonly Box[]>>): void;
 }
 
 export interface StageButton {
   readonly id: string;
   readonly label: () => string;
-  /** Whether it would do something now. Default: always. */
+  /** Whether the button would have an effect now. Default: always. */
   readonly canPress?: () => boolean;
   readonly press: () => void;
   /** The button belongs to this actor. */

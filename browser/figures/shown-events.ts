@@ -4,12 +4,12 @@ import type { Scene } from './scene';
 
 /** Leaves out the events that a scene does not show. */
 export class ShownEvents {
-  /** Numbers of messages that have not arrived yet. */
+  /** The numbers of the omitted messages that are still in flight. */
   private readonly omitted = new Set<number>();
 
   constructor(private readonly scene: Pick<Scene, 'region' | 'omits'>) {}
 
-  /** @param events all events of the run, one piece after the other */
+  /** @param events the next events of the run; successive calls must pass all of them, in order */
   filter(events: readonly ReportEvent[]): readonly ReportEvent[] {
     return events.filter((event) => this.isShown(event));
   }
@@ -24,7 +24,7 @@ export class ShownEvents {
       return !isOmitted;
     }
     if (kind === 'receive' || kind === 'drop') return !this.omitted.delete(number);
-    // It has a lane only if a message to it is shown.
+    // Drop the scheduler's own events, so that it gets a lane only if a message to it is shown.
     return actor !== 'scheduler';
   }
 }

@@ -2,21 +2,21 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
 
 import type { FromWorker, ToWorker } from '#browser/worker/messages';
 
-/** A thread of the page, or of a frame. */
+/** A web worker that was started by the page, or by a frame. */
 export interface WorkerThread extends Pick<Worker, 'postMessage' | 'terminate'> {
   onmessage: ((event: MessageEvent) => void) | null;
   onerror: ((event: ErrorEvent) => void) | null;
 }
 
 export interface RunOptions {
-  /** Whether the code says where it is if it does not pause. This makes it slower. */
+  /** Whether the code is instrumented to report the location of a loop that never yields. This makes it slower. */
   readonly watchesLoops: boolean;
 }
 
-/** A thread that has said nothing yet is still loading its program. */
+/** The timeout for a thread that has not sent any message yet, and so is still loading its program. */
 const LOADING_SECONDS_MAX = 30;
 
-/** A thread that runs tasks of the grader, and the time for which it has been silent. */
+/** A thread that runs tasks of the grader. It tracks how long the thread has been silent. */
 export class GradingThread {
   hasLoaded = false;
   watchesLoops = false;
@@ -35,7 +35,10 @@ export class GradingThread {
     thread.onerror = ({ message }) => receive({ kind: 'broken', message });
   }
 
-  /** A thread keeps the code that it has compiled, so its first task decides whether it watches loops. */
+  /**
+   * Whether the thread can run a task with these options. It caches compiled code, so its first task fixes whether
+   * loops are instrumented.
+   */
   canRun({ watchesLoops }: RunOptions): boolean {
     return !this.hasRun || watchesLoops === this.watchesLoops;
   }
@@ -52,17 +55,20 @@ export class GradingThread {
     this.thread.postMessage(message);
   }
 
-  /** The caller counts its checks instead of time: a page in the background has few turns. */
+  /**
+   * Counts one second of silence. Counting checks instead of reading a clock avoids false timeouts in a throttled
+   * background tab.
+   */
   countSecond(): void {
     this.silentSeconds++;
   }
 
-  /** A thread that is still loading has more time. */
+  /** Whether the thread has been silent for this long. A thread that is still loading gets more time. */
   isSilentFor(seconds: number): boolean {
     return this.silentSeconds > (this.hasLoaded ? seconds : LOADING_SECONDS_MAX);
   }
 
-  /** Messages that are still in flight are dropped. */
+  /** Terminates the thread. Messages that are still in flight are dropped. */
   terminate(): void {
     this.thread.onmessage = null;
     this.thread.onerror = null;

@@ -32,7 +32,7 @@ interface SilentTask {
   readonly worker: WebWorker;
   readonly threads: readonly FakeThread[];
   readonly end: Promise<TaskEnd<unknown>>;
-  /** Lets seconds pass in which the threads only finish loading. */
+  /** Advances time. The threads finish loading, but send nothing else. */
   readonly wait: (seconds: number) => void;
 }
 

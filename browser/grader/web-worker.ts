@@ -7,19 +7,22 @@ import type { FromWorker } from '#browser/worker/messages';
 
 import { GradingThread, type WorkerThread } from './grading-thread';
 
-/** A thread says once per second that it is alive. If it is silent, its code does not pause, or the machine is busy. */
+/**
+ * The interval of the liveness check. A thread sends a heartbeat every second; silence means that its code never
+ * yields, or that the machine is busy.
+ */
 const CHECK_MS = 1_000;
-/** After this silence, a second thread looks for the loop. */
+/** After this many seconds of silence, a second thread is started to locate the loop. */
 const SUSPECT_SECONDS = 2;
-/** A thread that watches its loops says after two seconds where its code does not pause. */
+/** The time limit for a thread with instrumented loops. It reports an endless loop after two seconds. */
 const WATCHED_SECONDS_MAX = 6;
 
 /**
  * One worker of the page. It has no CPU budget, because a page cannot measure CPU time.
  *
- * A thread that does not pause cannot be asked where it is. So a second thread, the probe, runs the same task with code
- * that watches its loops. The first thread continues meanwhile, and has its whole time limit. Most tasks pause, and
- * their code is not slowed down.
+ * A thread that never yields cannot be asked for its stack. So a second thread, the probe, runs the same task with
+ * instrumented loops. The first thread continues meanwhile, and keeps its full time limit. This way, the many tasks
+ * without an endless loop are not slowed down.
  */
 export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   gone = false;
@@ -98,14 +101,17 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   }
 
   private receive(message: FromWorker<TaskResult>): void {
-    // The code has paused.
+    // The code has yielded, so it is not in an endless loop.
     this.endProbe();
     if (message.kind === 'spinning') this.die(message);
     else if (message.kind === 'progress') this.onProgress(message.progress);
     else if (message.kind === 'done' || message.kind === 'broken') this.end(message);
   }
 
-  /** If the task ends in the probe, the machine was busy, and the result counts. */
+  /**
+   * Handles a message from the probe. If the probe finishes the task, the machine was merely busy, and its result is
+   * used.
+   */
   private receiveFromProbe(message: FromWorker<TaskResult>): void {
     if (message.kind === 'spinning') {
       this.endProbe();

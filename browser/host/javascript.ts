@@ -11,12 +11,12 @@ const compiledSources = new Map<string, string>();
 
 let round: (() => void) | undefined;
 
-/** From now on, code calls a function at the beginning of each round of each loop. */
+/** Instruments all code that is compiled from now on to call `called` at the start of each loop iteration. */
 export function callInLoops(called: () => void): void {
   round = called;
 }
 
-/** The value of an expression. Stacks name `file` for it. */
+/** Evaluates an expression. Stack traces attribute it to `file`. */
 export function evaluate(file: string, expression: string): unknown {
   // An indirect call, so that the code sees only global names.
   const evaluateGlobally = eval;
@@ -42,13 +42,13 @@ function compile(file: string, source: string): string {
   try {
     const { code } = transform(source.replace(/^#!/, '//'), {
       transforms: ['typescript', 'imports'],
-      // Otherwise the fields of a class that have no value would not exist.
+      // Without this option, class fields that have no initializer would be dropped.
       disableESTransforms: true,
       preserveDynamicImport: true,
     });
     return withPlainCalls(code);
   } catch (error) {
-    // The compiler writes the place as `(12:5)` at the end. The page makes a link of a place that has the usual form.
+    // The compiler appends the position as `(12:5)`. Rewrite it into the usual form, which the page turns into a link.
     const message = (error as Error).message.replace(
       /^(.*) \((\d+:\d+)\)$/s,
       (_, what: string, at: string) => `${showPath(file)}:${at}: ${what}`,
@@ -58,16 +58,16 @@ function compile(file: string, source: string): string {
 }
 
 /**
- * Imported functions are called as by other compilers, `(0, _rawapi.rawScan)(…)` instead of
- * `_rawapi.rawScan.call(void 0, …)`: if there is no such function, the browser's error names it.
+ * Rewrites calls of imported functions from `_rawapi.rawScan.call(void 0, …)` to `(0, _rawapi.rawScan)(…)`, as other
+ * compilers emit them. If the function is missing, the browser's error then names it.
  */
 function withPlainCalls(code: string): string {
   return code.replace(/(\b_\w+\.\w+)\.call\(void 0, /g, '(0, $1)(       ');
 }
 
 /**
- * Stacks name the places in the code that runs. A place in it is taken for the place in the source: the lines are
- * equal.
+ * Maps a position in the compiled code to the source. No source map is needed, because compilation preserves line
+ * numbers.
  */
 export function originalPlaces(): (place: CodePlace) => CodePlace | undefined {
   return (place) => place;
@@ -77,5 +77,5 @@ export function originalLine(_code: string, line: number): number | undefined {
   return line;
 }
 
-/** Not needed: the lines of the code that runs are those of the source. */
+/** Does nothing in a browser: the compiled code has the same line numbers as the source. */
 export function mapStacks(): void {}

@@ -1,4 +1,4 @@
-/** What the loader needs of `node:module`, for a message. */
+/** The names of Node's built-in modules. The loader needs them from `node:module` for an error message. */
 const BUILT_IN = [
   'assert',
   'buffer',

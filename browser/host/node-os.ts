@@ -1,6 +1,6 @@
 /** What TypeKV needs of `node:os`, for a browser. */
 
-/** Commands are quoted for the shell of this system. */
+/** The platform decides how printed commands are quoted for the shell. */
 export function platform(): string {
   return navigator.userAgent.includes('Windows') ? 'win32' : 'linux';
 }

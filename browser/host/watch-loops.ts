@@ -4,14 +4,15 @@ import { LOOPS, childrenOf, parseCode } from '#grader/run/explain/find-loop';
 import type { StackFrame } from '#harness/workers/pool/protocol';
 
 /**
- * Code that does not pause for this time is in a loop. Real time: the thread runs only code that was stopped before.
+ * Code that does not yield for this long is considered to be in an endless loop. Wall-clock time is good enough,
+ * because this thread only reruns code that has already stalled once.
  */
 const SPIN_MS = 2_000;
 const PAUSE_CHECK_MS = 100;
-/** The clock is read once in so many rounds. */
+/** The clock is read only once in this many loop iterations. */
 const ROUNDS = 16;
 
-/** `code` with a call at the beginning of each round of each loop. All lines stay on their lines. */
+/** Inserts `call` at the start of each loop iteration in `code`. Line numbers are preserved. */
 export function withRounds(code: string, call: string): string {
   const insertions: (readonly [at: number, text: string])[] = [];
   const visit = (node: Node): void => {
@@ -23,8 +24,8 @@ export function withRounds(code: string, call: string): string {
     childrenOf(node).forEach(visit);
   };
   visit(parseCode(code));
-  // Stable: what an outer loop inserts at a place comes before the text of an inner one, except for an end, which has
-  // no order.
+  // The sort is stable, so at the same position, an outer loop's insertion comes before an inner loop's. For closing
+  // insertions, the order does not matter.
   insertions.sort(([left], [right]) => left - right);
   let result = '';
   let end = 0;
@@ -36,8 +37,8 @@ export function withRounds(code: string, call: string): string {
 }
 
 /**
- * A function for `withRounds` that reports once where the code is if it does not pause. Nobody outside can see where a
- * thread of a browser is, but the thread can send a message while it spins.
+ * A callback for `withRounds` that reports the stack once if the code does not yield. A browser thread's stack cannot
+ * be inspected from outside, but the thread can send a message while it spins.
  */
 export function spinReporter(report: (stack: readonly StackFrame[]) => void): () => void {
   let pausedAt = performance.now();
@@ -52,7 +53,7 @@ export function spinReporter(report: (stack: readonly StackFrame[]) => void): ()
 }
 
 const CHROMIUM_FRAME = /^\s*at (?:(?:async )?(?<name>.*) \()?(?<file>.+?):(?<line>\d+):(?<column>\d+)\)?$/;
-/** Of Firefox and Safari. */
+/** Matches a stack frame in the format of Firefox and Safari. */
 const OTHER_FRAME = /^(?<name>[^@]*)@(?<file>.+?):(?<line>\d+):(?<column>\d+)$/;
 
 export function readStack(stack: string): readonly StackFrame[] {

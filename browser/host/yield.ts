@@ -11,10 +11,12 @@ function message(): Promise<void> {
   });
 }
 
-/** What newer browsers have: its task costs less than a message. Missing in the types. */
+/**
+ * Newer browsers have `scheduler.yield`, which is cheaper than posting a message. It is missing in TypeScript's types.
+ */
 const { scheduler } = globalThis as { readonly scheduler?: { yield?(): Promise<void> } };
 
-/** Once per event, so it is a large part of the time of a run. */
+/** Waits until the microtask queue is empty. It runs once per event, so it takes a large part of a run's time. */
 export const microtasksDone: () => Promise<void> =
   scheduler?.yield === undefined ? message : scheduler.yield.bind(scheduler);
 
@@ -22,8 +24,8 @@ let reportRejection: (reason: unknown) => void = () => undefined;
 const rejections: unknown[] = [];
 
 /**
- * Calls `report` for the promises that were rejected and that nothing awaited. As in Node, it is called in a turn of
- * the host, and not at some event before.
+ * Calls `report` for each unhandled rejection. As in Node, the call comes in a later turn of the event loop, not at the
+ * event that caused it.
  */
 export function onUnhandledRejection(report: (reason: unknown) => void): void {
   reportRejection = report;
@@ -34,7 +36,7 @@ export function onUnhandledRejection(report: (reason: unknown) => void): void {
 }
 
 export async function hostTurn(): Promise<void> {
-  // The browser reports rejections by a task of their own, which can come after one message, but not after two.
+  // The browser reports rejections in a separate task, which can come after one message but not after two.
   await message();
   await message();
   for (const reason of rejections.splice(0)) reportRejection(reason);

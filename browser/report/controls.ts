@@ -12,7 +12,10 @@ export function enableCopy(): void {
   });
 }
 
-/** With the clipboard. A page from disk may not have access to it; then with the selection. */
+/**
+ * Copies the command with the clipboard API. A page that was opened from disk may not have access to it, and falls back
+ * to the selection.
+ */
 async function copy(command: HTMLElement): Promise<void> {
   try {
     await navigator.clipboard.writeText(command.textContent ?? '');

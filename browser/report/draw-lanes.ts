@@ -73,7 +73,7 @@ function drawAxis(frame: Frame): void {
     context.globalAlpha = 0.6;
     context.fillRect(at, AXIS_HEIGHT - 4, 1, layout.height - AXIS_HEIGHT + 4);
     context.globalAlpha = 1;
-    // A step has a whole number.
+    // On the step axis, label only whole numbers.
     if (view.axis === 'step' && !Number.isInteger(tick)) continue;
     const label = view.axis === 'step' ? `step ${tick}` : `${format(tick)} ms`;
     const right = at + 8 + context.measureText(label).width;

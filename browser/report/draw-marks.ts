@@ -29,8 +29,8 @@ function markOf(event: ReportEvent, disk: boolean): { color: string; width: numb
 }
 
 /**
- * The calls of a scripted test and, if they are shown, the writes to disk: in words above their marks, as far as there
- * is space.
+ * Draws labels above the marks of a scripted test's calls and, if they are shown, of disk writes, as far as there is
+ * space.
  */
 export function drawLabels(frame: Frame, times: readonly number[]): void {
   const { context, layout, palette, view, width, x } = frame;

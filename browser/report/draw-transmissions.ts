@@ -6,7 +6,7 @@ import { lineOf, type TransmissionLine } from './transmission-line';
 
 /** If there are more lines than this, they are drawn without arrowheads. */
 const WITH_HEADS_MAX = 900;
-/** If there are more than this, they are drawn thin and pale, so that dense areas are visible. */
+/** If there are more lines than this, they are drawn thin and pale, so that dense areas are visible. */
 const IN_FULL_MAX = 400;
 /** Up to this many lines have labels, where there is space. */
 const WITH_LABELS_MAX = 100;
@@ -36,7 +36,10 @@ export function drawTransmissions(frame: Frame, transmissions: readonly Transmis
   if (lines.length <= WITH_LABELS_MAX) drawLabels(frame, lines);
 }
 
-/** The transmission is in the causal past if this event is: its arrival, or its sending if it did not arrive. */
+/**
+ * The event that decides whether a transmission is in the causal past: its arrival, or its sending if it did not
+ * arrive.
+ */
 function decisiveEvent({ end, endIndex, message }: Transmission): number {
   return end === 'received' ? endIndex! : message.sentIndex;
 }

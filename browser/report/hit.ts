@@ -96,7 +96,7 @@ function distanceTo(
 
 function describeTransmission(view: View, transmission: Transmission, late: boolean): Hit {
   const { message, end, endAt, endIndex, why } = transmission;
-  // Their lines are under this one.
+  // Also name the messages that were sent together with this one, because their lines are hidden under its line.
   const together = sentTogether(view.run.messages, message).map(({ type, number }) => `${type} #${number}`);
   const ends = {
     received: `arrived ${view.place(endAt)}, after ${view.distance(message.sentAt, endAt)}`,

@@ -1,6 +1,6 @@
 /**
- * A function that lets `act` run with the next picture of the screen, once for all calls until then. So a slow page
- * skips pictures, and stays usable.
+ * Returns a function that schedules `act` for the next animation frame, and coalesces all calls until then. So a slow
+ * page skips frames and stays usable.
  */
 export function oncePerFrame(act: () => void): () => void {
   let isWaiting = false;

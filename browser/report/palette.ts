@@ -11,7 +11,7 @@ export class Palette {
     return value;
   }
 
-  /** After a change between light and dark. */
+  /** Clears the cached colours. Call it when the theme changes. */
   forget(): void {
     this.known.clear();
   }

@@ -191,7 +191,7 @@ function cell(content: string | Node): HTMLElement {
   return element('td', {}, content);
 }
 
-/** The operations in flight; else the last one. */
+/** The table cell with a client's operations in flight, or else with its last operation. */
 function operationCell({ open, last }: Extract<ActorState, { kind: 'client' }>): HTMLElement {
   if (open.length > 0) return cell(open.map(({ what }) => `${what} …`).join(', '));
   if (last === undefined) return cell('none yet');

@@ -49,7 +49,7 @@ export class Picture {
     this.canvas.addEventListener('click', (event) => {
       const hit = this.hit(event);
       if (hit?.index !== undefined) this.view.select(hit.index);
-      // A touch screen has no hover.
+      // A touch screen has no hover, so a tap shows the tooltip.
       if (hit !== undefined && event instanceof PointerEvent && event.pointerType !== 'mouse')
         this.hover(hit, pointOf(event));
     });

@@ -28,7 +28,7 @@ export class TimeZoom {
     canvas.addEventListener('wheel', (event) => this.moveSideways(event), { passive: false });
   }
 
-  /** The caller resizes the picture after that. */
+  /** Adapts to a change of the view's axis. The caller must call `resize` afterwards. */
   changeAxis(): void {
     this.whole = wholeOf(this.view);
   }

@@ -72,8 +72,8 @@ export class View {
   }
 
   /**
-   * The place of an event on the axis, and its virtual time if the axis does not show it. In a scripted test, time
-   * means little.
+   * An event's position on the axis, and its virtual time if the axis does not show it. In a scripted test, virtual
+   * time is of little use.
    */
   placeOf(index: number): string {
     const place = this.place(this.events[index]!.at);
@@ -112,7 +112,10 @@ export class View {
     return this.run.report.actors.filter((actor) => !this.hiddenActors.has(actor));
   }
 
-  /** Of a request that was refused because the store was down, the operation of the client is enough. */
+  /**
+   * Whether the filters show a message. A request that was refused because the store was down is hidden: the client's
+   * operation already shows it.
+   */
   showsMessage(message: SentMessage): boolean {
     if (this.routine[message.sentIndex] === 'refused') return false;
     return (

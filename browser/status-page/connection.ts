@@ -10,7 +10,7 @@ export class Connection {
     const given = location.hash.slice(1);
     if (given !== '') {
       sessionStorage.setItem(STORAGE_KEY, given);
-      // Others may see the address on a projector.
+      // Remove the token from the address bar, where others could see it, for example on a projector.
       history.replaceState(null, '', location.pathname);
     }
     this.token = sessionStorage.getItem(STORAGE_KEY);

@@ -1,11 +1,12 @@
-/** What shows one item. */
+/** The view of one item of the list. */
 export interface ItemView<Item> {
   readonly node: HTMLElement;
   show(item: Item): void;
 }
 
 /**
- * The children of an element, one for each item. An item keeps its element, so that the focus and the selection stay.
+ * Renders a list as the children of an element. Each item keeps its element across updates, so that the focus and the
+ * selection are preserved.
  */
 export class KeyedList<Item> {
   private readonly views = new Map<number, ItemView<Item>>();
@@ -32,7 +33,7 @@ export class KeyedList<Item> {
   }
 }
 
-/** Does not touch a text that is already there: the reader may be selecting it. */
+/** Sets the text of an element only if it has changed, because the user may be selecting it. */
 export function setText(node: Element, text: string): void {
   if (node.textContent !== text) node.textContent = text;
 }

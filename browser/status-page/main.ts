@@ -13,10 +13,10 @@ import { StoreCards } from './store-cards';
 
 const INTERVAL_MS = 1_000;
 
-/** In a shorter time, a rate says little. */
+/** The minimum interval for computing a rate. Shorter intervals are too noisy. */
 const RATE_MS = 500;
 
-/** Asks for the state of the cluster again and again while the page is visible, and shows it. */
+/** Polls the state of the cluster while the page is visible, and shows it. */
 class StatusPage {
   private readonly connection = new Connection();
   private readonly stores = new StoreCards((storeId, action) => this.change(storeId, action));

@@ -6,12 +6,15 @@ import type { Rates } from './rates';
 
 const SHOWN_MS = 120_000;
 
-/** The activities that explain why the rate changes. Elections are too many. */
+/**
+ * The activities that are marked in the chart, because they explain changes of the rate. Elections are too frequent to
+ * mark.
+ */
 const MARKED: readonly string[] = ['killed', 'ended', 'paused', 'resumed', 'started'];
 
 const [WIDTH, HEIGHT, TOP] = [1000, 100, 12];
 
-/** The requests of the last two minutes. */
+/** A chart of the request rate over the last two minutes. */
 export class RateChart {
   private rates: Rates[] = [];
   private readonly svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
@@ -47,7 +50,7 @@ export class RateChart {
   }
 }
 
-/** 1, 2 or 5, and zeros. */
+/** Rounds up to 1, 2 or 5 times a power of ten. */
 function roundUp(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
   return power * [1, 2, 5, 10].find((factor) => factor * power >= value)!;

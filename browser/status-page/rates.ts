@@ -1,21 +1,21 @@
 import type { PageState } from '#cli/cluster/status-page/page-state';
 
-/** What the stores did between two looks at the cluster. */
+/** The rates of the stores between two polls of the cluster. */
 export interface Rates {
   /** In milliseconds since 1970. */
   readonly at: number;
   readonly requests: number;
-  /** By store, per second. */
+  /** The rates per second, by store id. */
   readonly stores: ReadonlyMap<number, StoreRates>;
 }
 
 export interface StoreRates {
   readonly requests: number;
-  /** The part of one processor. */
+  /** The processor use, as a fraction of one core. */
   readonly cpu: number;
 }
 
-/** A store that has restarted counts from 0 again. */
+/** Computes the rates between two polls. The counters of a restarted store begin at 0 again. */
 export function ratesBetween(before: PageState, after: PageState): Rates {
   const seconds = Math.max(0.001, (after.at - before.at) / 1000);
   const stores = new Map<number, StoreRates>();

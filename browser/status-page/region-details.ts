@@ -3,7 +3,7 @@ import { element } from '#browser/report/element';
 import { printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 
-/** A longer key is cut. */
+/** Longer keys are truncated. */
 const MAX_KEY_BYTES = 60;
 
 export function keyRange({ startKey, endKey }: RegionStatus): string {

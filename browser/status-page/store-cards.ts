@@ -11,13 +11,16 @@ interface Card {
   readonly isScheduler: boolean;
   readonly process: ProcessState | undefined;
   readonly rates: StoreRates | undefined;
-  /** The entries that it has to receive from the leaders of its regions; `undefined` if one of them does not know. */
+  /**
+   * The number of entries by which the store lags behind the leaders of its regions; `undefined` if one of the leaders
+   * does not know.
+   */
   readonly lag: number | undefined;
 }
 
 export type Change = (storeId: number, action: string) => Promise<void>;
 
-/** The stores with their figures, and the buttons that disturb them. */
+/** One card per store, with its statistics and the buttons that inject faults. */
 export class StoreCards {
   private readonly list: KeyedList<Card>;
 

@@ -39,14 +39,17 @@ export class BothHosts {
     const folders = Object.fromEntries(PART_FOLDERS.map((part) => [part, join(folder, part)]));
     const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id), ...seeds }));
     const runs = await runTests(this.node, folders, planned, { confirm });
-    // As it crosses the border of a page.
+    // Clone the results, as happens to those that come from the browser.
     return {
       node: runs.map((run) => structuredClone(resultOf(run))),
       browser: await this.browser.grade(folder, tests, { confirm }),
     };
   }
 
-  /** The run that is known to kill a mutant. @param name `lab1/group-commit-early` */
+  /**
+   * Grades the run that is known to kill a mutant.
+   * @param name the mutant: `lab1/group-commit-early`
+   */
   async gradeMutant(name: string, options?: { readonly confirm: boolean }): Promise<BothResults> {
     const mutant = findMutants().find(({ part, name: own }) => `${part}/${own}` === name)!;
     const { test, seed } = readKnownKills()[name]!;

@@ -13,7 +13,7 @@ import { PART_FOLDERS } from '#kit/parts';
 
 import type { GradingRequest, GradingResult, PlannedSeeds } from './grading';
 
-/** Where the page has its files. */
+/** The root of the page's virtual file system. */
 const HOME = '/typekv';
 
 export interface BrowserGrader {

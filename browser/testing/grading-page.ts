@@ -13,7 +13,7 @@ declare global {
 
 globalThis.gradeTests = async ({ program, files, folders, tests, confirm }) => {
   const script = URL.createObjectURL(new Blob([program], { type: 'text/javascript' }));
-  // Messages name lines of them.
+  // The page needs the files too, because failure messages refer to their lines.
   writeFiles(files);
   const pool = makeBrowserPool(script, files);
   const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id), ...seeds }));

@@ -17,7 +17,7 @@ export interface PlannedSeeds {
   readonly seeds: number;
 }
 
-/** What must be equal on the command line and in a browser. */
+/** The part of a result that must be equal on the command line and in a browser. */
 export type GradingResult = ReturnType<typeof resultOf>;
 
 export function resultOf(run: TestRun): object {
@@ -28,7 +28,10 @@ export function resultOf(run: TestRun): object {
   return { id: run.test.id, verdict, property, loop, ...run.summary(), shrunk };
 }
 
-/** Each engine of JavaScript prints stacks in its own way. They are in messages, and in the notes about readers. */
+/**
+ * Removes stack traces, which each JavaScript engine formats differently. They occur in messages, and in the notes
+ * about readers.
+ */
 function withoutStacks(event: { readonly data: Readonly<Record<string, unknown>> }): object {
   return { ...event, data: { ...event.data, message: undefined, by: undefined } };
 }

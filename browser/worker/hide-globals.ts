@@ -1,6 +1,6 @@
 /**
- * Removes the names that only a browser has, such as `name` and `close`: a solution that forgot to declare one of them
- * fails as in Node. The rest of the program keeps what it has imported before.
+ * Removes the globals that only a browser has, such as `name` and `close`. So a solution that forgot to declare such a
+ * variable fails as it does in Node. Code that has already imported a global keeps it.
  */
 export function hideGlobals(): void {
   for (

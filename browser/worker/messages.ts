@@ -2,18 +2,21 @@ import type { StackFrame } from '#harness/workers/pool/protocol';
 
 /** The messages between a page and its workers. */
 export type ToWorker<Task> =
-  /** The files that solutions and clusters consist of, by path. A task sees the last contents. */
+  /** Provides the source files of the solution and the given code, by path. A task sees the latest contents. */
   | { readonly kind: 'files'; readonly files: Readonly<Record<string, string>> }
   | { readonly kind: 'task'; readonly task: Task }
-  /** Before the first task: say where the code is if it does not pause. This makes it slower. */
+  /**
+   * Turns on loop instrumentation, which reports where code that never yields is, and makes it slower. Send it before
+   * the first task.
+   */
   | { readonly kind: 'watch loops' }
   /** Stop the running task as soon as possible. Its answer is not needed any more. */
   | { readonly kind: 'abandon' };
 
 export type FromWorker<Result> =
-  /** Sent once per second. Code that does not pause sends nothing. */
+  /** A heartbeat, sent once per second. Code that never yields sends none. */
   | { readonly kind: 'alive' }
-  /** The code does not pause, and this is where it is. Only after `watch loops`. */
+  /** The stack of code that does not yield. Sent only after `watch loops`. */
   | { readonly kind: 'spinning'; readonly stack: readonly StackFrame[] }
   | { readonly kind: 'progress'; readonly progress: number }
   | { readonly kind: 'done'; readonly result: Result }

@@ -6,8 +6,7 @@ import { onUnhandledRejection } from '#browser/host/yield';
 import { hideGlobals } from './hide-globals';
 
 /**
- * Makes this thread a place where solutions run: they can change nothing that others use, and their failures end their
- * run.
+ * Prepares this thread to run solutions: they cannot modify shared state, and their failures end only their own run.
  */
 export function prepareWorker(): void {
   const listen = addEventListener;

@@ -1,15 +1,15 @@
 import type { End, StepEvent } from '#cli/debug/messages';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 
-/** A run with the decisions of a person. */
+/** One variant of a run, defined by the user's decisions. */
 export interface Branch {
   readonly name: string;
-  /** The name of the branch that it left. */
+  /** The name of the branch from which this one forked. */
   readonly from?: string;
   decisions: readonly DecisionAt[];
   /** The trace of the first `steps` events. */
   trace: readonly StepEvent[];
   steps: number;
-  /** How it ends, once this is known. */
+  /** How the branch ends, once that is known. */
   end: End | undefined;
 }

@@ -6,15 +6,15 @@ import { type Mark, causeAt } from './mark';
 import { standstill } from './standstill';
 
 /**
- * The steps at which the mistake probably is, before the step at which it shows.
- * @param trace ends with the end of the run
+ * The steps that probably contain the mistake. They come before the step at which the failure is detected.
+ * @param trace the trace up to the end of the run
  * @param operations the client calls that violate the property
  */
 export function causesOf(trace: readonly StepEvent[], operations: readonly ClientOperation[]): readonly Mark[] {
   const end = trace.at(-1)!;
   if (end.data['property'] === 'liveness') return standstill(trace);
-  // Of several calls that contradict each other, any one can be wrong. A transaction has many answers, and we see only
-  // its last one.
+  // An answer is certainly wrong only if it is the single violating call. If several calls contradict each other, any
+  // of them can be the wrong one. A transaction has many answers, and we see only its last one.
   const isProven = operations.length === 1 && end.data['property'] !== 'snapshot isolation';
   const answers = isProven ? 'sends an answer that cannot be right' : 'answers a call of the counterexample';
   const ofCalls = operations.flatMap(({ actor, operation }) => {
@@ -31,8 +31,8 @@ export function causesOf(trace: readonly StepEvent[], operations: readonly Clien
 }
 
 /**
- * A message depends on state that is not durable: the last time that its sender wrote the term, the vote and the end of
- * the log.
+ * For a message that depends on state that is not durable: the sender's last write of its term, its vote and the end of
+ * its log.
  */
 function lastWriteOfState(trace: readonly StepEvent[]): Mark | undefined {
   const attempt = trace.findLast(({ kind }) => kind === 'attempt');
@@ -47,7 +47,7 @@ function lastWriteOfState(trace: readonly StepEvent[]): Mark | undefined {
   return write && causeAt(write, `makes the last write of this state: ${operationsOf(write).find(isOfState)}`);
 }
 
-/** What happened in a step began earlier: the message was sent, or the write was made. */
+/** Traces an event back to its origin: the step that sent the message, or started the write. */
 function originOf(trace: readonly StepEvent[], index: number, answers?: string): Mark[] {
   const { step } = trace[index]!;
   for (let i = index; i >= 0 && trace[i]!.step === step; i--) {
@@ -72,8 +72,8 @@ function originOf(trace: readonly StepEvent[], index: number, answers?: string):
 }
 
 /**
- * `vote request of store 3 to store 1, term 2: log ends at 6@1`. The summary of a Raft message begins with the ids of
- * its nodes.
+ * Describes a sent message: `vote request of store 3 to store 1, term 2: log ends at 6@1`. The summary of a Raft
+ * message begins with the ids of its nodes.
  */
 function describeSent({ actor, data: { to, type, summary } }: StepEvent): string {
   const text = String(summary ?? type ?? '');
@@ -83,8 +83,8 @@ function describeSent({ actor, data: { to, type, summary } }: StepEvent): string
 }
 
 /**
- * Whether a message cannot be the mistake. Clients make none, and a store that sends too early does so whatever it
- * received.
+ * Whether a message can be ruled out as the cause. Clients make no mistakes, and a store that sends before it persists
+ * does so whichever message it received.
  */
 function isCorrect({ actor }: StepEvent, end: StepEvent): boolean {
   return isClientActor(actor) || end.data['property'] === 'persisted before sent';

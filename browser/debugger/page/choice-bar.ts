@@ -5,7 +5,7 @@ import type { Decision } from '#harness/simulation/decisions/decision';
 import { textOf } from './family';
 import type { Session } from './session';
 
-/** The keys of decisions about the chosen event or store. */
+/** The keyboard shortcuts for decisions about the selected event or store. */
 const KEYS: Readonly<Partial<Record<Decision['do'], string>>> = {
   drop: 'x',
   duplicate: 'd',
@@ -23,7 +23,10 @@ function keyOf(decision: Decision): string | undefined {
   return decision.do === 'crash' && decision.unsynced === 'kept' ? 'C' : KEYS[decision.do];
 }
 
-/** The bar at the bottom: what is chosen, the one action that continues the run, and the others. */
+/**
+ * The bar at the bottom of the page. It shows the selection, the main action that continues the run, and the other
+ * actions.
+ */
 export class ChoiceBar {
   constructor(
     private readonly root: HTMLElement,
@@ -38,7 +41,10 @@ export class ChoiceBar {
     this.root.replaceChildren(...content, ...(heal.length === 0 ? [] : [group('', heal)]));
   }
 
-  /** Does what the key means for the chosen event or store. @returns whether it means something */
+  /**
+   * Runs the action of a key for the selected event or store.
+   * @returns whether the key has an action
+   */
   press(key: string): boolean {
     const { chosenStore } = this.session;
     if (chosenStore !== undefined && key === 'u') this.session.until({ kind: 'actor', actor: chosenStore.actor });
@@ -58,7 +64,7 @@ export class ChoiceBar {
     return offer !== undefined;
   }
 
-  /** What Enter does: the first offer for the chosen event. */
+  /** Handles Enter: takes the first offer for the selected event. */
   confirm(): void {
     const offer = this.session.chosenEvent?.offers[0];
     if (offer !== undefined) this.session.take(offer);
@@ -114,7 +120,7 @@ export class ChoiceBar {
     ];
   }
 
-  /** An arrow for each direction. It is pressed while the link is cut. */
+  /** The arrow button for one direction of a link. It appears pressed while the link is cut. */
   private link({ from, to, isCut, offers }: LinkState, actor: string): HTMLElement[] {
     return offers.map((offer) => {
       const title = `${offer.label}: messages from ${from} to ${to}`;
@@ -137,7 +143,7 @@ export class ChoiceBar {
     ];
   }
 
-  /** An impossible offer says why when it is pressed. */
+  /** The button for an offer. If the offer is not possible now, a click shows the reason. */
   private offer(offer: Offer): HTMLButtonElement {
     const made = button(
       `${offer.label} `,

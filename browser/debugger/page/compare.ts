@@ -1,19 +1,19 @@
 import type { StepEvent } from '#cli/debug/messages';
 
-/** A field of a store's state that two branches do not have in common. */
+/** A field of a store's state that differs between two branches. */
 export interface Difference {
-  /** `store 2`, or `store 2, region 3` */
+  /** The store or peer that has the field: `store 2`, or `store 2, region 3`. */
   readonly owner: string;
   readonly field: string;
   readonly here: string;
   readonly there: string;
-  /** The first step since which the two are always different. */
+  /** The step since which the field has differed without interruption. */
   readonly since: number;
 }
 
 interface Side {
   readonly trace: readonly StepEvent[];
-  /** The step up to which it is compared. */
+  /** The step up to which this branch is compared. */
   readonly step: number;
 }
 
@@ -36,7 +36,7 @@ export function differencesOf(here: Side, there: Side): readonly Difference[] {
   });
 }
 
-/** The states of all stores, by `store 2: term`. */
+/** Reconstructs the states of all stores from a trace. The values have names such as `store 2: term`. */
 class Replay {
   readonly values = new Map<string, string>();
   private next = 0;

@@ -1,13 +1,13 @@
 import type { Answer, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 
-/** A worker, or what answers like one in a test. */
+/** The debugger's worker, or a fake worker in a test. */
 export interface DebuggerThread {
   postMessage(message: ToDebugger): void;
   /** @param fail called if the thread itself fails */
   listen(receive: (message: FromDebugger) => void, fail: (message: string) => void): void;
 }
 
-/** The worker answers this question with something else: `message` is for people. */
+/** The worker has refused a request. `message` is shown to the user. */
 export class Refused extends Error {}
 
 type AnswerTo<Asked extends Question> = Extract<Answer, { kind: Answers[Asked['kind']] }>;
@@ -21,13 +21,16 @@ interface Answers {
   readonly save: 'saved';
 }
 
-/** Questions to the worker. A new question ends the one that is still running, so callers ask one after the other. */
+/**
+ * Sends requests to the worker. A new request cancels the one that is still running, so callers must send them one at a
+ * time.
+ */
 export class Connection {
   private asked = 0;
   private settle: { answer: (answer: Answer) => void; fail: (error: Error) => void } | undefined;
   private working: (done: number) => void = () => undefined;
 
-  /** @param repeating called while an answer takes long, with the number of events that were repeated for it */
+  /** @param repeating called during a slow request, with the number of events that were replayed so far */
   constructor(
     private readonly thread: DebuggerThread,
     private readonly repeating: (steps: number) => void = () => undefined,

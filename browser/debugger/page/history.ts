@@ -13,11 +13,11 @@ import type { Choice } from './session';
 import type { Recent } from './window';
 
 interface Scene extends Geometry {
-  /** The width of a step. */
+  /** The width of one step's column, in pixels. */
   readonly column: number;
 }
 
-/** A region of a store. */
+/** The row of one region in a store's lane. */
 interface Row {
   readonly top: number;
   readonly height: number;
@@ -28,7 +28,7 @@ const BAND_TOP = 8;
 const BAND = 20;
 const EVENT_MIDDLE = 11;
 
-/** The lanes with the roles of the stores, the messages and the calls of clients, as the text of an SVG element. */
+/** Draws the recent past as SVG markup: the lanes with the stores' roles, the messages, and the clients' calls. */
 export function drawHistory(recent: Recent, geometry: Scene, chosen: Choice | undefined): string {
   return (
     `<svg xmlns="http://www.w3.org/2000/svg" width="${geometry.width}" height="${geometry.height}" ` +
@@ -65,7 +65,10 @@ class History {
     ].join('');
   }
 
-  /** The middle of a column; what was before the first one is at the left edge. The last column ends at the line. */
+  /**
+   * The x coordinate of a column's centre. Earlier events are placed at the left edge. The last column ends at the line
+   * that marks the present.
+   */
   private x(at: number): number {
     const { now, column, left } = this.geometry;
     const place = at / STEP_LENGTH;
@@ -88,7 +91,7 @@ class History {
     return current + numbers.join('');
   }
 
-  /** The role of a store. With several regions, each has a thin row. */
+  /** Draws the band that shows a store's role. With several regions, each region has a thin row. */
   private band(actor: string, timelines: readonly ActorTimeline[]): readonly string[] {
     const lane = this.lanes.get(actor);
     if (lane === undefined) return [];
@@ -140,7 +143,7 @@ class History {
     );
   }
 
-  /** Messages in flight lead to the events with which they arrive. */
+  /** Draws each message in flight as a line to the pending event that delivers it. */
   private waiting(): readonly string[] {
     const { places, now } = this.geometry;
     return places.map(({ event, left, top }) => {
@@ -176,7 +179,7 @@ class History {
     );
   }
 
-  /** The end of the run. */
+  /** Draws the mark for the end of the run. */
   private marks(): readonly string[] {
     const { events } = this.recent.run.report;
     const end = events.findLast(({ actor, kind }) => actor === SIMULATION_ACTOR && END_KINDS.has(kind));
@@ -187,12 +190,12 @@ class History {
   }
 }
 
-/** Where messages begin and end: below or above the band. */
+/** The y coordinate at which messages start and end: just below or above the lane's band. */
 function edge({ top }: Lane, isBelow: boolean): number {
   return isBelow ? top + BAND_TOP + BAND : top + BAND_TOP;
 }
 
-/** Without the moments at which only other fields changed. */
+/** Merges adjacent spans that differ only in fields that the band does not show. */
 function stretchesOf(spans: readonly TimelineSpan[]): readonly TimelineSpan[] {
   const stretches: TimelineSpan[] = [];
   for (const span of spans) {

@@ -5,7 +5,7 @@ import type { Session } from './session';
 
 const TABS = ['state', 'log', 'disk', 'keys', 'steps'];
 
-/** The keys of the page, as in its help: `html/keys.ts`. */
+/** The keyboard shortcuts of the page. Its help text lists them. */
 export class Keyboard {
   private readonly actions: Readonly<Record<string, () => void>> = {
     ArrowDown: () => this.choose(1),
@@ -37,7 +37,7 @@ export class Keyboard {
     const { target, key } = event;
     const isControl =
       target instanceof Element && target.closest('input, summary, [role="tab"], [role="tabpanel"]') !== null;
-    // There, these keys have their usual meaning.
+    // In a form control, these keys keep their usual meaning.
     if (isControl && (/^(Arrow|Home|End|Enter)/.test(key) || key === ' ')) return;
     if (key === 'Enter' && target instanceof HTMLButtonElement) return;
     const tab = TABS[Number(key) - 1];
@@ -47,7 +47,7 @@ export class Keyboard {
     event.preventDefault();
   }
 
-  /** The next event of the picture from the chosen one; from a store, its first event. */
+  /** Selects the previous or next pending event in the picture. If a store is selected, selects its first event. */
   private choose(direction: 1 | 0 | -1): void {
     const { session } = this;
     const events = this.picture.events;
@@ -63,7 +63,7 @@ export class Keyboard {
     const { moment, chosenEvent, chosen } = session;
     const stores = moment.stores.map(({ actor }) => actor);
     const own = stores.find((actor) => actor === chosenEvent?.actor || actor === chosenEvent?.from);
-    // Again the same key: the next store.
+    // Pressing the key again selects the next store.
     const next = stores[(stores.indexOf(chosen?.id ?? '') + 1) % stores.length];
     const store = own ?? next;
     if (store !== undefined) session.choose({ kind: 'store', id: store });

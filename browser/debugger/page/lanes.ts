@@ -1,23 +1,23 @@
 import type { PendingEvent } from '#cli/debug/messages';
 import { textWidth } from '#browser/figures/picture/text-width';
 
-/** Steps of the test itself. */
+/** The lane for the steps of the test itself. */
 export const TEST_LANE = 'test';
 
 const ROW = 27;
 const LANE_MIN = 44;
 const MARGIN = 8;
-/** The space for the numbers of the steps. */
+/** The height of the row with the step numbers, in pixels. */
 const TOP = 22;
-/** What the lane of a store may have besides its events, for the lines of messages. */
+/** The limits for the extra height of a store's lane, which leaves room for the lines of messages. */
 const EXTRA_MIN = 14;
 const EXTRA_MAX = 80;
-/** Between the line of the present and the events. */
+/** The gap between the line that marks the present and the pending events, in pixels. */
 const GAP = 18;
-/** A timer needs little space if it shares a row. */
+/** The width of a timer that shares its row with another event, in pixels. */
 const TIMER_WIDTH = 128;
 
-/** All in pixels. */
+/** The position of an actor's lane. All values are in pixels. */
 export interface Lane {
   readonly actor: string;
   readonly top: number;
@@ -29,23 +29,25 @@ export interface Place {
   readonly left: number;
   readonly top: number;
   readonly width: number;
-  /** It shares its row, and shows only its time. */
+  /** Whether the event shares its row, and so shows only its time. */
   readonly isSmall: boolean;
 }
 
 export interface Geometry {
   readonly width: number;
   readonly height: number;
-  /** Where the names end. */
+  /** The right edge of the actors' names. */
   readonly left: number;
-  /** The line between the past and what can happen next. */
+  /** The x coordinate of the line between the past and the pending events. */
   readonly now: number;
   readonly lanes: readonly Lane[];
-  /** The pending events, from the top. */
+  /** The positions of the pending events, from top to bottom. */
   readonly places: readonly Place[];
 }
 
-/** The events of a lane in rows. The timer shares the row of the last other event: it is rarely chosen. */
+/**
+ * Arranges the events of a lane in rows. The timer is rarely selected, so it shares the row of the last other event.
+ */
 function rowsOf(events: readonly PendingEvent[], canShare: boolean): readonly (readonly PendingEvent[])[] {
   const timers = events.filter(({ kind }) => kind === 'timer');
   const others = events.filter(({ kind }) => kind !== 'timer');
@@ -57,7 +59,10 @@ function rowsOf(events: readonly PendingEvent[], canShare: boolean): readonly (r
   ];
 }
 
-/** Places lanes and events in a picture of this width. Lanes do not shrink again, so that the picture stands still. */
+/**
+ * Lays out lanes and events in a picture of a given width. Lanes never shrink, so that the picture does not jump
+ * between steps.
+ */
 export class Lanes {
   private readonly heights = new Map<string, number>();
 
@@ -101,7 +106,7 @@ export class Lanes {
       this.heights.set(actor, height);
       return height;
     });
-    // The stores share the rest of the window, because most messages are between them.
+    // Give the remaining height to the stores' lanes, because most messages are drawn between them.
     const stores = actors.filter(isStore).length;
     const left = available - TOP - 4 - heights.reduce((sum, height) => sum + height, 0);
     const more = Math.min(EXTRA_MAX, Math.max(EXTRA_MIN, Math.floor(left / Math.max(1, stores))));

@@ -1,4 +1,4 @@
-/** The program of the debugger's page. */
+/** The entry point of the debugger's page. */
 import { enableTabs, enableTheme } from '#browser/report/controls';
 import { button, byId } from '#browser/report/element';
 import { START_ID, WORKER_ID } from '#cli/debug/html/ids';
@@ -21,7 +21,7 @@ import { Travel } from './travel';
 import type { Recent } from './window';
 
 const MESSAGE_MS = 6_000;
-/** So long as nobody knows how a branch ends. */
+/** The text that is shown while the end of a branch is unknown. */
 const OPEN_END = 'This branch has not ended yet. To see how the test ends from here, continue until the end.';
 
 class Page {
@@ -46,7 +46,7 @@ class Page {
     byId('save').addEventListener('click', () =>
       this.session.save(({ replay, test }) => this.offerFiles([replay, ...(test === undefined ? [] : [test])])),
     );
-    // Only the open panel is filled.
+    // Only the visible panel is rendered, so render again when the tab changes.
     for (const tab of document.querySelectorAll('[role="tab"]')) tab.addEventListener('click', () => this.fillPanel());
     new Keyboard(this.session, this.bar, this.picture, () => this.marks.all);
     const run = (JSON.parse(byId(START_ID).textContent ?? '') as DebuggedRun | null) ?? (await runFromOpener());
@@ -69,7 +69,7 @@ class Page {
 
   private draw(): void {
     const { branch, moment } = this.session;
-    // A key may come before the first moment.
+    // A key press may arrive before the first state has loaded.
     if (moment === undefined) return;
     if (!this.marks.continuesIn(branch.trace)) this.marks = new Marks();
     this.marks.read(branch.trace, branch.end?.operations);
@@ -80,7 +80,7 @@ class Page {
     this.fillPanel();
   }
 
-  /** How the branch ends, if it is known. */
+  /** Shows how the branch ends, if that is known. */
   private showEnd(): void {
     const { end } = this.session.branch;
     const isBad = end !== undefined && end.verdict !== 'pass';
@@ -91,7 +91,7 @@ class Page {
     const [line = '', ...others] = (end?.message || (end === undefined ? OPEN_END : 'The test passes.')).split('\n');
     byId('why-line').textContent = line;
     const all = others.join('\n') || line;
-    // Such a line says nothing without those after it.
+    // A line that ends with a colon only introduces the details, so expand them.
     if (line.endsWith(':') && byId('why-all').textContent !== all) byId('why-line').closest('details')!.open = true;
     byId('why-all').textContent = all;
   }
@@ -119,7 +119,7 @@ class Page {
     };
     open.replaceChildren(...content[open.id]!());
     this.keptOpen.restore(open);
-    // Not with scrollIntoView, which on a phone would move the whole page.
+    // Avoid `scrollIntoView`: on a phone, it would scroll the whole page.
     const current = open.querySelector<HTMLElement>('.marks [aria-current="true"]');
     if (current !== null && open.id === 'steps-panel')
       open.scrollTop = current.offsetTop - open.offsetTop - open.clientHeight / 2;
@@ -145,7 +145,7 @@ class Page {
   }
 }
 
-/** The playground opens this page, and sends the run when the page is ready. */
+/** Receives the run from the playground, which opens this page and sends the run once the page is ready. */
 function runFromOpener(): Promise<DebuggedRun> {
   return new Promise((resolve) => {
     addEventListener(
@@ -164,7 +164,10 @@ function download({ name, text }: NamedFile): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** A page that was opened from disk can start a worker only from a text that it has. */
+/**
+ * Starts the worker from its embedded source text, because a page that was opened from disk cannot load a worker from a
+ * file.
+ */
 function startWorker(): DebuggerThread {
   const address = URL.createObjectURL(
     new Blob([JSON.parse(byId(WORKER_ID).textContent ?? '') as string], { type: 'text/javascript' }),

@@ -1,12 +1,12 @@
 import type { StepEvent } from '#cli/debug/messages';
 
-/** A step at which a reader wants to stop. */
+/** A notable step of a run, to which the user can jump. */
 export interface Mark {
   readonly step: number;
   readonly at: number;
   readonly actor: string;
   readonly text: string;
-  /** `cause`: the mistake is probably here. */
+  /** The kind of step. `cause` marks a step that probably contains the mistake. */
   readonly kind: 'leader' | 'fault' | 'answer' | 'cause' | 'end';
 }
 

@@ -9,8 +9,8 @@ import type { Mark } from './mark';
 const NEAR = 10;
 
 /**
- * The important steps of a run: faults, new leaders, the answers that clients got, its end and the causes. The trace
- * becomes longer with each step.
+ * The notable steps of a run: faults, new leaders, answers to clients, the end, and its probable causes. They are
+ * collected incrementally as the trace grows.
  */
 export class Marks {
   readonly all: Mark[] = [];
@@ -20,12 +20,15 @@ export class Marks {
   private readonly calls = new Map<string, string>();
   private readonly answers = new Map<string, string>();
 
-  /** Whether `trace` is the one from before, perhaps with more events. */
+  /** Whether `trace` is the previously read trace, or an extension of it. */
   continuesIn(trace: readonly StepEvent[]): boolean {
     return this.length === 0 || trace[this.length - 1] === this.last;
   }
 
-  /** Reads the events that are new. @param operations the client calls that violate the property */
+  /**
+   * Reads the new events of the trace.
+   * @param operations the client calls that violate the property
+   */
   read(trace: readonly StepEvent[], operations: readonly ClientOperation[] = []): void {
     for (; this.length < trace.length; this.length++) {
       const event = trace[this.length]!;
@@ -35,12 +38,12 @@ export class Marks {
     this.last = trace.at(-1);
   }
 
-  /** Where the mistake probably is: the last such step. */
+  /** The last step that is a probable cause of the failure. */
   get cause(): Mark | undefined {
     return this.all.findLast(({ kind }) => kind === 'cause');
   }
 
-  /** The causes that a reader at this step wants to see: those that are near, and at the end of the run all. */
+  /** The probable causes to show at a step: the nearby ones, or all of them at the end of the run. */
   causesAt(step: number): readonly Mark[] {
     const isAtEnd = this.all.at(-1)?.kind === 'end' && this.all.at(-1)!.step === step;
     return this.all.filter((mark) => mark.kind === 'cause' && (isAtEnd || Math.abs(mark.step - step) <= NEAR));
@@ -68,7 +71,9 @@ export class Marks {
     return isNew ? { kind: 'leader', text } : undefined;
   }
 
-  /** A client that repeats its request gets the same answer many times. The first one counts. */
+  /**
+   * Marks an answer to a client. If a retrying client gets the same answer many times, only the first one is marked.
+   */
   private answer({ actor, data }: StepEvent): Found | undefined {
     const what = this.calls.get(`${actor} ${data['operation']}`) ?? '';
     const outcome = data['outcome'] === 'refused' || data['outcome'] === 'unknown' ? data['outcome'] : 'answered';

@@ -4,14 +4,14 @@ import type { Branch } from './branch';
 import type { Connection } from './connection';
 import { firstAfter } from './window';
 
-/** A moment has some 20 kB. */
+/** The maximum number of cached moments. Each takes about 20 kB. */
 const KEPT_MAX = 300;
-/** So many steps back are ready after the first one. */
+/** When the user steps back, this many earlier steps are prefetched. */
 const READY = 8;
 
 /**
- * The moments of the runs, as the worker shows them. A simulation cannot go back: the worker repeats the run, so the
- * page remembers moments.
+ * A cache of the moments (states between two events) that the worker has computed. A simulation cannot run backwards,
+ * so each step back would otherwise replay the run.
  */
 export class Moments {
   private readonly kept = new Map<string, Moment>();
@@ -20,11 +20,11 @@ export class Moments {
 
   /** @param from the step that is shown now */
   async at(branch: Branch, step: number, from: number): Promise<Moment> {
-    // A moment that was kept has no trace, because its branch knew that already. A new branch with the same decisions
-    // does not.
+    // A cached moment has no trace, because its branch already had the trace. So use the cache only if this branch has
+    // the trace up to the step.
     const kept = step <= branch.steps ? this.kept.get(nameOf(branch, step)) : undefined;
     if (kept !== undefined) return kept;
-    // One repetition brings the moments to which the reader will probably go back next.
+    // When going back, use the same replay to prefetch the moments that the user will probably visit next.
     const earlier = step < from && from - step < branch.steps / 2 ? stepsBefore(branch, step) : [];
     for (const one of earlier) await this.ask(branch, one);
     return this.ask(branch, step);
@@ -43,15 +43,12 @@ export class Moments {
   }
 }
 
-/** Later decisions do not change a moment. */
+/** The cache key of a moment. It ignores later decisions, which cannot affect the moment. */
 function nameOf({ decisions }: Branch, step: number): string {
   return JSON.stringify([step, ...decisions.filter((one) => one.step <= step)]);
 }
 
-/**
- * The step to which a reader goes back: before the last one that did something. Most steps are timers without an
- * effect.
- */
+/** The target of "back": the step before the last one that had an effect. Most steps are timers without an effect. */
 export function stepBefore({ trace, decisions }: Branch, step: number): number {
   const recorded = trace[firstAfter(trace, step) - 1]?.step ?? 0;
   const decided = decisions.findLast((one) => one.step <= step)?.step ?? 0;

@@ -3,8 +3,8 @@ import type { End } from '#cli/debug/messages';
 import type { Marks } from './marks';
 
 /**
- * The step at which a reader begins. A violation is interesting where it shows. A run without progress shows nothing at
- * its end: it opens where the progress stopped. In a run that passes, a person begins when the stores are ready.
+ * The step at which the debugger opens. For a violation, it is the step that reveals it. For a stuck run, whose end
+ * shows nothing, it is where progress stopped. For a passing run, it is when the stores are ready.
  * @param last the last step of the run
  */
 export function openingStep({ verdict, property }: End, marks: Marks, last: number): number {

@@ -10,18 +10,23 @@ import { type Geometry, type Lane, Lanes, type Place, TEST_LANE } from './lanes'
 import type { Session } from './session';
 import { type Recent, recentSteps } from './window';
 
-/** The width of a step in pixels. At the beginning of a run, there are few. */
+/** The width of a step's column, in pixels. The beginning of a run has only a few columns. */
 const COLUMN = 30;
 const COLUMN_MAX = 60;
-/** More clients are below the stores, so that the stores are visible. */
+/**
+ * At most this many clients are drawn above the stores. With more, clients go below, so that the stores stay visible.
+ */
 const CLIENTS_ABOVE_MAX = 5;
 
-/** The last steps to the left, and what can happen next to the right, each event in the lane where it will happen. */
+/**
+ * The debugger's diagram: recent steps on the left, and pending events on the right, each in the lane where it will
+ * happen.
+ */
 export class Picture {
   private readonly lanes = new Lanes();
   private places: readonly Place[] = [];
   private readonly seen = new Set<string>();
-  /** The trace whose actors were seen. */
+  /** The trace that was last scanned for actors. */
   private read: unknown;
 
   constructor(
@@ -34,7 +39,7 @@ export class Picture {
     return this.places.map(({ event }) => event);
   }
 
-  /** @returns the steps that it shows, for the other parts of the page */
+  /** @returns the steps that were drawn, for use by other parts of the page */
   draw(): Recent {
     const { root, session } = this;
     const { moment, branch, chosen } = session;
@@ -62,7 +67,7 @@ export class Picture {
     if (hadFocus) this.focus();
   }
 
-  /** The keyboard is where the choice is. */
+  /** Moves the keyboard focus to the selected element. */
   focus(): void {
     this.root
       .querySelector<HTMLElement>('.event.chosen .happen, .actor[aria-current="true"]')
@@ -70,7 +75,7 @@ export class Picture {
     this.root.querySelector('.event.chosen, .actor[aria-current="true"]')?.scrollIntoView({ block: 'nearest' });
   }
 
-  /** All actors that were seen in any branch: a lane never disappears. */
+  /** All actors that were seen in any branch, so that a lane never disappears. */
   private actors(): readonly string[] {
     const { branch, moment } = this.session;
     const { trace } = branch;

@@ -20,12 +20,15 @@ import { firstAfter } from './window';
 /** A pending event or a store, by its id or name. */
 export type Choice = { readonly kind: 'event' | 'store'; readonly id: string };
 
-/** More moves than this do not wait for their turn: a key that repeats fast stops when it is released. */
+/**
+ * The maximum number of queued moves. Further moves are dropped, so that an auto-repeating key stops as soon as it is
+ * released.
+ */
 const WAITING_MAX = 2;
 
 const SEARCH_RUNS_MAX = 2_000;
 
-/** Where the reader is: a branch, a step and a choice. Every move is a question to the worker. */
+/** The user's position in the debugger: a branch, a step and a selection. Every move is a request to the worker. */
 export class Session {
   branches: readonly Branch[] = [];
   branch!: Branch;
@@ -42,7 +45,10 @@ export class Session {
     this.moments = new Moments(connection);
   }
 
-  /** Repeats the run. @param begin the step that is shown first */
+  /**
+   * Opens a run by replaying it.
+   * @param begin chooses the step that is shown first
+   */
   async open(run: DebuggedRun, begin: (opened: Opened) => number): Promise<void> {
     const opened = await this.connection.ask({ kind: 'open', run });
     const { decisions, end, trace, steps } = opened;
@@ -55,7 +61,7 @@ export class Session {
     return this.moment.step;
   }
 
-  /** What happens next on this branch: a decision that was made here, or the earliest event. */
+  /** The next decision on this branch: the one that the user made at this step, or else the earliest event. */
   get following(): Decision | undefined {
     const decided = this.branch.decisions.find(({ step }) => step === this.step + 1);
     if (decided !== undefined) return withoutStep(decided);
@@ -85,12 +91,12 @@ export class Session {
     });
   }
 
-  /** To before the last step that did something. */
+  /** Goes back to before the last step that had an effect. */
   back(): void {
     this.go(() => stepBefore(this.branch, this.step));
   }
 
-  /** To after the next step of this branch that did something. */
+  /** Goes forward to after the next step of this branch that has an effect. */
   forward(): void {
     this.go(() => {
       const { trace, steps } = this.branch;
@@ -102,9 +108,10 @@ export class Session {
     this.move(() => this.show(branch, step));
   }
 
-  /** Does what a person decided. If the branch continues in another way, a new branch begins. */
+  /** Carries out the user's decision. If it differs from how the branch continues, a new branch begins. */
   take({ decision, whyNot }: Offer): void {
-    // The next step of the test happens by itself, but nobody can choose it earlier.
+    // Refuse an impossible offer, unless it is what happens next anyway: a step of the test itself cannot be moved
+    // earlier, but can run in its turn.
     if (whyNot !== undefined && !same(decision, this.following)) return this.view.say(whyNot);
     this.move(() => this.decide(decision));
   }
@@ -120,7 +127,10 @@ export class Session {
     await this.show(this.fork(decisions, step), step + 1);
   }
 
-  /** The branch that continues after `step` with these decisions. At its end, a branch just becomes longer. */
+  /**
+   * The branch that continues after `step` with these decisions. At the end of the current branch, that branch is
+   * extended instead of forked.
+   */
   private fork(decisions: readonly DecisionAt[], step: number): Branch {
     const { branch } = this;
     const known = {
@@ -145,7 +155,7 @@ export class Session {
     });
   }
 
-  /** A store starts an election before the others do, or wins one. */
+  /** Makes a store start an election before the other stores do, or win one. */
   elect(actor: string, role: ElectedRole): void {
     this.move(async () => {
       const { branch, step } = this;
@@ -163,7 +173,7 @@ export class Session {
     });
   }
 
-  /** The answer with the files of this run. */
+  /** Requests the files that reproduce this run, and passes them to `use`. */
   save(use: (saved: Saved) => void): void {
     this.move(async () => use(await this.connection.ask({ kind: 'save', decisions: this.branch.decisions })));
   }
@@ -196,7 +206,10 @@ export class Session {
     this.arrive(branch, await this.moments.at(branch, step, this.moment?.step ?? 0));
   }
 
-  /** After a long way, the page first shows where it ended. To see what the last step changed, the run is repeated. */
+  /**
+   * After a long jump, shows the destination immediately. Then it replays the run to highlight what the last step
+   * changed.
+   */
   private async arriveSoon(branch: Branch, moment: Moment): Promise<void> {
     this.arrive(branch, moment);
     await this.show(branch, moment.step);
@@ -208,7 +221,7 @@ export class Session {
       branch.steps = moment.step;
     }
     if (moment.end !== undefined) branch.end = moment.end;
-    // A branch that became longer replaces its shorter self.
+    // An extended branch replaces its shorter version in the list.
     const index = this.branches.findIndex(({ name }) => name === branch.name);
     this.branches = index === -1 ? [...this.branches, branch] : this.branches.with(index, branch);
     [this.branch, this.moment] = [branch, moment];
@@ -216,7 +229,9 @@ export class Session {
     this.view.changed();
   }
 
-  /** The event that happens next on this branch; after a fault of a store, still this store. */
+  /**
+   * What to select after a move: the next event on this branch. After a fault of a store, that store stays selected.
+   */
   private nextChoice(): Choice | undefined {
     const next = this.following;
     if (next !== undefined && 'event' in next && this.moment.pending.some(({ id }) => id === next.event))
@@ -230,7 +245,7 @@ export class Session {
     return this.work;
   }
 
-  /** One move after the other: each is computed from the result of the one before. */
+  /** Queues a move. Moves run one at a time, because each starts from the result of the previous one. */
   private move(work: () => Promise<void>): void {
     if (this.waiting >= WAITING_MAX) return;
     this.waiting++;

@@ -3,12 +3,12 @@ import { isClientActor } from '#harness/report/model/event-data';
 
 import { type Mark, causeAt } from './mark';
 
-/** More clients usually wait for the same thing. */
+/** The maximum number of marks. Further clients usually wait for the same thing. */
 const MARKS_MAX = 3;
 
 /**
- * Where a run that is stuck stopped making progress, and what is missing since then: the answer that never came, the
- * store that never got its entries, or else the last progress.
+ * Marks where a stuck run stopped making progress: an answer that never came, a store that never got its entries, or
+ * else the last progress.
  */
 export function standstill(trace: readonly StepEvent[]): readonly Mark[] {
   const stores = behind(trace);
@@ -25,14 +25,11 @@ interface Peer {
 }
 
 /**
- * Stores whose commit index stays lower than that of their leader: the last message with entries that was sent to them.
+ * For each store whose commit index stays below its leader's, marks the last message with entries that was sent to it.
  */
 function behind(trace: readonly StepEvent[]): readonly Mark[] {
   const peers = new Map<string, Peer>();
-  /**
-   * What the peers know about others: by the name of the other, within a peer. Only a leader knows something about its
-   * followers.
-   */
+  /** What each leader knows about its followers, keyed by peer and follower. */
   const followers = new Map<string, unknown>();
   for (const { kind, actor, data } of trace) {
     const { region, role, commit } = data;
@@ -60,7 +57,7 @@ function lastEntriesTo({ actor, commit }: Peer, leader: Peer, trace: readonly St
     kind === 'send' && data['to'] === actor && (data['type'] === 'append' || data['type'] === 'snapshot');
   const last = trace.findLast(ofEntries);
   if (last === undefined) return [];
-  // A message that is repeated until the end: the first of them.
+  // If the message is resent until the end of the run, mark its first copy.
   const sent = trace.findIndex((event) => ofEntries(event) && event.data['summary'] === last.data['summary']);
   const often = trace[sent] === last ? 'for the last time' : 'again and again';
   const text =
@@ -69,7 +66,7 @@ function lastEntriesTo({ actor, commit }: Peer, leader: Peer, trace: readonly St
   return [causeAt(trace[sent]!, text), ...lossOf(trace, sent)];
 }
 
-/** The loss of a message or of its answer. */
+/** Marks the loss of a message or of its answer. */
 function lossOf(trace: readonly StepEvent[], sent: number): readonly Mark[] {
   const { actor: sender, data } = trace[sent]!;
   const answer = trace
@@ -85,7 +82,7 @@ function lossOf(trace: readonly StepEvent[], sent: number): readonly Mark[] {
   return ofAnswer === undefined ? [] : [causeAt(ofAnswer, 'the answer to these entries is lost')];
 }
 
-/** The calls of clients that have no answer at the end. */
+/** Marks the client calls that still have no answer at the end of the run. */
 function unanswered(trace: readonly StepEvent[]): readonly Mark[] {
   const open = new Map<string, number>();
   trace.forEach(({ kind, actor, data }, index) => {
@@ -95,13 +92,16 @@ function unanswered(trace: readonly StepEvent[]): readonly Mark[] {
   return [...open.values()].flatMap((index) => reasonOf(trace.slice(index)));
 }
 
-/** @param trace begins with a call that has no answer */
+/**
+ * Marks why a call got no answer.
+ * @param trace begins with that call
+ */
 function reasonOf(trace: readonly StepEvent[]): readonly Mark[] {
   const { actor: client, data } = trace[0]!;
   const what = String(data['what'] ?? 'the request');
-  /** By store: the first request without an answer. */
+  /** The first unanswered request to each store. */
   const requests = new Map<string, StepEvent>();
-  /** By text: an answer that did not help, and how often it came. */
+  /** The answers that did not complete the call, keyed by their text, with their counts. */
   const answers = new Map<string, { readonly first: StepEvent; count: number }>();
   for (const event of trace) {
     const { kind, actor } = event;
@@ -125,7 +125,7 @@ function reasonOf(trace: readonly StepEvent[]): readonly Mark[] {
   );
 }
 
-/** The last time that a commit index increased; without Raft, the last answer. */
+/** Marks the last increase of a commit index; without Raft, the last answer. */
 function lastProgress(trace: readonly StepEvent[]): readonly Mark[] {
   const commits = new Map<string, unknown>();
   let last: StepEvent | undefined;

@@ -11,7 +11,7 @@ const COLORS: Readonly<Record<Mark['kind'], string>> = {
   end: 'bad',
 };
 
-/** The way through time: back, next, and a slider with the important steps above it. */
+/** The controls for moving through time: back, next, and a slider with the notable steps above it. */
 export class Travel {
   private readonly slider = byId<HTMLInputElement>('step');
   private readonly canvas = byId<HTMLCanvasElement>('marks');
@@ -20,7 +20,7 @@ export class Travel {
   constructor(private readonly session: Session) {
     byId('back').addEventListener('click', () => session.back());
     byId('next').addEventListener('click', () => session.forward());
-    // The newest place counts when the turn of this move comes.
+    // Pass a function, so that a queued move uses the slider's latest position.
     this.slider.addEventListener('input', () => session.go(() => this.slider.valueAsNumber));
     this.slider.addEventListener('pointerdown', () => (this.isDragged = true));
     this.slider.addEventListener('change', () => {
@@ -67,7 +67,7 @@ export class Travel {
     const style = getComputedStyle(document.documentElement);
     for (const { step, kind } of marks) {
       context.fillStyle = style.getPropertyValue(`--${COLORS[kind]}`);
-      // The middle of the slider's thumb does not reach the ends.
+      // Inset the marks, because the centre of the slider's thumb does not reach the ends of the track.
       context.fillRect(
         8 + (step / Math.max(1, steps)) * (width - 16) - 1,
         kind === 'answer' ? 5 : 1,

@@ -3,10 +3,10 @@ import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import type { FailureReport } from '#harness/report/report-data';
 import { STEP_LENGTH } from '#harness/report/model/step-axis';
 
-/** Steps with only these events have no column: most steps are of this kind. */
+/** Routine kinds of events. A step with only these gets no column; that is true of most steps. */
 const ROUTINE: ReadonlySet<string> = new Set(['timer', 'get', 'next', 'written', 'state', 'reader', 'log']);
 
-/** The fields of a report that only its own page shows. */
+/** Empty values for the report fields that the debugger does not show. */
 const NO_REPORT: FailureReport = {
   title: '',
   testId: '',
@@ -29,7 +29,9 @@ const NO_REPORT: FailureReport = {
 
 /** The last steps before a moment. The cost depends on their number, not on the length of the run. */
 export interface Recent {
-  /** The position of an event is its column times `STEP_LENGTH`; of what was before the window, 0. */
+  /**
+   * The model of these steps. An event's position is its column times `STEP_LENGTH`; events before the window are at 0.
+   */
   readonly run: RunModel;
   /** The steps of the columns 1, 2, … */
   readonly steps: readonly number[];
@@ -62,7 +64,7 @@ export function recentSteps(
   return { run: runModelOf({ ...NO_REPORT, actors, events }), steps, lastStep };
 }
 
-/** Binary search: the trace can have 100,000 events. */
+/** The index of the first event after `step`. It uses binary search, because a trace can have 100,000 events. */
 export function firstAfter(trace: readonly StepEvent[], step: number): number {
   let [low, high] = [0, trace.length];
   while (low < high) {
@@ -74,14 +76,14 @@ export function firstAfter(trace: readonly StepEvent[], step: number): number {
 }
 
 /**
- * Messages and calls that began earlier than so many events before the window come from the left edge of the picture
- * anyway.
+ * How many events before the window are searched for messages and calls in flight. Older ones would start at the left
+ * edge of the picture anyway.
  */
 const SEARCHED_EVENTS = 1_000;
 
 /**
- * From the events before the window, those that it continues: the last status of each store, calls without an answer,
- * messages in flight.
+ * The events before the window that still matter in it: the last status of each store, unanswered calls, and messages
+ * in flight.
  */
 function stillTrue(trace: readonly StepEvent[], end: number): StepEvent[] {
   const found: StepEvent[] = [];
@@ -98,10 +100,10 @@ function stillTrue(trace: readonly StepEvent[], end: number): StepEvent[] {
 
 const STANDING: ReadonlySet<string> = new Set(['status', 'start', 'crash', 'pause', 'resume']);
 const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke', 'return']);
-/** After these, a message or call is over. */
+/** The kinds of events that end a message or a call. */
 const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
 
-/** What an event is about. A later event about the same thing replaces it. */
+/** A key for the subject of an event. A later event with the same key supersedes the earlier one. */
 function subjectOf({ actor, kind, data }: StepEvent): string {
   if (kind === 'status') return `${actor} status ${data['region'] ?? ''}`;
   if (STANDING.has(kind)) return `${actor} condition`;

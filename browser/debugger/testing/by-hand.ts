@@ -35,10 +35,10 @@ function threadFor(testId: string, solution: string): DebuggerThread {
   };
 }
 
-/** Does in a test what a person does with the page: each method is one choice. */
+/** Drives the debugger in a test as a user would: each method is one action on the page. */
 export class ByHand {
   choices = 0;
-  /** What the page has said last. */
+  /** The last message that the page has shown. */
   said = '';
   readonly session: PageSession;
 
@@ -75,7 +75,10 @@ export class ByHand {
     return terms.indexOf(Math.max(...terms)) + 1;
   }
 
-  /** The event happens now. @param what a part of its id or text */
+  /**
+   * Runs a pending event now.
+   * @param what a substring of the event's id or text
+   */
   happen(what: string): Promise<void> {
     return this.take(this.event(what).offers[0]!);
   }
@@ -128,7 +131,7 @@ export class ByHand {
   }
 
   private async choose(move: () => void): Promise<void> {
-    // A person can do nothing after the end of a run.
+    // No action is possible after the run has ended.
     if (this.isFailed) return;
     this.choices++;
     move();

@@ -1,16 +1,16 @@
 import type { ByHand } from './by-hand';
 
-/** A situation that a person makes from an empty scene, choice by choice. */
+/** A scenario that a user builds by hand in a free run, one decision at a time. */
 export interface HandMadeScene {
   readonly name: string;
-  /** `typekv debug PART --stores N --clients M` */
+  /** The id of the free run, as `typekv debug PART --stores N --clients M` starts it. */
   readonly test: string;
-  /** A mutant that fails in it, and the property that it violates. */
+  /** A mutant that fails in this scenario, and the property that it violates. */
   readonly mutant: { readonly id: string; readonly property: string };
   make(byHand: ByHand): Promise<void>;
 }
 
-/** The stores and clients always begin in the same way, so the scenes name the first leader. */
+/** The scenarios. A free run always starts in the same way, so they can rely on which store leads first. */
 export const SCENES: readonly HandMadeScene[] = [
   {
     name: 'figure 8 of the Raft paper: an entry of an old term is on a majority, but it is not committed',
@@ -23,10 +23,10 @@ export const SCENES: readonly HandMadeScene[] = [
       await byHand.until({ kind: 'answer' });
       await byHand.lose('store 5 → store 1');
       await byHand.fault(5, 'crash');
-      // (b) Store 1 leads. It has another entry at the same place, and nobody gets it.
+      // (b) Store 1 leads. It has another entry at the same index, which no other store receives.
       await byHand.elect(1);
       await byHand.fault(1, 'isolate');
-      // (c) Store 5 leads again. Its old entry comes to a majority, and its new one to nobody.
+      // (c) Store 5 leads again. Its old entry reaches a majority, but its new entry reaches no other store.
       await byHand.fault(5, 'restart');
       await byHand.elect(5);
       await byHand.lose('store 5 → store 3');
@@ -65,7 +65,7 @@ export const SCENES: readonly HandMadeScene[] = [
       await byHand.until({ kind: 'actor', actor: 'store 3' });
       await byHand.fault(3, 'crash');
       await byHand.fault(3, 'restart');
-      // Store 2 asks in the same term.
+      // Store 2 asks for votes in the same term.
       await byHand.elect(2, 'candidate');
       for (let i = 0; i < 3; i++) await byHand.until({ kind: 'actor', actor: 'store 3' });
     },
@@ -91,7 +91,7 @@ export const SCENES: readonly HandMadeScene[] = [
     mutant: { id: 'lab4a/newest-version-read', property: 'snapshot isolation' },
     async make(byHand) {
       await byHand.until({ kind: 'request' });
-      // Both begin, and read "x".
+      // Both clients begin a transaction, and read "x".
       await byHand.happen('client 1 request');
       await byHand.happen('client 2 request');
       await byHand.until({ kind: 'request' });

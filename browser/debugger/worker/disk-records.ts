@@ -6,7 +6,9 @@ import { toHex } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { describeKey, describeRecord } from '#kit/store/describe-record';
 
-/** The records of a version of the data, by column family and key. Most events leave a disk as it was. */
+/**
+ * A cache of the described records of each disk version, by column family and key. Most events do not change a disk.
+ */
 const described = new WeakMap<MemTree, ReadonlyMap<string, string>>();
 
 /** What is on a disk, and what a crash would change. */

@@ -1,4 +1,4 @@
-/** Goal: a person lets the store win an election that would not win it. */
+/** Goal: the user can make a store win an election that it would not win by itself. */
 import type { Moment } from '#cli/debug/messages';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';

@@ -7,7 +7,7 @@ import type { TraceEvent } from '#harness/trace/trace';
 
 import type { SteppedRun } from './stepped-run';
 
-/** Enough for several elections of nine stores. */
+/** The step limit. It is enough for several elections among nine stores. */
 const STEPS_MAX = 1_000;
 
 export interface Election {
@@ -17,9 +17,9 @@ export interface Election {
 }
 
 /**
- * Continues until a store is a candidate or leader. The timers of the other stores are late, so that none of them
+ * Continues until a store is a candidate or leader. The timers of the other stores are held back, so that none of them
  * starts an election.
- * @returns all decisions of the run; `undefined` if the store does not get so far
+ * @returns all decisions of the run; `undefined` if the store does not reach the role
  */
 export async function elect(
   run: SteppedRun,
@@ -31,7 +31,7 @@ export async function elect(
   for (let steps = 0; steps < STEPS_MAX && run.result === undefined && !isInterrupted(); steps++) {
     const first = run.decided.next();
     const chosen = run.decided.channels().find((channel) => mayHappen(channel, actor, run.context));
-    // The next step of the test itself cannot be chosen, and waits for nobody.
+    // If the next event is a step of the test itself, just let it run: it can be neither chosen nor delayed.
     const isDecided = first?.subject !== undefined && chosen !== undefined && chosen.events[0] !== first;
     if (isDecided) decisions.push({ step: run.step + 1, do: 'run', event: chosen.name });
     run.decide(decisions);
@@ -48,8 +48,8 @@ function mayHappen({ subject }: Channel, actor: string, context: ScenarioContext
 }
 
 /**
- * With PreVote, a follower agrees to no election until it has not heard from its leader for some ticks. So these ticks
- * must happen.
+ * Whether a store still refuses to vote. With PreVote, a follower refuses until it has not heard from its leader for
+ * some ticks, so its timer must be allowed to run.
  */
 function refusesElections(actor: string, { nodes }: ScenarioContext): boolean {
   const node = [...nodes.values()].find((one) => one.actor === actor);

@@ -1,12 +1,15 @@
 import type { Goal } from '#cli/debug/messages';
 import type { TraceEvent } from '#harness/trace/trace';
 
-/** What a store does all the time, and its state, of which other events say why it changed. */
+/**
+ * The kinds of events that do not count as something happening to a store: routine timers, log lines, and state
+ * changes, which other events explain.
+ */
 const QUIET: ReadonlySet<string> = new Set(['timer', 'state', 'log']);
 
 /**
- * Whether the events of one step reach a goal. The end of the run ends every search for one. Of a request that waits,
- * the trace says nothing.
+ * Whether the events of one step reach a goal. Two goals are not detected here: the end of the run stops every search
+ * anyway, and a waiting request does not appear in the trace.
  */
 export function hasHappened(goal: Goal, events: readonly TraceEvent[]): boolean {
   switch (goal.kind) {

@@ -31,7 +31,7 @@ export function keyStates(tree: MemTree): readonly KeyState[] {
   });
 }
 
-/** `"7", put by transaction 5`. */
+/** Describes a version of a key: `"7", put by transaction 5`. */
 function describeVersion(tree: MemTree, userKey: Uint8Array, record: Uint8Array): string {
   const write = decodeWrite(record);
   const value =
@@ -43,6 +43,6 @@ function ifDecoded(read: () => void): void {
   try {
     read();
   } catch {
-    // Written by a raw request, or by a solution with a mistake. The disk shows it.
+    // Skip a record that cannot be decoded. A raw request or a faulty solution wrote it, and the disk panel shows it.
   }
 }

@@ -5,7 +5,7 @@ import type { Channel, DecidedEvents } from '#harness/simulation/decisions/decid
 import type { LocalEvent, MessagesInFlight, ScheduledEvent } from '#harness/simulation/event-queue';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 
-/** How much later a delayed message arrives. */
+/** The extra delay of a message that the user delays, in milliseconds. */
 const DELAY_MS = 20;
 
 /** The events that can be chosen, and the next step of the test itself. */

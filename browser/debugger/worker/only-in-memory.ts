@@ -5,8 +5,8 @@ import { RAFT_COLUMN_FAMILY, raftStateKey } from '#kit/store/layout';
 import { type DurableRaftState, decodeRaftState } from '#kit/store/records';
 
 /**
- * What the peers of a store know and its disk does not have, in sentences: a crash would lose it, although no write
- * waits.
+ * Describes the state that a store's peers have in memory but not on disk, with no write pending. A crash would lose
+ * it.
  */
 export function onlyInMemory({ service, disk }: SimulatedNode<unknown>): readonly string[] {
   try {
@@ -17,7 +17,7 @@ export function onlyInMemory({ service, disk }: SimulatedNode<unknown>): readonl
       return lostInCrash(peer.inspect(), durable).map((text) => region + text);
     });
   } catch {
-    // The solution wrote the state, and it may be anything.
+    // The solution wrote this state, so it may be malformed.
     return [];
   }
 }

@@ -20,15 +20,13 @@ import type { Entry } from '#kit/wire/raft';
 
 import { describeEntryData } from './describe-entry';
 
-/**
- * The Raft peers of a store; of a store that is down, what its disk has of their logs. Other kinds of stores have none.
- */
+/** The Raft peers of a store. For a store that is down, they are read from its disk. Stores without Raft have none. */
 export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
   const service = node.service as Partial<KvStoreService & RaftHost> | undefined;
   try {
     if (service === undefined)
       return node.ownData instanceof RaftDisk ? [plainNodeOnDisk(node.ownData)] : peersOnDisk(node);
-    // In a scripted test, a store has no host around its driver.
+    // In a scripted test, the service is the bare driver, without a host around it.
     const driver = service instanceof RaftDriver ? service : service.driver;
     if (driver !== undefined) return [plainNode(driver.node.inspect())];
     const peers = service.store?.allPeers?.() ?? [];
@@ -43,7 +41,7 @@ export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
       };
     });
   } catch {
-    // The solution wrote the state, and it may be anything.
+    // The solution wrote this state, so it may be malformed.
     return [];
   }
 }
@@ -69,7 +67,7 @@ function rangeOf(region: Region): Pick<PeerState, 'range'> {
   return { range: { start: text(region.startKey), end: text(region.endKey) } };
 }
 
-/** The log has a picture of its own. */
+/** The fields of a peer, without its log, which has its own panel. */
 function fieldsOf(
   state: Readonly<RaftState>,
   leader: number,
@@ -79,7 +77,7 @@ function fieldsOf(
   const all: Readonly<Record<string, TraceValue>> = {
     role,
     term,
-    // 0, as in the solution and on the disk, if it has not voted.
+    // The vote is 0 if the peer has not voted, as in the solution and on disk.
     vote,
     leader: leader === 0 ? '' : actorName(leader),
     commit: log.committed,

@@ -13,8 +13,8 @@ export interface TestedRun {
 }
 
 /**
- * A test of the student's own, for jest: it repeats the run with `typekv grade --replay`, and fails until the code is
- * correct.
+ * Generates a jest test for the student's project. It replays the run with `typekv grade --replay`, and fails until the
+ * bug is fixed.
  */
 export function savedTest({ replay, title, end, did }: TestedRun): NamedFile {
   const [part = '', name = ''] = replay.test.split('/');
@@ -62,7 +62,7 @@ test(${literal(title)}, () => {
   return { name: file, text };
 }
 
-/** Text that cannot end a comment. */
+/** Escapes a text so that it cannot end the comment in which it is placed. */
 function inComment(text: string): string {
   return text.replaceAll(/\s+/g, ' ').replaceAll('*/', '* /');
 }

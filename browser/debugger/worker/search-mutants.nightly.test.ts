@@ -83,7 +83,9 @@ const STARTS: readonly Start[] = [
   },
 ];
 
-/** In the reference, each run costs as much, and nothing ends the search. */
+/**
+ * The search budgets. That of the reference is smaller, because its search finds nothing and so uses the whole budget.
+ */
 const RUNS = { mutant: 100, reference: 40 };
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-searched-'));
@@ -111,7 +113,7 @@ test.each(STARTS)('$mutant is found, and nothing in the reference', async (start
   ).toBeUndefined();
   const { found } = await searchIn(join(home, 'reference'), start, RUNS.mutant);
   expect(found?.end.property).toBe(start.property);
-  // A run that passes by itself needs another decision.
+  // If the start has `decisions`, its run passes, so the search must have added a decision.
   expect(found!.decisions.length > (start.decisions?.length ?? 0)).toBe(start.decisions !== undefined);
   expect((await searchIn(join(PROJECT_ROOT, 'reference'), start, RUNS.reference)).found).toBeUndefined();
 });

@@ -10,12 +10,15 @@ import type { Scenario } from '#harness/scenario/scenario';
 import { endOf } from './end-of';
 import type { SteppedRunOptions } from './stepped-run';
 
-/** The number of steps in which the search decides. After them, the earliest event happens, until the run ends. */
+/**
+ * The number of steps in which the search tries decisions. After them, events run in their normal order until the run
+ * ends.
+ */
 const WINDOW = 80;
 
 /**
- * How late an event can be because another one came first, in virtual microseconds: with faults that delay, and
- * without.
+ * How long the search may postpone an event by running another one first, in virtual microseconds: for tests with delay
+ * faults, and without.
  */
 const LATENESS_MAX = { withDelays: 100_000, without: 3_000 };
 
@@ -56,7 +59,7 @@ export async function search(options: SearchOptions): Promise<Searched> {
       const { result, ways } = await runOnce(options, candidate);
       progressed(++runs);
       const { failure, traceHash, events } = result;
-      // A run without an end can be the fault of the decisions: they may be unfair.
+      // Ignore stuck runs: unfair decisions can prevent progress even in a correct solution.
       if (failure !== undefined && failure.verdict !== 'stuck')
         return {
           kind: 'searched',
@@ -73,7 +76,7 @@ export async function search(options: SearchOptions): Promise<Searched> {
   return { kind: 'searched', runs, states: hashes.size, depth: depth - 1 };
 }
 
-/** Runs to the end, and lists the runs with one more decision, after the last one. */
+/** Runs to the end, and lists the candidate runs that add one decision after the last one. */
 async function runOnce(
   { test, code, seed, variation, onStart, step }: SearchOptions,
   decisions: readonly DecisionAt[],
@@ -91,7 +94,7 @@ async function runOnce(
   return { result: await runScenario(test, options), ways };
 }
 
-/** What could happen at a step instead of the next event, and could make a difference. */
+/** The alternatives to the next event at a step that could change the outcome. */
 function otherDecisions(
   decided: DecidedEvents,
   step: number,

@@ -26,7 +26,7 @@ async function show(session: Session, step: number, decisions: readonly Decision
   return (await session.answer({ kind: 'show', step, decisions, knownSteps: 0 })) as Moment;
 }
 
-/** The same decisions without a debugger, as `grade --replay` runs them. */
+/** Runs the same decisions without the debugger, as `grade --replay` does. */
 function replay(decisions: readonly DecisionAt[], code = codeOf()): Promise<RunResult> {
   return runScenario(SCENARIO, { seed: SEED, code, keepEvents: false, variation: { ...SMALL, decisions } });
 }

@@ -45,7 +45,7 @@ export interface SessionOptions {
 }
 
 function nothingToDecide(id: string, end: End): string {
-  // A free run is no graded test, so `grade` does not know it. It has events unless it fails at its start.
+  // A free run is not a graded test, so do not suggest `grade`. It has no events only if it failed at its start.
   if (id.includes('/free-run-')) return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
   return (
@@ -55,10 +55,10 @@ function nothingToDecide(id: string, end: End): string {
   );
 }
 
-/** Answers the questions of a page about one test, one after the other. */
+/** Handles the page's requests about one test, one at a time. */
 export class Session {
   private run: SteppedRun | undefined;
-  /** Whether nobody waits for the answer any more. */
+  /** Whether a newer request has cancelled the current one. */
   isInterrupted: () => boolean = () => false;
   /**
    * Called often while an answer is prepared, with the number of events that were repeated, or the number of runs of a
@@ -97,7 +97,7 @@ export class Session {
   }
 
   private async search(question: Extract<Question, { readonly kind: 'search' }>): Promise<Searched> {
-    // Two runs at once would disturb each other.
+    // End the previous run first: two concurrent runs would interfere with each other.
     await this.run?.abandon();
     this.run = undefined;
     return search({
@@ -118,12 +118,12 @@ export class Session {
     const run = await this.runWith(decisions, 0, Infinity);
     await run.runWhile(() => true);
     const end = this.endOf(run);
-    // A test that passes already would show nothing.
+    // Generate no test for a passing run: it would not fail on the bug.
     if (end.verdict === 'pass') return { kind: 'saved', replay: saved };
     return { kind: 'saved', replay: saved, test: await this.saveTest(replay, end, run.result!) };
   }
 
-  /** The test has only the decisions that the failure needs. */
+  /** Generates the student's test, with only the decisions that the failure needs. */
   private async saveTest(replay: ReplayFile, end: End, failed: RunResult): Promise<NamedFile> {
     const { test, code, seed, variation, onStart } = this.options;
     const decisions = await shorten(test, { code, seed, variation, onStart }, replay.variation.decisions!, failed);
@@ -137,7 +137,7 @@ export class Session {
     let before: readonly StoreState[] = [];
     if (run.step < step) {
       await run.runWhile(() => run.step < step - 1 && this.mayContinue(run));
-      // The run is shorter. Its last step is shown like every other one: with the state before it.
+      // The run ended before the requested step. Show its last step instead, with the state before it.
       if (run.result !== undefined) return this.show({ ...question, step: run.step });
       before = storeStates(run.context);
       run.look(true);
@@ -180,8 +180,8 @@ export class Session {
   }
 
   /**
-   * The run at a step that is not after `step`: the one that waits, or a new one.
-   * @param untracedSteps nobody needs the trace of this many steps
+   * A run that is at or before `step`: the paused run if possible, otherwise a new one.
+   * @param untracedSteps the number of initial steps whose trace is not needed
    */
   private async runWith(decisions: readonly DecisionAt[], step: number, untracedSteps: number): Promise<SteppedRun> {
     const { test, code, seed, variation, onStart } = this.options;
@@ -198,7 +198,7 @@ export class Session {
     return this.run;
   }
 
-  /** A failure after decisions that the test does not expect says so. */
+  /** How the run ended. If it failed after faults that the test does not expect, the message says so. */
   private endOf(run: SteppedRun): End {
     const { test, solution } = this.options;
     const end = endOf(run.result!, solution);
@@ -244,7 +244,7 @@ function linesOf(events: readonly TraceEvent[]): readonly ActingLine[] {
 
 function traceAfter(run: SteppedRun, knownSteps: number): readonly StepEvent[] {
   const trace: StepEvent[] = [];
-  // What happens before the first event belongs to step 0, which is known with the first steps.
+  // Step 0 holds the trace before the first event. It is sent only if the page knows no steps yet.
   for (let step = knownSteps === 0 ? 0 : knownSteps + 1; step <= run.step; step++)
     for (const event of reportEvents(run.traceOf(step))) trace.push({ ...event, step });
   return trace;

@@ -4,10 +4,10 @@ import { minimize } from '#harness/shrinking/minimize';
 import { isSameFailure } from '#harness/shrinking/same-failure';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 
-/** A person makes few decisions, so this is enough to leave out each of them. */
+/** The maximum number of runs. A user makes few decisions, so this is enough to try removing each of them. */
 const RUNS_MAX = 60;
 
-/** The decisions that take the place of an event. All others are one more event of the run. */
+/** The decisions that replace an event. Every other decision adds an event to the run. */
 const INSTEAD: ReadonlySet<Decision['do']> = new Set(['run', 'drop']);
 
 /**
@@ -37,7 +37,9 @@ export async function shorten(
   return best;
 }
 
-/** Without a crash, the events after it have lower numbers. */
+/**
+ * Renumbers the kept decisions: removing a decision that added an event, such as a crash, shifts all later steps down.
+ */
 function withoutGaps(all: readonly DecisionAt[], kept: readonly DecisionAt[]): readonly DecisionAt[] {
   const removed = all.filter((decision) => !kept.includes(decision) && !INSTEAD.has(decision.do));
   return kept.map((decision) => ({

@@ -10,13 +10,13 @@ export interface SteppedRunOptions extends Pick<RunOptions, 'seed' | 'variation'
   readonly scenario: Scenario;
   readonly code: CodeSource;
   readonly decisions: readonly DecisionAt[];
-  /** The trace of this many steps is not needed. To keep it costs more than the run itself. */
+  /** The number of initial steps whose trace is not recorded. Recording costs more than the run itself. */
   readonly untracedSteps: number;
 }
 
 /**
- * A run that waits between two events until it may continue. It cannot go back: a run is repeated up to an earlier
- * step.
+ * A run that pauses between two events until it is told to continue. It cannot go back: to reach an earlier step, start
+ * a new run.
  */
 export class SteppedRun {
   context!: ScenarioContext;
@@ -60,7 +60,7 @@ export class SteppedRun {
     return this.context.simulation.events;
   }
 
-  /** Runs events while `mayRun` says so, or until the run has ended. It is asked before each event. */
+  /** Runs events until `mayRun` returns false or the run ends. `mayRun` is called before each event. */
   async runWhile(mayRun: () => boolean): Promise<void> {
     if (this.result !== undefined) return;
     const waits = new Promise<void>((resolve) => (this.waits = resolve));
@@ -69,7 +69,9 @@ export class SteppedRun {
     await waits;
   }
 
-  /** Somebody looks at the next step: its trace is kept, and names the lines of the solution. */
+  /**
+   * Turns detailed tracing on or off. While it is on, the trace is kept, and includes the source lines of the solution.
+   */
   look(isLooking: boolean): void {
     const { simulation } = this.context;
     simulation.namesLines = isLooking;
@@ -103,12 +105,14 @@ export class SteppedRun {
     return this.context.simulation.trace.events().slice(step === 0 ? 0 : this.traced[step - 1], this.traced[step]);
   }
 
-  /** The decisions about the events that have happened. */
+  /** The decisions for the steps that have already run. */
   get happened(): readonly DecisionAt[] {
     return this.decisions.filter(({ step }) => step <= this.step);
   }
 
-  /** Whether this run can continue with other decisions: those about the events that have happened are the same. */
+  /**
+   * Whether this run can continue with `decisions`: they must agree with its own for all steps that have already run.
+   */
   hasDecided(decisions: readonly DecisionAt[]): boolean {
     return JSON.stringify(this.happened) === JSON.stringify(decisions.filter(({ step }) => step <= this.step));
   }

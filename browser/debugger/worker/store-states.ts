@@ -7,7 +7,7 @@ import { conditionOf, storeOffers } from './offers';
 import { onlyInMemory } from './only-in-memory';
 import { peerStates } from './peer-states';
 
-/** What each store has now: in memory, on its disk, and of transactions. */
+/** The current state of each store: its memory, its disk, and its transactional keys. */
 export function storeStates(context: ScenarioContext): readonly StoreState[] {
   return [...context.nodes.values()].map((node) => ({
     actor: node.actor,

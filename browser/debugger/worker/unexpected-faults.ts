@@ -1,7 +1,10 @@
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 
-/** The faults that a decision is like. A test that expects one of them expects the decision. */
+/**
+ * The kinds of faults that correspond to each decision. A test that expects one of these faults also expects the
+ * decision.
+ */
 const LIKE: Readonly<Partial<Record<Decision['do'], { readonly name: string; readonly kinds: readonly FaultKind[] }>>> =
   {
     drop: { name: 'lost messages', kinds: ['loss', 'cut', 'partition'] },
@@ -13,7 +16,9 @@ const LIKE: Readonly<Partial<Record<Decision['do'], { readonly name: string; rea
     cut: { name: 'cut links', kinds: ['cut', 'partition'] },
   };
 
-/** A sentence about decisions that go beyond the faults of a test; `undefined` if there are none. */
+/**
+ * Warns in one sentence about decisions that go beyond the faults that the test expects; `undefined` if there are none.
+ */
 export function unexpectedFaults(decisions: readonly DecisionAt[], expected: readonly FaultKind[]): string | undefined {
   const names = decisions.flatMap((decision) => {
     const like = LIKE[decision.do];

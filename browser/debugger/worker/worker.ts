@@ -1,4 +1,4 @@
-/** The program of the debugger's worker. It has the simulation and the student's code. */
+/** The entry point of the debugger's worker, which runs the simulation and the student's code. */
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 import { writeFiles } from '#browser/host/file-system';
 import { prepareWorker } from '#browser/worker/prepare-worker';
@@ -14,7 +14,7 @@ const listen = addEventListener;
 const PROGRESS_MS = 250;
 
 let session: Session;
-/** The number of the last question. Nobody waits for the answers to those before it. */
+/** The number of the latest request. All earlier requests are cancelled. */
 let latest = 0;
 let answered = Promise.resolve();
 

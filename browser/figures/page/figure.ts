@@ -10,29 +10,29 @@ export interface FigureRun {
   end(): void;
 }
 
-/** Makes a run of a scene. It begins with the message `start`. */
+/** Creates a run of a scene. The run begins when it gets the message `start`. */
 export type OpenRun = (scene: string, show: (frame: Frame) => void) => Promise<FigureRun>;
 
 const SPEEDS = [0.25, 0.5, 1, 2, 4] as const;
 
 /**
- * A figure of a page: first its still picture with a button that starts it, then the running system. Everything that it
- * does is a button, so it works with the keyboard and on a phone.
+ * A figure in a page: first a still picture with a start button, then the running system. Every interaction is a
+ * button, so it works with the keyboard and on a phone.
  */
 export class Figure {
   private readonly still: HTMLElement;
   private readonly controls = element('div', { class: 'controls' });
-  /** The text of a message, which a mouse finds at its line. While the run is paused. */
+  /** Shows a message's text while the run is paused. With a mouse, the same text is available on the message's line. */
   private readonly message = element('p', { class: 'message-text', 'aria-live': 'polite' });
   private readonly title: string;
   private picture: MovingPicture | undefined;
-  /** That of the run before. It is shown until there is a new one. */
+  /** The picture of the previous run. It is shown until the new run has a picture. */
   private oldPicture: MovingPicture | undefined;
   private run: FigureRun | undefined;
   private isPlaying = false;
   private speed = SPEEDS.indexOf(1);
   private shownButtons = '';
-  /** The button that had the keyboard before the controls were emptied. */
+  /** The id of the button that had the focus before the controls were cleared. */
   private focusBefore: string | undefined;
   private isVisible = true;
   private readonly drawSoon = oncePerFrame(() => this.draw());
@@ -115,11 +115,11 @@ export class Figure {
         ),
       ),
     );
-    // The buttons are new elements, and the keyboard stays where it was.
+    // The buttons were recreated, so restore the focus.
     if (focused !== undefined) this.controls.querySelector<HTMLElement>(`[data-id="${CSS.escape(focused)}"]`)?.focus();
   }
 
-  /** Its id, if it is a button of this figure. */
+  /** The id of the focused element, if it is a button of this figure. */
   private focusedButton(): string | undefined {
     const focused = this.controls.querySelector<HTMLElement>(':focus');
     return focused?.dataset['id'];
@@ -139,12 +139,12 @@ export class Figure {
     ];
   }
 
-  /** A button that can do nothing now is not `disabled`: it would lose the keyboard. */
+  /** Creates a button. An unavailable button is not `disabled`, because it would lose the keyboard focus. */
   private buttonOf({ id, label, canPress, isOn }: FrameButton): HTMLElement {
     const press = (): void => {
       if (!canPress) return;
       this.send({ kind: 'press', button: id });
-      // Who selects a recording wants to see it.
+      // Selecting a recording also starts playing it.
       if (isOn !== undefined) this.setPlaying(true);
     };
     const made = control(label, press, id);
@@ -163,7 +163,7 @@ export class Figure {
     this.send({ kind: 'step' });
   }
 
-  /** A figure that nobody sees uses no time. */
+  /** Pauses the figure while it is not visible, to save processor time. */
   private changeVisibility(isVisible: boolean): void {
     if (isVisible === this.isVisible) return;
     this.isVisible = isVisible;
@@ -176,7 +176,9 @@ function row(name: string, content: readonly Node[]): HTMLElement {
   return element('div', { role: 'group', 'aria-label': name }, element('span', {}, name), ...content);
 }
 
-/** @param id by which the button, or the one in its place, is found again when the controls are replaced */
+/**
+ * @param id identifies the button, or its successor, so that the focus can be restored when the controls are recreated
+ */
 function control(label: string, press: () => void, id: string): HTMLButtonElement {
   return button(label, { 'data-id': id }, press);
 }

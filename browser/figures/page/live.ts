@@ -1,19 +1,19 @@
-/** The program of pages with figures that run the reference. */
+/** The entry point for pages whose figures run the reference live. */
 import { loadScript } from '#browser/host/load-script';
 import type { Frame } from '#browser/figures/messages';
 
 import { showFigures } from './show-figures';
 
 declare global {
-  /** The program of the workers, as text. The file that is loaded on demand sets it. */
+  /** The source text of the workers. It is set by a script that is loaded on demand. */
   var figureProgram: string | undefined;
 }
 
 let loading: Promise<void> | undefined;
 
 showFigures((assets) => async (_scene, show) => {
-  // A page that was opened from disk cannot read another file or start a worker from it, but it can run a script, which
-  // contains the program as text.
+  // A page that was opened from disk cannot read another file or start a worker from it. But it can run a script, so
+  // this script provides the worker's source text.
   await (loading ??= loadScript(`${assets}/figure-worker.js`));
   const program = URL.createObjectURL(new Blob([figureProgram!], { type: 'text/javascript' }));
   const worker = new Worker(program);

@@ -1,4 +1,4 @@
-/** The program of pages with figures that play recorded runs: it contains no code of the reference. */
+/** The entry point for pages whose figures play recorded runs. It contains no code of the reference. */
 import { loadScript } from '#browser/host/load-script';
 import type { Recording } from '#browser/figures/recording/pack';
 import { RecordedRun } from '#browser/figures/recording/recorded-run';

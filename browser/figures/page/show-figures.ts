@@ -4,7 +4,7 @@ import { Figure, type OpenRun } from './figure';
 
 /**
  * Starts the figures of this page.
- * @param open gets the address of the folder with the site's assets, and returns how a figure runs
+ * @param open takes the URL of the site's assets folder, and returns the function that creates a figure's run
  */
 export function showFigures(open: (assets: string) => OpenRun): void {
   const style = document.createElement('style');

@@ -8,22 +8,22 @@ import { fit, textWidth } from './text-width';
 const LANE_HEIGHT = { store: 74, other: 40 } as const;
 const BAND_HEIGHT = 22;
 const BOX_HEIGHT = 17;
-/** The space for the time axis, and for what the reader did. */
+/** The height of the area for the time axis and the reader's button presses, in pixels. */
 const TOP = 38;
 /** Pixels for the names of the actors. */
 const GUTTER = 68;
 /** The text of a call is above its bar, which may be shorter. */
 const CALL_HEIGHT = 7;
-/** How much wider bold text is. */
+/** The width of bold text relative to normal text. */
 const BOLD = 1.12;
 /** The number of colours for boxes in the style sheet. */
 const COLORS = 6;
 
-/** A picture that is narrower than this, in pixels, shows less time, but at least this part of it. */
+/** A picture that is narrower than this many pixels shows a shorter time span, down to the minimum fraction below. */
 const WHOLE_SPAN_WIDTH = 600;
 const SMALL_SPAN = 0.55;
 
-/** In microseconds. */
+/** The possible intervals between labels of the time axis, in microseconds. */
 const TIME_STEPS = [50, 100, 200, 500, 1_000].map((milliseconds) => milliseconds * MICROSECONDS_PER_MILLISECOND);
 
 interface Lane {
@@ -85,12 +85,12 @@ class Drawing {
       ...[...calls.values()].map((call) => this.call(call, this.roomOf(call))),
       ...this.presses(),
       ...this.lanes.map((lane) => this.boxes(lane)),
-      // What is older than the picture ends behind the names.
+      // Draw the names last, so that they cover everything that is older than the visible time span.
       ...this.lanes.map((lane) => this.name(lane)),
     ].join('');
   }
 
-  /** Lines with their virtual time, far enough from each other for the text. */
+  /** Draws the time axis: grid lines with their virtual time, spaced so that the labels fit. */
   private axis(): readonly string[] {
     const { now } = this.picture;
     const { span } = this;
@@ -110,14 +110,15 @@ class Drawing {
     return lines;
   }
 
-  /** What the reader did, above the stores. */
+  /** Draws the reader's button presses, above the stores. */
   private presses(): readonly string[] {
     const presses = this.picture.presses.filter(({ at }) => this.x(at) >= GUTTER);
     const lefts = presses.map(({ at }) => this.x(at));
     return presses.map(({ actor, label }, i) => {
       const left = lefts[i]!;
       const text = actor === undefined ? label : `${label}: ${actor}`;
-      // The newest text begins at the right end. It goes to the left of its line if there is no press.
+      // A new press appears at the right edge, where its label has no room. So the first label may go to the left of
+      // its line.
       const room = (lefts[i + 1] ?? this.width) - left - 6;
       const before = left - (lefts[i - 1] ?? GUTTER) - 6;
       const isLeft = i === 0 && room < textWidth(text) * BOLD && before > room;
@@ -172,14 +173,14 @@ class Drawing {
     return `${bar}<text class="told" x="${left}" y="${lane.bandTop + 11}">${escapeMarkup(fit(text, room - 4))}</text>`;
   }
 
-  /** A line from the sender's lane to the receiver's, as far as the message has come. */
+  /** Draws a message as a line from the sender's lane toward the receiver's, as far as the message has travelled. */
   private flight({ from, to, family, label, sentAt, endAt, isLost }: Flight): string {
     const [start, end] = [this.byActor.get(from), this.byActor.get(to)];
     if (start === undefined || end === undefined) return '';
     const isDown = end.top > start.top;
     const begin = isDown ? start.bandTop + BAND_HEIGHT : start.bandTop;
     const goal = isDown ? end.bandTop : end.bandTop + BAND_HEIGHT;
-    // Nobody knows how long a message will take. Until it arrives, its head is half way.
+    // The arrival time of a message in flight is unknown, so its line ends halfway until it arrives.
     const reach = endAt === undefined || isLost ? begin + (goal - begin) / 2 : goal;
     const [left, right] = [this.x(sentAt), this.x(endAt ?? this.picture.now)];
     if (right < GUTTER) return '';
@@ -193,7 +194,7 @@ class Drawing {
     return line + head;
   }
 
-  /** As many of the last boxes as there is space for, at the right end. */
+  /** Draws as many of an actor's latest boxes as fit, aligned to the right. */
   private boxes({ actor, bandTop }: Lane): string {
     const boxes = this.picture.boxes[actor] ?? [];
     const top = bandTop + BAND_HEIGHT + 6;
@@ -208,7 +209,7 @@ class Drawing {
       drawn.push(drawBox(box, { left: right - wide, top, wide }));
       right -= wide + 3;
     }
-    // Messages end behind the boxes.
+    // An opaque background hides the message lines behind the boxes.
     const plate =
       `<rect class="gutter" x="${right}" y="${top - 2}" width="${this.width - right}" ` +
       `height="${BOX_HEIGHT + 4}"/>`;
@@ -216,7 +217,7 @@ class Drawing {
   }
 }
 
-/** Timestamps and the whole answer to an order of an operator say nothing to a reader. */
+/** Shortens the result of a call: timestamps, and the full answer to an operator's order, would not help the reader. */
 function shortResult(outcome: string, result: string): string {
   if (result.endsWith('the client crashed')) return 'crashed';
   if (outcome !== 'answered') return outcome;

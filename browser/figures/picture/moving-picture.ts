@@ -4,19 +4,19 @@ import { actorsOf } from '#harness/report/report-events';
 import type { ReportEvent } from '#harness/report/report-data';
 import { messageFamily } from '#harness/trace/vocabulary';
 
-/** That of the simulation. A page does not load the simulation. */
+/** A copy of the simulation's constant, because a page does not load the simulation. */
 export const MICROSECONDS_PER_MILLISECOND = 1000;
 
-/** A time in which an actor did not change: its role and term, or that it is down. */
+/** An interval in which an actor's state is constant: the same role and term, or down. */
 export interface Span {
   readonly from: number;
-  /** `undefined`: it lasts. */
+  /** The end of the interval; `undefined` while it lasts. */
   to: number | undefined;
   readonly role: 'leader' | 'candidate' | 'follower' | 'down' | 'up';
   readonly term: number | undefined;
 }
 
-/** A message on its way, or its end. */
+/** A message that is in flight, has arrived, or was lost. */
 export interface Flight {
   readonly from: string;
   readonly to: string;
@@ -24,7 +24,7 @@ export interface Flight {
   /** What the message says. */
   readonly label: string;
   readonly sentAt: number;
-  /** `undefined`: it is on its way. */
+  /** When the message arrived or was lost; `undefined` while it is in flight. */
   endAt: number | undefined;
   isLost: boolean;
 }
@@ -39,9 +39,7 @@ export interface Call {
   outcome: string;
 }
 
-/**
- * What a figure shows: the last part of a run that continues. Events that are too old for the picture are forgotten.
- */
+/** The contents of a figure: a sliding window over a continuing run. Events that leave the window are discarded. */
 export class MovingPicture {
   now = 0;
   actors: readonly string[] = [];
@@ -51,12 +49,12 @@ export class MovingPicture {
   readonly spans = new Map<string, Span[]>();
   readonly flights = new Map<number, Flight>();
   readonly calls = new Map<string, Call>();
-  /** What happened last to a message, for people who step through a run. */
+  /** Describes the latest message event, for readers who step through a run. */
   lastMessage = '';
-  /** What the reader did. */
+  /** The reader's button presses. */
   presses: readonly Press[] = [];
 
-  /** The virtual time that is shown, in microseconds. */
+  /** The length of the visible time span, in virtual microseconds. */
   readonly span: number;
 
   constructor(spanMs: number) {

@@ -3,7 +3,9 @@ const WIDE = 10;
 const NORMAL = 6.6;
 const NARROW = 3.8;
 
-/** About the width of a text in pixels. A picture is also drawn where no font can be asked. */
+/**
+ * Estimates the width of a text in pixels. It cannot be measured, because pictures are also drawn outside a browser.
+ */
 export function textWidth(text: string): number {
   let width = 0;
   for (const character of text)
@@ -11,11 +13,11 @@ export function textWidth(text: string): number {
   return width;
 }
 
-/** As much of a text as there is room for. */
+/** Truncates a text to fit into `room` pixels. */
 export function fit(text: string, room: number): string {
   if (textWidth(text) <= room) return text;
   let length = text.length;
   while (length > 0 && textWidth(`${text.slice(0, length)}…`) > room) length--;
-  // Two letters say nothing.
+  // If only a few letters fit, show nothing.
   return length < 4 ? '' : `${text.slice(0, length).trimEnd()}…`;
 }

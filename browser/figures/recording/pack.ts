@@ -7,15 +7,15 @@ export interface Recording {
   /** Virtual milliseconds per second. */
   readonly speed: number;
   readonly runs: readonly PackedRun[];
-  /** Texts and boxes. Rows name them by their numbers. */
+  /** The dictionary of texts and boxes. Rows refer to its entries by index. */
   readonly words: readonly Word[];
 }
 
 export interface PackedRun {
   readonly label: string;
   /**
-   * Each row is something that happened: the microseconds since the row before, the number of its kind in `KINDS`, who
-   * did it, and its data. A word of the list is written as −1 − its number, so that it differs from a number.
+   * One row per event: the microseconds since the previous row, the index of its kind in `KINDS`, its actor, and its
+   * data. A dictionary word is written as −1 − its index, to distinguish it from a number.
    */
   readonly rows: readonly Row[];
 }
@@ -23,7 +23,7 @@ export interface PackedRun {
 export type Row = readonly number[];
 export type Word = string | Box;
 
-/** What a picture shows of a run, with the data that it needs. */
+/** The kinds of events that a picture shows, each with the data fields that it needs. */
 const KINDS: readonly (readonly [kind: string, ...data: string[]])[] = [
   ['start'],
   ['crash'],
@@ -39,11 +39,11 @@ export function isShownKind(kind: string): boolean {
   return KINDS.some(([name]) => name === kind);
 }
 
-/** These two are not events. */
+/** Two more kinds of rows, which are not trace events. */
 const BOXES = KINDS.length;
 const PRESS = BOXES + 1;
 
-/** Makes the runs of one scene small. They share their words. */
+/** Compresses the runs of one scene with a shared dictionary. */
 export class Packer {
   private readonly words = new Map<string, number>();
 
@@ -70,7 +70,7 @@ export class Packer {
     return rows;
   }
 
-  /** All words of the runs that were packed. */
+  /** The dictionary of all runs that were packed. */
   get list(): readonly Word[] {
     return [...this.words.keys()].map((text) => JSON.parse(text) as Word);
   }

@@ -4,9 +4,10 @@ import type { Press } from '#browser/figures/messages';
 type PlannedPress = Pick<Press, 'at' | 'button'>;
 
 /**
- * Presses buttons while a run continues without its reader.
+ * Presses buttons at given times, in a run without a reader.
  *
- * @returns to be called as `SimulationOptions.pace`. `undefined`: no button is pressed before the next event
+ * @returns a function to use as `SimulationOptions.pace`. It returns `undefined` if no button is due before the next
+ *   event
  */
 export function pressOnTime(
   run: () => LiveRun,

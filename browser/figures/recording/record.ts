@@ -6,7 +6,7 @@ import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
 import { pressOnTime } from './press-on-time';
 
-/** Runs a scene without waiting. Each moment at which something happened is a frame. */
+/** Runs a scene at full speed, and records a frame for each moment at which something happened. */
 export function record(
   scene: Scene,
   code: CodeSource,
@@ -25,7 +25,7 @@ export function record(
       const pressed = press(Math.min(nextAt, endAt));
       if (pressed !== undefined || nextAt <= endAt) return pressed;
       resolve(frames);
-      // The run is left where it is.
+      // Never resolve, so that the run stays paused here.
       return new Promise(() => undefined);
     };
     run = new LiveRun({ scene, code, seed, pace });

@@ -4,14 +4,14 @@ import type { Frame, FrameButton, ToFigure } from '#browser/figures/messages';
 import { type Recording, unpack } from './pack';
 
 const FRAME_MS = 33;
-/** The time before the first press, in seconds: a reader sees what was before it. */
+/** Playback starts this many seconds before the first press, so that the reader sees the state before it. */
 const LEAD_SECONDS = 2;
 
-/** Plays recorded runs. For the page, it is as a run in a worker, and its buttons select a recording. */
+/** Plays recorded runs. It has the same interface as a live run in a worker, but its buttons select a recording. */
 export class RecordedRun {
   private readonly clock: FigureClock;
   private frames: readonly Frame[] = [];
-  /** The number of frames that the page has. */
+  /** The number of frames that were sent to the page. */
   private shown = 0;
   private run = 0;
   private readonly timer = setInterval(() => this.showNews(), FRAME_MS);
@@ -36,7 +36,7 @@ export class RecordedRun {
     clearInterval(this.timer);
   }
 
-  /** The clock continues after the end of the recording. */
+  /** The playback time. The clock itself keeps running past the end of the recording. */
   private get now(): number {
     return Math.min(this.clock.now, this.frames.at(-1)!.now);
   }

@@ -4,7 +4,7 @@ import { TransactionSession } from '#harness/scenario/transactions/transaction-s
 import { isReport } from './regions-config';
 import { startBank, transfer } from './transfers';
 
-/** The locks of a dead client are in the way for so long. */
+/** The TTL of locks: a dead client's locks block other transactions for this long. */
 const LOCK_TTL_MS = 250;
 export const deadClient: Scene = {
   name: 'dead-client',

@@ -1,7 +1,7 @@
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { KeyValue } from '#kit/engine';
 
-/** What a disk has in a column family, in the order of the keys. */
+/** The entries of a column family on a disk, in key order. */
 export function entriesIn({ tree }: Pick<SimulatedDisk, 'tree'>, cf: string): readonly KeyValue[] {
   const entries: KeyValue[] = [];
   const cursor = tree.cursor(cf);

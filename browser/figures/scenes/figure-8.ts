@@ -10,9 +10,9 @@ import { textOf } from './text-of';
 const SETTLE_MS = 60;
 /** The clocks of stores that must not start an election go at a tenth of the speed. */
 const SLOW_CLOCK_PPM = -900_000;
-/** Enough for two elections. */
+/** How long the rival store campaigns: long enough for two elections. */
 const RIVAL_TRIES_MS = 900;
-/** Steps (a), (b) and (c) in a recording. */
+/** The button presses for steps (a), (b) and (c) in a recording. */
 const STEPS = [500, 900, 1_500].map((atMs) => ({ atMs, button: 'next step' }));
 
 /** The situation of figure 8 of the Raft paper, with the code that is graded. */
@@ -124,7 +124,7 @@ function entriesOf(group: SimulatedRaftGroup, id: number): readonly Entry[] {
   return group.disk(id).storage.entries();
 }
 
-/** Lets some stores talk to each other, and nobody else. */
+/** Controls the network so that only some stores can talk to each other. */
 class Links {
   private cuts: (() => void)[] = [];
 

@@ -45,7 +45,7 @@ export const logRepair: Scene = {
   },
 };
 
-/** The leader is cut off with entries that no other store gets. */
+/** Adds a button that isolates the leader while it has entries that no other store has received. */
 function offerStranding(stage: Stage, group: SimulatedRaftGroup): void {
   stage.offer({
     id: 'strand leader',

@@ -7,10 +7,10 @@ import { entriesIn } from './disk-entries';
 import { textOf } from './text-of';
 
 const PAUSE_MS = 45;
-/** In a recording. */
+/** The presses of the power button in a recording. */
 const LOSS_OF_POWER = [430, 500].map((atMs) => ({ atMs, button: 'power 1' }));
 
-/** A store that answers a write before it is on the disk, or after it. */
+/** A store that acknowledges a write either before or after it is on disk. */
 interface NumberStore {
   put(number: number): Promise<void>;
 }

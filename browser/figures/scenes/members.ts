@@ -39,7 +39,10 @@ export const members: Scene = {
   },
 };
 
-/** First the new copy, then the removal of an old one: so there are always three. */
+/**
+ * Adds a button that moves a replica. The new replica is added before the old one is removed, so there are never fewer
+ * than three.
+ */
 function offerMove(stage: Stage, group: StoreGroup): void {
   let orders: OrderClient | undefined;
   let isMoving = false;

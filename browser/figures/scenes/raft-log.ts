@@ -6,7 +6,10 @@ import type { Entry } from '#kit/wire/raft';
 import { logBoxes } from './log-boxes';
 import { textOf } from './text-of';
 
-/** The logs of a Raft group as boxes: the text is the proposal. Of a node that is down, what is on its disk. */
+/**
+ * The logs of a Raft group as boxes, labelled with the proposals. For a node that is down, the log on its disk is
+ * shown.
+ */
 export function logsOfNodes(group: SimulatedRaftGroup): Readonly<Record<string, readonly Box[]>> {
   return Object.fromEntries(
     group.stores.map(({ actor, id, service }) => [

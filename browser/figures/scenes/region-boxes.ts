@@ -24,7 +24,7 @@ export function regionsOn(group: StoreGroup): Readonly<Record<string, readonly B
   );
 }
 
-/** `a–f`, `m–`. */
+/** A short label for a region's key range: `a–f`, `m–`. */
 function rangeOf(region: Region): string {
   if (!isInitialized(region)) return 'no data';
   const { startKey, endKey } = region;

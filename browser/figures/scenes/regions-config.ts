@@ -1,6 +1,9 @@
 import type { SentMessage } from '#browser/figures/scene';
 
-/** The stores of the scenes about regions. They report and notice changes soon, and never hibernate. */
+/**
+ * The store configuration for the scenes about regions. The stores report and notice changes quickly, and never
+ * hibernate.
+ */
 export const REGIONS_CONFIG = {
   tickMs: 25,
   electionTicks: 8,
@@ -15,7 +18,7 @@ export const REGIONS_CONFIG = {
 
 const REPORTED = /^store|^scheduler/;
 
-/** The reports of stores to the scheduler, and its answers. */
+/** Whether a message is a store's report to the scheduler, or the scheduler's answer. */
 export function isReport({ from, to }: SentMessage): boolean {
   return (from === 'scheduler' || to === 'scheduler') && REPORTED.test(from) && REPORTED.test(to);
 }

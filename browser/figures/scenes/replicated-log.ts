@@ -23,7 +23,7 @@ const ADMIN: Readonly<Partial<Record<AdminCmdType, string>>> = {
   [AdminCmdType.Split]: 'split',
 };
 
-/** `x=7`. A new leader begins its term with an entry without a command. */
+/** A short label for an entry: `x=7`. A new leader begins its term with an entry that has no command. */
 function describeEntry({ data }: Entry): string {
   if (data.length === 0) return '–';
   const { requests, adminRequest } = decodeCommand(data);

@@ -1,13 +1,13 @@
 import type { Stage } from '#browser/figures/scene';
 
 export interface Step {
-  /** What the reader does next. */
+  /** The text of the button that runs this step. */
   readonly label: () => string;
-  /** Completes when the next step can come. */
+  /** Runs the step. Completes when the next step can start. */
   readonly run: () => Promise<void> | void;
 }
 
-/** A button that does one step after the other. At the end the reader has a choice between two steps. */
+/** Adds a button that runs the steps in order. At the end, the reader chooses between two final steps. */
 export function offerSteps(stage: Stage, steps: readonly Step[], ends: readonly [Step, Step]): void {
   let done = 0;
   let isBusy = false;

@@ -7,7 +7,7 @@ import { TransactionSession } from '#harness/scenario/transactions/transaction-s
 import { REGIONS_CONFIG } from './regions-config';
 import { versionsOn } from './version-boxes';
 
-/** Time to think between the reads and the writes of a transfer, so that two transfers meet. */
+/** The pause between the reads and the writes of a transfer, so that two transfers overlap. */
 const THINKING_MS = 40;
 
 export interface Bank {

@@ -7,7 +7,7 @@ import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { entriesIn } from './disk-entries';
 import { textOf } from './text-of';
 
-/** What each store has of the keys of transactions: the value of the newest commit, and whether the key is locked. */
+/** The transactional keys of each store as boxes: the newest committed value, and whether the key is locked. */
 export function versionsOn({ stores }: StoreGroup): Readonly<Record<string, readonly Box[]>> {
   return Object.fromEntries(stores.map(({ actor, disk }) => [actor, [...valuesIn(disk), ...locksIn(disk)]]));
 }

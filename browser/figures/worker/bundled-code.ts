@@ -1,8 +1,8 @@
 import type { CodeSource } from '#harness/scenario/code-source';
 
 /**
- * The given code and the reference, as part of this program. The modules have no state, so all stores share them. A
- * page needs no permission to compile code for it.
+ * The given code and the reference, bundled into this program, so that the page needs no permission to compile code.
+ * The modules have no state, so all stores share them.
  */
 export const bundledCode: CodeSource = {
   instance: () => ({

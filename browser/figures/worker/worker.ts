@@ -16,7 +16,7 @@ let run: LiveRun;
 let frames: ReturnType<typeof setInterval>;
 let scene: Scene;
 let seed: number;
-/** The run pauses after the next event that the picture shows. */
+/** Whether to pause after the next event that the picture shows. */
 let isStepping = false;
 
 addEventListener('message', ({ data }: MessageEvent<ToFigure>) => {
@@ -33,12 +33,15 @@ addEventListener('message', ({ data }: MessageEvent<ToFigure>) => {
 function start(name: string): void {
   scene = SCENES.find((candidate) => candidate.name === name)!;
   clock = new FigureClock(scene.speed);
-  // Each start is another run, as in life.
+  // Use a new seed for each start, so that runs vary as they do in a real system.
   seed = 1 + Math.floor(Math.random() * 1_000_000);
   begin([]);
 }
 
-/** A run is a function of its seed and its presses: it is repeated up to the earlier moment, without waiting. */
+/**
+ * Rewinds the figure. A run is determined by its seed and its presses, so it is replayed at full speed up to the
+ * earlier moment.
+ */
 function goBack(): void {
   clearInterval(frames);
   const at = clock.before(clock.now);

@@ -14,9 +14,9 @@ declare global {
 }
 
 export interface Assumed {
-  /** Names of parts. */
+  /** The names of the assumed parts. */
   readonly parts: readonly string[];
-  /** Their files in the reference solution. */
+  /** The reference solution's files for the assumed parts. */
   readonly files: Files;
 }
 
@@ -30,7 +30,7 @@ export class AssumedParts {
   private readonly box = element('input', { type: 'checkbox' });
   readonly choice = element('label', {}, this.box, ' Take earlier parts from the reference');
 
-  /** The choice is hidden if there is nothing to assume. */
+  /** Updates the control for a part. It is hidden if the part has no earlier parts to assume. */
   showPart(part: Part): void {
     this.choice.hidden = !TYPEKV_HAS_REFERENCE || before(part).length === 0;
   }

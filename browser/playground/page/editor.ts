@@ -22,7 +22,7 @@ export interface EditorOptions {
 }
 
 interface OutsideChange {
-  /** The text, if the file was not open before. */
+  /** The previous text, for a file that has not been opened yet. */
   readonly before: string;
   readonly after: string;
   readonly canUndo: boolean;
@@ -37,7 +37,7 @@ export class Editor {
   private readonly scrolled = new Map<string, StateEffect<unknown>>();
   private readonly extensions: Extension;
 
-  /** The editor is in a shadow root: there it may add styles although the page's policy forbids it. */
+  /** The editor lives in a shadow root, where it can add styles despite the page's content security policy. */
   constructor(host: HTMLElement, { edited, run }: EditorOptions) {
     const root = host.attachShadow({ mode: 'open' });
     this.extensions = [
@@ -60,7 +60,10 @@ export class Editor {
     this.view = new EditorView({ parent: root, root });
   }
 
-  /** Shows a file. @param text its text, if it was not open before */
+  /**
+   * Shows a file.
+   * @param text the file's text, used only if the file has not been opened yet
+   */
   open(path: string, text: string): void {
     if (path === this.path) return;
     if (this.path !== '') {
@@ -108,12 +111,12 @@ export class Editor {
     this.checkTypes();
   }
 
-  /** The type errors of the open file also depend on the other files. */
+  /** Checks the open file again. Call it when another file changes, because that can change the type errors. */
   checkTypes(): void {
     this.view.dispatch({ effects: CHECK_AGAIN.of(null) });
   }
 
-  /** @param line from 1 on @param column from 1 on */
+  /** Moves the cursor. `line` and `column` are 1-based. */
   goTo(line: number, column = 1): void {
     const { doc } = this.view.state;
     const { from, to } = doc.line(Math.min(Math.max(line, 1), doc.lines));

@@ -8,13 +8,16 @@ import type { FailedRun, FailureDetails, FailureHelp } from '../program/interfac
 import { type Place, linkedText } from './linked-text';
 
 export interface FailureActions {
-  /** Shows a place of the solution in the editor. */
+  /** Shows a source location of the solution in the editor. */
   show(place: Place): void;
   /** Shows the failing run. */
   showReport(report: FailureReport): void;
   /** Opens the failing run in the debugger. */
   debug(run: FailedRun): void;
-  /** Runs only this test. @param id `lab1/scan-bounds` */
+  /**
+   * Runs only one test.
+   * @param id the test's id: `lab1/scan-bounds`
+   */
   run(id: string): void;
 }
 
@@ -42,13 +45,16 @@ export function failureCard(
   );
 }
 
-/** Code that does not load says nothing about the property of the test. */
+/** The heading of a card. If the code failed to load, the test's own title would be misleading. */
 function titleOf(test: TestResult): string {
   if (test.failure === undefined) return test.name;
   return test.failure.rule === 'does not load' ? 'The code does not load' : aboutFailure(test).title;
 }
 
-/** The grader waits some more seconds before it calls a loop endless. @param place `labs/lab1/raw-api.ts:33` */
+/**
+ * The card for a suspected endless loop. The grader waits a few more seconds before it gives a verdict.
+ * @param place the location of the loop: `labs/lab1/raw-api.ts:33`
+ */
 export function loopCard(place: string, { show }: FailureActions): HTMLElement {
   return element(
     'section',
@@ -62,7 +68,7 @@ function message(text: string, { show }: FailureActions): HTMLElement {
   return element('pre', { class: 'message', tabindex: '0' }, ...linkedText(visibleText(text), show));
 }
 
-/** What to read, and a closed hint. */
+/** A link to the relevant section of the page, and a collapsed hint. */
 function help({ docs, heading, beginning, hint, stub }: FailureHelp, { show }: FailureActions): HTMLElement {
   const link = element('a', { href: docs.replace(/^docs\//, '').replace('.md', '.html'), target: '_blank' }, heading);
   return element(

@@ -15,7 +15,7 @@ export interface GradingOptions {
   /** The solution as it is now. */
   readonly files: () => Files;
   readonly typeErrors: (part: Part) => Promise<readonly TypeError[]>;
-  /** Shows a place of the solution in the editor. */
+  /** Shows a source location of the solution in the editor. */
   readonly show: (place: Place) => void;
 }
 
@@ -26,10 +26,10 @@ interface Attempt {
   running?: RunningGrade;
 }
 
-/** Runs grades, and shows their results only for the part and the code that they are about. */
+/** Runs grades, and makes sure that results are shown only for the part and the code that were graded. */
 export class Grading {
   private part: Part | undefined;
-  /** The shown results are those of this attempt. What earlier attempts still report is ignored. */
+  /** The attempt whose results are shown. Late results of earlier attempts are ignored. */
   private attempt: Attempt | undefined;
   private readonly report = new ReportPane(byId('report'), byId('outcome'));
   private readonly results = new ResultView(byId('outcome'), {
@@ -43,7 +43,7 @@ export class Grading {
     byId('stop').addEventListener('click', () => this.attempt?.running?.stop());
   }
 
-  /** The grade and the results of another part are replaced by what to do in this one. */
+  /** Switches to a part: replaces the previous part's grade and results with this part's introduction. */
   showPart(part: Part): void {
     if (part === this.part) return;
     this.part = part;
@@ -51,7 +51,7 @@ export class Grading {
     this.results.showPart(part);
   }
 
-  /** Call it after each change of the code. */
+  /** Marks the shown results as outdated. Call it after each change of the code. */
   markOutdated(): void {
     byId('outdated').hidden = !this.isOutdated();
   }
@@ -113,7 +113,7 @@ export class Grading {
       progressed: (share) => view()?.advance(share),
       finished: (result) => {
         view()?.finished(result);
-        // Later, so that the first result need not wait.
+        // Start the type check only now, so that it does not delay the first result.
         if (++finished === 1) void this.options.typeErrors(part).then((errors) => view()?.showTypeErrors(errors));
       },
       looping: (place) => view()?.showLoop(place),

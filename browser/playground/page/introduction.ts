@@ -1,7 +1,7 @@
 import { element } from '#browser/report/element';
 import type { Part } from '#kit/parts';
 
-/** What to do, in the place of the results as long as there are none. */
+/** The instructions that are shown until there are results. */
 export function introduction({ name, title, page }: Part): readonly HTMLElement[] {
   const link = element('a', { href: `${page}.html`, target: '_blank' }, `${name}, ${title}`);
   return [

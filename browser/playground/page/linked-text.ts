@@ -1,20 +1,19 @@
 import { button } from '#browser/report/element';
 
 /**
- * A place in the solution, as messages name it: `labs/lab1/raw-api.ts:33:5`, and in type errors
- * `labs/lab1/raw-api.ts(33,5)`.
+ * Matches a source location in a message: `labs/lab1/raw-api.ts:33:5`, or in type errors `labs/lab1/raw-api.ts(33,5)`.
  */
 const PLACE = /labs\/([\w./-]+\.ts)[:(](\d+)(?:[:,](\d+)\)?)?/g;
 
 export interface Place {
-  /** `lab1/raw-api.ts` */
+  /** The file, relative to `labs/`: `lab1/raw-api.ts`. */
   readonly path: string;
-  /** From 1 on. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly column: number;
 }
 
-/** A message in which each place of the solution is a button. Everything else is text. */
+/** Renders a message as text, with a button for each source location in the solution. */
 export function linkedText(message: string, show: (place: Place) => void): readonly (string | HTMLElement)[] {
   const pieces: (string | HTMLElement)[] = [];
   let end = 0;

@@ -3,8 +3,8 @@ import type { Files, PlaygroundGrader } from '../program/interface';
 
 declare global {
   /**
-   * Set by `grader.js`. A page that was opened from disk may run scripts, but not read them: so the program is a
-   * function with a text.
+   * Set by `grader.js`. A page that was opened from disk may run scripts but not read them, so the program is a
+   * function whose source text the page can get.
    */
   var TYPEKV_GRADER: { readonly program: () => void; readonly given: Files; readonly pages: Files };
 }

@@ -4,7 +4,7 @@ import { PARTS } from '#kit/parts';
 import type { FailedRun, Files } from '../program/interface';
 import type { Assumed } from './assumed-parts';
 
-/** Where the debugger has its files. */
+/** The root of the debugger's virtual file system. */
 const HOME = '/typekv';
 
 /**

@@ -74,7 +74,8 @@ export class Playground {
       const path = key === null ? undefined : pathOf(key);
       if (key === null || path !== undefined) this.refresh(path === undefined ? undefined : [path]);
     });
-    // A page gets no events while the browser keeps it for the Back button, or has frozen it.
+    // Refresh when the page becomes visible again: it gets no storage events while it is frozen or in the back/forward
+    // cache.
     document.addEventListener('visibilitychange', () => this.refresh(undefined));
     addEventListener('beforeunload', (event) => {
       if (!this.files.complete) event.preventDefault();
@@ -150,7 +151,10 @@ export class Playground {
     this.say(MERGED);
   }
 
-  /** Shows what other tabs have saved. @param paths `undefined` for all files */
+  /**
+   * Shows what other tabs have saved.
+   * @param paths `undefined` for all files
+   */
   private refresh(paths: readonly string[] | undefined): void {
     for (const path of this.files.refresh(paths)) {
       this.editor.follow(path, this.files.read(path));

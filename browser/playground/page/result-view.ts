@@ -22,10 +22,10 @@ export class ResultView {
   private readonly details = element('div');
   private readonly results = new Map<string, TestResult>();
   private readonly items = new Map<string, HTMLElement>();
-  /** That of the last grade of all tests, and of the tests that ran alone after it with the same code. */
+  /** The outcome of the last full grade, updated with single tests that ran later on the same code. */
   private outcome: GradeOutcome | undefined;
   private failures: GradeOutcome['failures'] = {};
-  /** Whether the last run was that of one test. */
+  /** Whether the last grade ran only one test. */
   private isAlone = false;
   /** The failure that is shown while the grade runs, until the user selects a test. */
   private firstFailure: TestResult | undefined;
@@ -54,7 +54,7 @@ export class ResultView {
     this.status.textContent = text;
   }
 
-  /** Replaces the results by what to do in this part. */
+  /** Replaces the results with the introduction to this part. */
   showPart(part: Part): void {
     this.progress.hidden = true;
     this.clear();
@@ -78,7 +78,7 @@ export class ResultView {
    */
   begin(test: string | undefined, { isSameCode }: { readonly isSameCode: boolean }): void {
     this.say(test === undefined ? 'Running the tests …' : 'Running the test …');
-    // The focused button may disappear.
+    // Move the focus to the container, because the focused button may be removed.
     if (this.host.contains(document.activeElement)) this.host.focus();
     // On a narrow screen, the results are below the code.
     this.host.scrollIntoView({ block: 'nearest' });
@@ -95,15 +95,15 @@ export class ResultView {
     this.progress.value = share;
   }
 
-  /** @param place `labs/lab1/raw-api.ts:33` */
+  /** @param place the location of the loop: `labs/lab1/raw-api.ts:33` */
   showLoop(place: string): void {
     if (this.loop.childElementCount === 0 && !hasEndlessLoop(this.firstFailure))
       this.loop.append(loopCard(place, this.actions));
   }
 
   /**
-   * A grade with an endless loop takes long. So the first failure is shown at once, and an endless loop takes its
-   * place.
+   * Handles a finished test. The first failure is shown immediately, because a grade with an endless loop takes long.
+   * An endless loop replaces that failure.
    */
   finished(test: TestResult): void {
     this.list(test);
@@ -134,7 +134,7 @@ export class ResultView {
     if (outcome === undefined) this.say('Stopped.');
   }
 
-  /** One test says nothing about the points of the part. */
+  /** Shows the outcome of a single test, without the points of the part. */
   private showAlone(outcome: GradeOutcome): void {
     this.show(outcome);
     this.next.replaceChildren('Only this test ran. Press ', element('strong', {}, 'Run'), ' to grade the whole part.');
@@ -159,7 +159,7 @@ export class ResultView {
     if (errors.length > 0) this.typeErrors.replaceChildren(typeErrorList(errors, this.actions));
   }
 
-  /** What to do after this grade. */
+  /** Tells the student what to do after this grade. */
   private showNext({ result }: GradeOutcome, next: string | undefined): void {
     if (next !== undefined) return this.next.replaceChildren(button('What to do next', {}, () => this.select(next)));
     const following = PARTS[PARTS.findIndex(({ name }) => name === result.part) + 1];
@@ -198,7 +198,7 @@ function hasEndlessLoop(test: TestResult | undefined): boolean {
   return test?.failure !== undefined && isEndless(test.failure);
 }
 
-/** Why the sum is smaller than that on the part's page. */
+/** Explains that some tests need the command line, so the total here is smaller than on the part's page. */
 function pointsElsewhere(part: string, tests: readonly ElsewhereTest[]): readonly (string | Node)[] {
   if (tests.length === 0) return [];
   const points = tests.reduce((sum, test) => sum + test.points, 0);

@@ -1,6 +1,6 @@
 import type { GradeOutcome } from '../program/interface';
 
-/** The results after some tests ran again alone. The other tests keep theirs. */
+/** Merges the results of tests that ran again into the results of the full grade. */
 export function withNewResults(all: GradeOutcome, again: GradeOutcome): GradeOutcome {
   const changed = new Map(again.result.tests.map((test) => [test.id, test]));
   const tests = all.result.tests.map((test) => changed.get(test.id) ?? test);

@@ -5,8 +5,8 @@ export interface TextChange {
 }
 
 /**
- * The one change that makes `after` of `before`. The text before and after it is not touched, so a cursor there stays
- * in its place.
+ * The single replacement that turns `before` into `after`. The common prefix and suffix are untouched, so a cursor in
+ * them stays in place.
  */
 export function textDifference(before: string, after: string): TextChange {
   const shorter = Math.min(before.length, after.length);

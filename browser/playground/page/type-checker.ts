@@ -24,7 +24,7 @@ export class TypeChecker {
     this.changed = inLabs(solution);
   }
 
-  /** The compiler is larger than everything else on the page. */
+  /** Loads the compiler on demand, because it is larger than everything else on the page. */
   static async load(solution: () => Files): Promise<TypeChecker> {
     await loadScript('assets/playground/types.js');
     return new TypeChecker(solution());
@@ -34,7 +34,7 @@ export class TypeChecker {
     this.changed[`labs/${path}`] = text;
   }
 
-  /** @param path `lab1/raw-api.ts` */
+  /** @param path the file, relative to `labs/`: `lab1/raw-api.ts` */
   ask<Ask extends keyof TypeRequests>(ask: Ask, path: string, position = 0): Promise<ReturnType<TypeRequests[Ask]>> {
     const id = ++this.requests;
     const request: ToTypes = { id, changed: this.changed, ask, path: `labs/${path}`, position };

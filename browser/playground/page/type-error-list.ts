@@ -5,7 +5,7 @@ import type { TypeError } from '../types/messages';
 import type { FailureActions } from './failure-card';
 import { linkedText } from './linked-text';
 
-/** The first errors usually explain the others. */
+/** The maximum number of errors that are shown. The first errors usually cause the others. */
 const SHOWN_MAX = 3;
 
 const SYNTAX = {

@@ -51,7 +51,7 @@ export function typeSupport({ checker, path }: TypeSource): Extension {
       if (!text) return null;
       return { pos: word.from, end: word.to, create: (view) => ({ dom: tooltip(view, text) }) };
     }),
-    // They do not cover the results.
+    // Keep tooltips within the editor's width, so that they do not cover the results.
     tooltips({ tooltipSpace: ({ dom }) => ({ ...widthOf(dom), top: 0, bottom: innerHeight }) }),
     EditorView.baseTheme({
       '.description': {
@@ -69,11 +69,11 @@ function widthOf(dom: HTMLElement): { readonly left: number; readonly right: num
   return { left, right };
 }
 
-/** It covers code. So it disappears when the mouse moves into it, on the way to this code. */
+/** Creates a tooltip. It covers code, so it closes when the mouse moves into it to reach that code. */
 function tooltip(view: EditorView, text: string): HTMLElement {
   const dom = element('div', { class: 'description' }, text);
   dom.addEventListener('mousemove', ({ movementX, movementY }) => {
-    // A tooltip that grows under a resting mouse sends this event, too.
+    // Ignore the event if the mouse has not moved: it also fires when a tooltip grows under a resting mouse.
     if (movementX !== 0 || movementY !== 0) view.dispatch({ effects: closeHoverTooltips });
   });
   return dom;

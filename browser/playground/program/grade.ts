@@ -64,19 +64,22 @@ export async function gradePart(
   };
 }
 
-/** The tests that passed come last: one of them can fail later, when it runs alone. */
+/**
+ * The ids of the tests in the order in which to work on them. Passed tests come last; they are included because they
+ * can fail in a later single run.
+ */
 function orderOf(tests: readonly TestResult[]): readonly string[] {
   const failed = tests.filter(({ failure }) => failure !== undefined);
   const passed = tests.filter(({ failure }) => failure === undefined);
   return [...inOrderOfWork(failed, kindOf), ...passed].map(({ id }) => id);
 }
 
-/** The share of all planned seeds that are done. */
+/** Returns a function that computes the progress: the fraction of all planned seeds that are done. */
 function progressOf({ tests }: Selection): (run: TestRun) => number {
   const planned = tests.reduce((sum, { seeds }) => sum + seeds, 0);
   const done = new Map<string, number>();
   return (run) => {
-    // A test that fails does not need its other seeds.
+    // A failed test skips its remaining seeds, so count them as done.
     done.set(
       run.test.id,
       run.smallestFailure === undefined ? Math.min(run.seedsDone, run.seedsPlanned) : run.seedsPlanned,
@@ -109,7 +112,7 @@ function describeFailures(
 }
 
 function failedRun({ test, explanation }: TestRun): FailedRun | undefined {
-  // Virtual time passes only with events.
+  // If no virtual time has passed, the run had no events to debug.
   if (explanation === undefined || !explanation.part.events.some(({ at }) => at > 0)) return undefined;
   return { testId: test.id, seed: explanation.seed, variation: explanation.variation };
 }
@@ -126,7 +129,10 @@ function helpFor(failed: TestResult, { solution }: GradedCode): FailureHelp {
   };
 }
 
-/** The command line has no file of the shrunk run. It finds the same run again from the seed. */
+/**
+ * The command that reproduces a failure. It uses the seed, because the command line has no replay file of the shrunk
+ * run, and shrinks to the same run.
+ */
 function seedCommand({ test, smallestFailure }: TestRun, code: GradedCode): string {
   return replayCommand({ kind: 'seed', testId: test.id, seed: smallestFailure!.seed }, code);
 }

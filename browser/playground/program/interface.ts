@@ -6,8 +6,8 @@ import type { FailureReport } from '#harness/report/report-data';
 export type Files = Readonly<Record<string, string>>;
 
 /**
- * What the playground's page asks of the grader, which is a program of its own: the page can be used before it is
- * loaded.
+ * The interface between the playground's page and the grader. The grader is a separate script, so the page is usable
+ * before it has loaded.
  */
 export interface PlaygroundGrader {
   /** Starts to grade the simulated tests of a part. */
@@ -15,7 +15,7 @@ export interface PlaygroundGrader {
 }
 
 export interface GradeRequest {
-  /** `lab2aa` */
+  /** The name of the part: `lab2aa`. */
   readonly part: string;
   /** The id of a test, to run only this one. */
   readonly test: string | undefined;
@@ -28,25 +28,28 @@ export interface GradeRequest {
 }
 
 export interface GradeEvents {
-  /** @param share of the seeds, from 0 to 1 */
+  /** @param share the fraction of the seeds that are done, from 0 to 1 */
   progressed(share: number): void;
   /** All seeds of a test have run. A failure is not shrunk yet. */
   finished(test: TestResult): void;
-  /** A test has not paused for seconds. It has no verdict yet. @param place of its loop: `labs/lab1/raw-api.ts:33` */
+  /**
+   * A test has not yielded for several seconds, but has no verdict yet.
+   * @param place the location of its loop: `labs/lab1/raw-api.ts:33`
+   */
   looping(place: string): void;
-  /** This number of failures is being shrunk. */
+  /** Reports how many failures remain to be shrunk. */
   shrinking(left: number): void;
 }
 
 export interface RunningGrade {
-  /** `undefined` if it was stopped. */
+  /** The outcome, or `undefined` if the grade was stopped. */
   readonly outcome: Promise<GradeOutcome | undefined>;
   stop(): void;
 }
 
 export interface GradeOutcome {
   readonly result: PartResult;
-  /** By the test's id. */
+  /** The details of each failure, by test id. */
   readonly failures: Readonly<Record<string, FailureDetails>>;
   /** The ids of all tests in `result`: first those that failed, in the order in which to work on them. */
   readonly order: readonly string[];
@@ -65,7 +68,7 @@ export interface ElsewhereTest {
 export interface FailureDetails {
   /** Ids of the other tests that failed for the same reason. */
   readonly same: readonly string[];
-  /** What to read about it. */
+  /** The documentation and the hint for the failure. */
   readonly help: FailureHelp;
   /** The shrunk run. */
   readonly report: FailureReport | undefined;
@@ -76,7 +79,7 @@ export interface FailureDetails {
 export type FailedRun = Pick<DebuggedRun, 'testId' | 'seed' | 'variation'>;
 
 export interface FailureHelp {
-  /** `docs/lab1.md#durability` */
+  /** The section to read: `docs/lab1.md#durability`. */
   readonly docs: string;
   readonly heading: string;
   /** The beginning of the section. */

@@ -24,7 +24,7 @@ declare global {
   var makePlaygroundGrader: (program: string, given: Files, pages: Files) => PlaygroundGrader;
 }
 
-/** Where the workers have their files. */
+/** The root of the workers' virtual file system. */
 const HOME = '/typekv';
 
 function below(folder: string, files: Files): Files {
@@ -32,8 +32,8 @@ function below(folder: string, files: Files): Files {
 }
 
 /**
- * The first place that the failure would name: the beginning of the loop. `undefined` if the stack has no code of the
- * student.
+ * The location of the loop's start, as the failure message would name it first. `undefined` if the stack has no code of
+ * the student.
  */
 function placeOfLoop(stack: readonly StackFrame[]): string | undefined {
   const isSolution = (file: string): boolean => file.startsWith(`${HOME}/labs/`);

@@ -3,15 +3,15 @@ import type { WorkerThread } from '#browser/grader/grading-thread';
 import { FRAME_SCRIPT } from './frame-script';
 
 /**
- * The frame answers a message at once, however busy its workers are. After so many checks without an answer, its
- * process has ended.
+ * After this many unanswered pings, the frame's process is considered dead. A live frame answers immediately, however
+ * busy its workers are.
  */
 const UNANSWERED_MAX = 8;
 const CHECK_MS = 1_000;
 
 /**
- * A frame that has the workers. Browsers such as Chromium give it a process of its own, because of `sandbox`. If a
- * worker fills its memory, this process ends, and not that of the page.
+ * A sandboxed frame that hosts the workers. Browsers such as Chromium give it its own process. So if a worker runs out
+ * of memory, only that process dies, and the page survives.
  */
 export class WorkerFrame {
   private readonly frame = document.createElement('iframe');
@@ -55,7 +55,7 @@ export class WorkerFrame {
   }
 
   private post(message: string, ports: readonly MessagePort[] = []): void {
-    // The frame has no origin that could be named.
+    // A sandboxed frame has an opaque origin, so the target origin must be `*`.
     this.frame.contentWindow!.postMessage(message, '*', [...ports]);
   }
 

@@ -28,7 +28,10 @@ export class WorkerSupply {
     while (this.ready.length < this.size) this.ready.push(this.start());
   }
 
-  /** A worker that has `files`, too. @param onLoop see `WebWorker.onLoop` */
+  /**
+   * Takes a started worker, and adds `files` to it.
+   * @param onLoop see `WebWorker.onLoop`
+   */
   take(files: Files, onLoop: (stack: readonly StackFrame[]) => void): WebWorker {
     const worker = this.ready.pop() ?? this.start();
     worker.write(files);
@@ -46,8 +49,8 @@ export class WorkerSupply {
   }
 
   /**
-   * All workers have ended, because one of them used up the memory. If several had a task, each task runs again, alone
-   * in the end.
+   * Handles the death of all workers after one of them ran out of memory. If several had a task, each task is retried,
+   * in the end on its own.
    */
   private lost(): void {
     const all = [...this.taken, ...this.ready];

@@ -4,18 +4,18 @@ import type { FailureReport } from '#harness/report/report-data';
 
 export interface ShownReport {
   readonly report: FailureReport;
-  /** `dark` or `light`; `undefined` for that of the system. */
+  /** The colour theme: `dark` or `light`; `undefined` for the system's theme. */
   readonly theme: string | undefined;
 }
 
-/** The pages of the course, from the page of this frame. */
+/** The root of the course site, relative to this frame's page. */
 const SITE = '../../';
 
 addEventListener('message', ({ data }: MessageEvent<ShownReport>) => {
   if (data.theme !== undefined) document.documentElement.dataset['theme'] = data.theme;
   document.body.innerHTML = reportBody(data.report, undefined, SITE);
-  // It reads the page when it is loaded.
+  // Import the report's script only now, because it reads the page when it loads.
   void import('#browser/report/main');
 });
-// A page that was opened from disk has no origin that could be named.
+// A page that was opened from disk has an opaque origin, so the target origin must be `*`.
 parent.postMessage('ready', '*');

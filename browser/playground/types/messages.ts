@@ -4,7 +4,7 @@ import type { Files } from '../program/interface';
 export interface TypeRequests {
   /** The type errors of one file. */
   errors(path: string): readonly TypeError[];
-  /** The names that fit at a position. */
+  /** The completions at a position. */
   names(path: string, position: number): readonly CompletionName[];
   /** The type and the comment of the name at a position; empty if there is none. */
   describe(path: string, position: number): string;
@@ -14,7 +14,7 @@ export interface TypeError {
   readonly path: string;
   readonly from: number;
   readonly to: number;
-  /** From 1 on. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly column: number;
   readonly message: string;
@@ -24,7 +24,7 @@ export interface TypeError {
 
 export interface CompletionName {
   readonly label: string;
-  /** `function`, `class`, `property` … */
+  /** The kind of the name: `function`, `class`, `property` … */
   readonly type: string;
 }
 

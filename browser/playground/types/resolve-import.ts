@@ -12,6 +12,6 @@ export function resolveImport(name: string, importer: string): string | undefine
 function inFolder(name: string): string | undefined {
   if (!name.startsWith('#')) return undefined;
   const path = name.slice(1);
-  // The first release has the names `#lab1/…`.
+  // Solutions for the first release import parts as `#lab1/…`.
   return /^lab\d/.test(path) ? `labs/${path}` : path;
 }

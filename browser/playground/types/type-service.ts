@@ -4,7 +4,7 @@ import type { Files } from '../program/interface';
 import type { CompletionName, TypeError, TypeRequests } from './messages';
 import { resolveImport } from './resolve-import';
 
-/** The options of the project, as far as they change errors. */
+/** The project's compiler options that affect which errors are reported. */
 const OPTIONS: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2022,
   lib: ['lib.es2023.d.ts'],
@@ -109,7 +109,7 @@ export class TypeService implements TypeRequests {
   }
 }
 
-/** The kinds of the compiler, and the icons of the editor. */
+/** Maps the compiler's kinds of names to the editor's icons. */
 const TYPES: Readonly<Record<string, string>> = {
   [ts.ScriptElementKind.functionElement]: 'function',
   [ts.ScriptElementKind.memberFunctionElement]: 'method',

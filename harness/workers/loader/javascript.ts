@@ -28,7 +28,7 @@ keepValuesIn(new CompiledFiles());
 /** Compiled code by its file, for stacks that name the lines of the source. */
 const compiledCode = new Map<string, string>();
 
-/** The value of an expression. Stacks name `file` for it. */
+/** Evaluates an expression. Stack traces attribute it to `file`. */
 export function evaluate(file: string, expression: string): unknown {
   compiledCode.set(file, expression);
   return new Script(expression, { filename: file }).runInThisContext() as unknown;

@@ -8,7 +8,7 @@ const STATES: Readonly<Record<DiskRecord['state'], string>> = {
   'in flight': 'is being written',
 };
 
-/** What each disk has. First what a crash could change. */
+/** The panel with the records on each disk. Records that a crash could change come first. */
 export function diskPanel(stores: readonly StoreState[], before: readonly StoreState[]): readonly HTMLElement[] {
   const own = stores.filter(({ disk }) => disk.length > 0);
   if (own.length === 0) return [element('p', {}, 'The disks are empty.')];

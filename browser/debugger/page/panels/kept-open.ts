@@ -1,4 +1,6 @@
-/** The details that a reader has opened stay open when the content of the panels is replaced. */
+/**
+ * Remembers which `<details>` elements the user has opened, so that they stay open when the panels are rendered again.
+ */
 export class KeptOpen {
   private readonly names = new Set<string>();
 
@@ -6,7 +8,7 @@ export class KeptOpen {
     root.addEventListener('click', ({ target }) => {
       const summary = target instanceof Element ? target.closest('summary') : null;
       if (summary === null) return;
-      // The click has not changed it yet.
+      // The click handler runs before the browser toggles `open`.
       const wasOpen = (summary.parentElement as HTMLDetailsElement).open;
       if (wasOpen) this.names.delete(summary.textContent ?? '');
       else this.names.add(summary.textContent ?? '');

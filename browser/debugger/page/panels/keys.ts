@@ -2,7 +2,7 @@ import type { KeyState, PeerState, StoreState } from '#cli/debug/messages';
 import { element } from '#browser/report/element';
 import { colorOfRole } from '#browser/report/palette';
 
-/** The regions of each store on the line of keys, and the locks and versions of transactions. */
+/** The panel with each store's regions along the key space, and with the locks and versions of transactions. */
 export function keyPanel(stores: readonly StoreState[]): readonly HTMLElement[] {
   const withRange = stores.filter(({ peers }) => peers.some(({ range }) => range !== undefined));
   const withKeys = stores.filter(({ keys }) => keys.length > 0);
@@ -14,7 +14,7 @@ export function keyPanel(stores: readonly StoreState[]): readonly HTMLElement[] 
   ];
 }
 
-/** The keys at which a region begins or ends, in order. All parts of the line between them are equally long. */
+/** The keys at which a region begins or ends, in order. The ranges between them are all drawn equally wide. */
 function bordersOf(stores: readonly StoreState[]): readonly string[] {
   const ranges = stores.flatMap(({ peers }) => peers.flatMap(({ range }) => range ?? []));
   return [...new Set(ranges.flatMap(({ start, end }) => [start, end]))].filter((key) => key !== '').sort();

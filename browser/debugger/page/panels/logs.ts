@@ -3,7 +3,7 @@ import { element } from '#browser/report/element';
 
 /** The number of colours for terms. */
 const COLORS = 6;
-/** Older entries are left out: they are equal, or the reader goes back to them. */
+/** The maximum number of log entries that are shown. To see older ones, the user can step back. */
 const ENTRIES_MAX = 200;
 
 /** The logs of all peers of a region, one below the other: the same index is in the same column. */
@@ -52,7 +52,7 @@ function logsOf(region: number, stores: readonly { store: StoreState; old: Store
     for (const entry of log.filter(({ index }) => index >= first))
       grid.append(place(box(entry, old), row + 2, entry.index - first + 2));
   });
-  // The newest entries are the interesting ones.
+  // Scroll to the newest entries.
   requestAnimationFrame(() => (grid.scrollLeft = grid.scrollWidth));
   return grid;
 }

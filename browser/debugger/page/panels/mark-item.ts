@@ -3,7 +3,7 @@ import { button, element } from '#browser/report/element';
 import type { Mark } from '../mark';
 import type { Session } from '../session';
 
-/** An important step, as an item of a list. A click goes there. */
+/** A list item for a notable step. A click jumps to the step. */
 export function markItem(session: Session, { step, actor, text, kind }: Mark, isHere: boolean): HTMLElement {
   const made = button('', { 'aria-current': `${isHere}` }, () => session.go(() => step));
   made.append(

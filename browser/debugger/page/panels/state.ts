@@ -16,15 +16,15 @@ export interface StatesShown {
   readonly before: readonly StoreState[];
   readonly end: End | undefined;
   readonly lines: readonly ActingLine[];
-  /** The steps near this one at which the mistake probably is. */
+  /** The nearby steps that probably contain the mistake. */
   readonly causes: readonly Mark[];
   readonly session: Session;
 }
 
-/** Fields with a column; the others are below. */
+/** The fields that have their own column. The others are listed below the table. */
 const COLUMNS = ['term', 'vote', 'commit', 'applied'];
 
-/** What the last step did, and the state of each store with the differences marked. */
+/** The panel that shows what the last step did, and the state of each store with its changes highlighted. */
 export function statePanel({
   recent,
   stores,
@@ -42,7 +42,7 @@ export function statePanel({
       ? [row(store, undefined, old)]
       : store.peers.map((peer, i) => row(i === 0 ? store : { ...store, actor: '' }, peer, old));
   });
-  // A store without Raft has none of them.
+  // Omit the Raft columns if no store has a Raft peer.
   const columns = stores.some(({ peers }) => peers.length > 0) ? COLUMNS : [];
   const head = element('tr', {}, ...['', 'role', ...columns].map((name) => element('th', { scope: 'col' }, name)));
   return [
@@ -63,14 +63,17 @@ export function statePanel({
   ];
 }
 
-/** The changes of internal states are marked below, and the names of the stores say nothing new. */
+/**
+ * The kinds of events that are not listed: state changes are highlighted below, and `subject` events only repeat the
+ * stores' names.
+ */
 const NOT_LISTED: ReadonlySet<string> = new Set(['state', 'subject']);
 
 function happened({ run, lastStep }: Recent, end: End | undefined, actingLines: readonly ActingLine[]): HTMLElement {
   const shown = lastStep.filter((index) => !NOT_LISTED.has(run.report.events[index]!.kind));
   const lines = shown.map((index) => {
     const event = run.report.events[index] as StepEvent;
-    // The top of the page has the whole message.
+    // The full failure message is already at the top of the page.
     if (isSimulation(event.actor) && END_KINDS.has(event.kind))
       return element('li', {}, `The run ends here: ${event.kind}, ${event.data['property']}.`);
     const line = lineOf(event, actingLines);
@@ -110,7 +113,10 @@ function row(store: StoreState, peer: PeerState | undefined, old: StoreState | u
   );
 }
 
-/** The other fields of the peers. They are open if one of them has changed, or if the run ends at this store. */
+/**
+ * Shows the remaining fields of the peers. The section is expanded if a field has changed, or if the run ends at this
+ * store.
+ */
 function internals(
   { actor, peers }: StoreState,
   before: readonly StoreState[],
@@ -141,7 +147,7 @@ function internals(
 
 type Fields = PeerState['fields'] | undefined;
 
-/** A value that changed stands beside the old one. */
+/** Shows a field's value. If it has changed, the old value is shown next to it. */
 function change(old: Fields, fields: Fields, name: string): HTMLElement | string {
   const [before, value] = [old?.[name], fields?.[name]];
   if (old === undefined || before === value) return String(value ?? '');

@@ -6,7 +6,7 @@ import type { Mark } from '../mark';
 import type { Session } from '../session';
 import { markItem } from './mark-item';
 
-/** A long run has more marks than a list can show; these are around the current step. */
+/** The maximum number of marks in the list. In a long run, those around the current step are shown. */
 const MARKS_MAX = 300;
 const DIFFERENCES_MAX = 40;
 
@@ -52,7 +52,7 @@ export function stepPanel(session: Session, marks: readonly Mark[]): readonly HT
   ];
 }
 
-/** How the states differ from those of the branch from which this one begins, at the same step. */
+/** Shows how the stores' states differ from those of the parent branch at the same step. */
 function comparison({ branch, branches, step }: Session): readonly HTMLElement[] {
   const other = branches.find(({ name }) => name === branch.from) ?? branches.find((one) => one !== branch);
   if (other === undefined) return [];

@@ -38,7 +38,7 @@ function decoded(files: ReadonlyMap<string, Uint8Array>): Files {
 }
 
 declare global {
-  /** Only some browsers have it. */
+  /** The folder picker of the File System Access API. Only some browsers have it. */
   var showDirectoryPicker: undefined | ((options: { mode: 'readwrite' }) => Promise<FileSystemDirectoryHandle>);
 }
 

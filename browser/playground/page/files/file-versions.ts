@@ -7,7 +7,7 @@
  * neither includes the other.
  */
 export interface Version {
-  /** `null` if the file is a stub again. Then it follows the stubs of the site. */
+  /** The file's text, or `null` if the file was reset to its stub. It then follows updates of the site's stubs. */
   readonly text: string | null;
   /** The id of a tab → the number of its edits that the text includes. */
   readonly vector: Readonly<Record<string, number>>;
@@ -20,7 +20,7 @@ export function includes(later: Version, earlier: Version): boolean {
   return Object.entries(earlier.vector).every(([tab, edits]) => (later.vector[tab] ?? 0) >= edits);
 }
 
-/** The versions that no other one includes, the newest first. If there are several, they are concurrent. */
+/** The versions that no other version includes, newest first. If there are several, they are concurrent. */
 export function latestVersions(versions: readonly Version[]): readonly Version[] {
   const latest = versions.filter(
     (version) => !versions.some((other) => includes(other, version) && !includes(version, other)),

@@ -10,8 +10,7 @@ const NOTHING_EDITED = 'You have not edited a file yet, so there is nothing to s
 export interface FilesMenuOptions {
   readonly stubs: Files;
   /**
-   * The files that differ from their stubs. Only these are exported: a stub would replace the code that a project has
-   * in its place.
+   * The files that differ from their stubs. Only these are exported, so that a stub never overwrites code in a project.
    */
   readonly edited: () => Files;
   /** Replaces the text of a file. */
@@ -23,7 +22,7 @@ export interface FilesMenuOptions {
 export function filesMenu({ stubs, edited, replace, say }: FilesMenuOptions): HTMLElement {
   const menu = element('details', { class: 'menu-of-files' });
 
-  /** Closes the menu, and says how the action ended. */
+  /** Closes the menu, runs the action, and shows its outcome. */
   async function act(action: () => Promise<string>): Promise<void> {
     menu.open = false;
     try {

@@ -4,7 +4,7 @@ import type { Files } from '../../program/interface';
 
 /** A place to which files are copied: the playground, or a folder. */
 export interface Destination {
-  /** Completes "You have other code …": `in the playground`. */
+  /** The end of the sentence "You have other code …": `in the playground`. */
   readonly where: string;
   /** `undefined` if there is no such file. */
   read(path: string): Promise<string | undefined>;
@@ -13,7 +13,7 @@ export interface Destination {
 
 export interface Copied {
   readonly written: readonly string[];
-  /** Files with written code that the student did not want to replace. */
+  /** The files with the student's own code that the student chose not to replace. */
   readonly kept: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export async function replaceFiles(files: Files, stubs: Files, destination: Dest
   return { written, kept };
 }
 
-/** Nothing is selected at first, so a quick Enter loses nothing. */
+/** Asks which files to replace. None is selected initially, so pressing Enter by mistake loses nothing. */
 async function askWhichToReplace(paths: readonly string[], where: string): Promise<readonly string[]> {
   const boxes = paths.map(() => element('input', { type: 'checkbox' }));
   const dialog: HTMLDialogElement = element(

@@ -10,7 +10,10 @@ const PATH = 'lab1/raw-api.ts';
 type Items = Record<string, string>;
 type Write = (items: Items) => void;
 
-/** The browser's storage has its items as properties. @param send gets each write, for the other copies */
+/**
+ * A fake of the browser's storage, which exposes its items as properties.
+ * @param send called with each write, to forward it to the other tabs' copies
+ */
 function storageOf(items: Items, send: (write: Write) => void = () => undefined): Storage {
   const apply = (write: Write): void => {
     write(items);

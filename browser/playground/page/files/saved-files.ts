@@ -4,8 +4,7 @@ import { mergeTexts } from './merge-texts';
 import type { VersionStorage } from './version-storage';
 
 /**
- * The texts of a solution in one tab: those that the student has edited, which the browser keeps, and the stubs of the
- * site for the others.
+ * The files of a solution in one tab. Edited files are saved in the browser's storage; all others are the site's stubs.
  */
 export class SavedFiles {
   /** The version of each file that this tab shows. A file that was never edited has none. */
@@ -23,12 +22,12 @@ export class SavedFiles {
     this.refresh();
   }
 
-  /** Whether the browser has everything. */
+  /** Whether all edits are saved in the browser's storage. */
   get complete(): boolean {
     return this.unsaved.size === 0;
   }
 
-  /** The files that two tabs have changed without knowing of each other. */
+  /** The files that two tabs have changed concurrently. */
   get conflicts(): readonly string[] {
     return [...this.concurrent.keys()].sort();
   }
@@ -37,7 +36,7 @@ export class SavedFiles {
     return this.textOf(path, this.shown.get(path));
   }
 
-  /** All files, also those that only the student has. */
+  /** All files, including those that the student has added. */
   all(): Files {
     const paths = new Set([...Object.keys(this.stubs), ...this.shown.keys()]);
     return Object.fromEntries([...paths].sort().map((path) => [path, this.read(path)]));
@@ -48,12 +47,12 @@ export class SavedFiles {
     return Object.fromEntries(Object.entries(this.all()).filter(([path, text]) => text !== this.stubs[path]));
   }
 
-  /** Saves each edit at once, so that nothing is lost with the tab. */
+  /** Saves an edit immediately, so that closing the tab loses nothing. */
   write(path: string, text: string): void {
     this.writeAfter(path, text, []);
   }
 
-  /** Ends a conflict: the file gets the lines of all its versions. */
+  /** Resolves a conflict by merging the lines of all concurrent versions of the file. */
   merge(path: string): void {
     const others = this.concurrent.get(path) ?? [];
     const merged = others.reduce((text, other) => mergeTexts(text, this.textOf(path, other)), this.read(path));
@@ -61,10 +60,10 @@ export class SavedFiles {
   }
 
   /**
-   * Takes what other tabs have saved. It writes nothing, and replaces a version only by one that includes it.
+   * Loads what other tabs have saved. It writes nothing, and replaces a version only with one that includes it.
    *
    * @param paths default: all files
-   * @returns the files that have another text now
+   * @returns the files whose text has changed
    */
   refresh(paths: readonly string[] = [...this.storage.paths(), ...this.shown.keys()]): readonly string[] {
     return paths.filter((path) => {
@@ -90,7 +89,7 @@ export class SavedFiles {
     }
   }
 
-  /** Notes whether the storage has the shown version, and which other texts it has. */
+  /** Records whether the shown version is saved, and which stored versions are concurrent with it. */
   private compare(path: string, stored: readonly Version[]): void {
     const shown = this.shown.get(path);
     if (shown === undefined) return;

@@ -17,7 +17,7 @@ export function solutionFiles<Content>(files: ReadonlyMap<string, Content>): Rea
     return [{ home: folders.slice(0, at).join('/'), path: folders.slice(at).join('/'), content }];
   });
   const homes = [...new Set(found.map(({ home }) => home))];
-  // A checkout has the parts in several folders.
+  // A checkout has the parts in several folders; prefer `labs/`.
   const home = homes.find((each) => each.split('/').at(-1) === 'labs') ?? homes[0];
   return new Map(found.filter((file) => file.home === home).map(({ path, content }) => [path, content]));
 }

@@ -3,16 +3,17 @@ import { button, element } from '#browser/report/element';
 const DOWNLOAD = 'Before you close the page, keep your code with Files, Download as zip.';
 
 export interface StorageState {
-  /** Whether the browser lets the page keep anything. */
+  /** Whether the browser's storage is available to the page. */
   readonly isAvailable: boolean;
-  /** Whether it has all texts of this tab. */
+  /** Whether all edits of this tab are saved. */
   readonly complete: boolean;
-  /** The files that two tabs have changed without knowing of each other. */
+  /** The files that two tabs have changed concurrently. */
   readonly conflicts: readonly string[];
 }
 
 /**
- * What the student must know in order to lose no code. It has a place of its own, so that no other message replaces it.
+ * Warns the student when code could be lost. The warnings have their own element, so that no other message replaces
+ * them.
  */
 export class StorageWarnings {
   private shown = '';
@@ -23,7 +24,8 @@ export class StorageWarnings {
   ) {}
 
   show(state: StorageState): void {
-    // A screen reader reads an alert after each change, and this method is called for each keystroke.
+    // Skip the update if nothing has changed: this method runs on each keystroke, and a screen reader reads an alert
+    // after each update.
     if (JSON.stringify(state) === this.shown) return;
     this.shown = JSON.stringify(state);
     this.host.replaceChildren(...notSaved(state), ...state.conflicts.map((path) => this.conflict(path)));

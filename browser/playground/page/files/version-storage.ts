@@ -16,8 +16,8 @@ export class VersionStorage {
   private writes = 0;
 
   /**
-   * @param storage `undefined` if the browser keeps nothing
-   * @param tab an id that no other tab has, and that this one does not have after a reload
+   * @param storage `undefined` if the browser's storage is unavailable
+   * @param tab a unique id of this tab, which changes on each reload
    */
   constructor(
     private readonly storage: Storage | undefined,
@@ -75,8 +75,8 @@ export function pathOf(key: string): string | undefined {
 }
 
 /**
- * A plain text has no vector, so a hash of it takes the place of a tab. If a page of release 0.1.0 changes it, it is a
- * concurrent version.
+ * Converts a plain text of release 0.1.0 to a version. It has no vector, so its hash serves as the tab id. If a page of
+ * that release changes the text, the result is a concurrent version.
  */
 function plainVersion(text: string): Version {
   let hash = 0;
@@ -84,7 +84,9 @@ function plainVersion(text: string): Version {
   return { text, vector: { [`plain ${text.length} ${hash}`]: 1 }, writtenAtMs: 0 };
 }
 
-/** A browser can refuse to keep anything, for example from pages that were opened from disk. */
+/**
+ * The browser's storage, or `undefined` if the browser refuses access, for example to pages that were opened from disk.
+ */
 export function openStorage(): Storage | undefined {
   try {
     return localStorage ?? undefined;
