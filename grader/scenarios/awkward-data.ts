@@ -1,7 +1,7 @@
 /**
- * Keys and values that ordinary text does not cover. A solution that handles bytes as text, or an empty value as a
- * missing one, works with the keys "a" and "b", and fails with these. Each call returns new arrays, so a solution that
- * changes one cannot affect a later run.
+ * Edge cases of keys and values. A solution that treats bytes as text, or an empty value as a missing one, works with
+ * the keys "a" and "b" but fails with these. Each call returns new arrays, so a solution that modifies one cannot
+ * affect a later run.
  */
 import { bytesOf, compareBytes, concatBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -12,7 +12,7 @@ import type { Draws } from './draws';
 /** `printBytes` shows this many bytes. */
 const PRINTED_BYTES_MAX = 32;
 
-/** The length does not fit into two bytes. */
+/** A length that does not fit into 16 bits. */
 const LARGE_VALUE_BYTES = 66_000;
 
 /**
@@ -28,13 +28,13 @@ export function similarKeys(): readonly (readonly [Uint8Array, Uint8Array])[] {
     [bytesOf('a'), bytesOf('ab')],
     [Uint8Array.of(0x00), Uint8Array.of(0x00, 0x00)],
     [Uint8Array.of(0xff), Uint8Array.of(0xff, 0x00)],
-    // The same digits, if the bytes are joined without padding: in hexadecimal and in decimal.
+    // These keys have the same digits if their bytes are printed without padding, in hexadecimal or in decimal.
     [Uint8Array.of(0x01, 0x11), Uint8Array.of(0x11, 0x01)],
     [Uint8Array.of(1, 11), Uint8Array.of(11, 1)],
     // Some comparisons ignore the case, and some decoders remove a byte order mark.
     [bytesOf('A'), bytesOf('a')],
     [bytesOf('a'), bytesOf('\ufeffa')],
-    // Strings have these two in the opposite order.
+    // JavaScript strings (UTF-16) sort these two in the opposite order to their UTF-8 bytes.
     [bytesOf('\uffee'), bytesOf('😀')],
     // `printBytes` returns the same text for both.
     [bytesOf(`${long}1`), bytesOf(`${long}2`)],
@@ -70,16 +70,15 @@ function differAt(length: number, position: number): readonly [Uint8Array, Uint8
 }
 
 /**
- * Start and end keys of regions that are hard to tell from empty regions: the pairs of `similarKeys`, with the smaller
- * key first.
+ * Region bounds that a careless comparison mistakes for an empty range: the pairs of `similarKeys`, smaller key first.
  */
 export function awkwardRanges(): readonly (readonly [start: Uint8Array, end: Uint8Array])[] {
   return similarKeys().map(([left, right]) => (compareBytes(left, right) < 0 ? [left, right] : [right, left]));
 }
 
 /**
- * `awkwardKeys`, the empty key, and prefixes of each other around 8 bytes, where a group of an encoded key ends. In
- * ascending order.
+ * `awkwardKeys`, the empty key, and keys of about 8 bytes that are prefixes of each other (the key encoding works in
+ * groups of 8 bytes). In ascending order.
  */
 export function awkwardUserKeys(): readonly Uint8Array[] {
   return sortedDistinct([...awkwardKeys(), ...['', 'a\0', 'abcdefgh', 'abcdefgh\0', 'abcdefghi'].map(bytesOf)]);

@@ -7,12 +7,12 @@ import { ConfChangeType } from '#kit/wire/raft';
 
 import { printDistinctly } from './awkward-data';
 
-/** A heartbeat with all of its fields. Equal texts mean equal heartbeats. */
+/** Formats all fields of a region heartbeat, so that heartbeats can be compared as texts. */
 export function describeInfo(info: RegionInfo): string {
   return `region ${info.region.id} ${describeContent(info)}`;
 }
 
-/** The same without the id. */
+/** Like `describeInfo`, but without the region's id. */
 export function describeContent({ region, leader, term, pendingPeers, approximateSize }: RegionInfo): string {
   const { startKey, endKey, regionEpoch, peers } = region;
   const stores = (list: RegionInfo['pendingPeers']): string => list.map(({ storeId }) => storeId).join(', ');
@@ -30,7 +30,7 @@ export function describeInfos(infos: readonly RegionInfo[]): string {
   return infos.length === 0 ? 'no regions' : infos.map(describeInfo).join('\n');
 }
 
-/** Stores without peers are left out: they may be missing. */
+/** Formats the counters of each store. Stores without peers are omitted, because a solution need not list them. */
 export function describeCounters(counters: ReadonlyMap<number, Readonly<StoreCounters>>): string {
   const used = [...counters].filter(([, store]) => describeStore(store) !== describeStore(NO_COUNTERS));
   const lines = used
@@ -63,7 +63,7 @@ export function describeOrder({ changePeer, transferLeader }: RegionOrder): stri
   return `${isAdd ? 'add a peer on' : 'remove the peer from'} store ${changePeer?.peer?.storeId}`;
 }
 
-/** Lines below a line of a message. */
+/** Indents lines for use below a heading in a failure message. */
 export function indented(lines: string): string {
   return lines.replace(/^/gm, '  ');
 }

@@ -1,11 +1,11 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Purpose } from '#harness/simulation/choices/choices';
 
-/** Random choices of one test, one after the other. */
+/** A sequential stream of random choices for one test. */
 export class Draws {
   private count = 0;
 
-  /** @param actor who draws, if several do at the same time: each has its own choices */
+  /** @param actor gives each of several concurrent users an independent stream */
   constructor(
     private readonly context: ScenarioContext,
     private readonly purpose: Purpose,
@@ -22,7 +22,7 @@ export class Draws {
     return min + this.below(max - min + 1);
   }
 
-  /** True once in `count` times. */
+  /** Returns true with probability 1 / `count`. */
   oneIn(count: number): boolean {
     return this.below(count) === 0;
   }

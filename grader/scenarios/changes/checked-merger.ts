@@ -13,11 +13,11 @@ import { describeTransaction } from './committed-changes';
 import { describeChangeAt } from './compare-changes';
 import { loadCode } from './source-history';
 
-/** What a message shows of the transactions, and of each of them. */
+/** The maximum number of transactions, and of changes per transaction, that a failure message shows. */
 const LINES_MAX = 40;
 const CHARACTERS_MAX = 1_000;
 
-/** A merger of the solution, whose calls are shown in reports. */
+/** Wraps the solution's merger, and records its calls for reports. */
 export class CheckedMerger {
   private constructor(private readonly merger: ChangeMerger) {}
 
@@ -87,7 +87,7 @@ function linesOf({ transactions, resolved }: ResolvedChanges): readonly string[]
   return [...transactions.map(describeTransaction), `resolved ${printTimestamp(resolved)}`].map((line) => `  ${line}`);
 }
 
-/** The keys from `start` to before `end`; an empty text for no bound. */
+/** The key range [`start`, `end`). An empty string means no bound. */
 export function keys(start: string, end: string): KeyRange {
   return { ...(start !== '' && { start: bytesOf(start) }), ...(end !== '' && { end: bytesOf(end) }) };
 }

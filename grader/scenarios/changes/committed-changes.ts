@@ -7,10 +7,7 @@ import { decodeVersionKey, versionKey } from '#kit/mvcc/keys';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { printTimestamp } from '#kit/timestamp';
 
-/**
- * Every transaction that has changed something, in the order of the commit timestamps: read from the records on the
- * disks.
- */
+/** Reads from the disks all committed transactions that changed data, ordered by commit timestamp. */
 export function committedTransactions(group: StoreGroup): readonly ChangedTransaction[] {
   const changes = new Map<string, Change>();
   for (const { disk } of group.stores)

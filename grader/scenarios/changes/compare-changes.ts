@@ -6,12 +6,15 @@ import { printTimestamp } from '#kit/timestamp';
 
 import { describeChange } from './committed-changes';
 
-/** `"a"="1" at 8`. */
+/** Formats a change with its commit timestamp: `"a"="1" at 8`. */
 export function describeChangeAt(change: Change): string {
   return `${describeChange(change)} at ${printTimestamp(change.commitTimestamp)}`;
 }
 
-/** Compares changes in any order. @param why why the contract requires them: a sentence */
+/**
+ * Compares two sets of changes, ignoring their order.
+ * @param why a sentence for the failure message that explains the expected result
+ */
 export function compareChanges(
   expected: readonly string[],
   found: readonly string[],

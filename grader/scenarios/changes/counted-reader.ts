@@ -1,17 +1,15 @@
 import type { EngineIterator, EngineSnapshot, KeyRange } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 
-/** Counts what is read through a reader, and can fail. */
+/** A reader that counts its reads, and can inject a disk error. */
 export class CountedReader implements EngineSnapshot {
-  /** Values that were asked for, and entries that were found. */
+  /** The number of values requested plus the number of entries found. */
   reads = 0;
   /** Calls of `get`, and of `next` of its iterators. */
   accesses = 0;
   isClosed = false;
 
-  /**
-   * @param failingAccess the disk fails at this access, and works again afterwards: 1 for the first. 0: it never fails
-   */
+  /** @param failingAccess the number of the one access that fails, starting at 1; 0 if none fails */
   constructor(
     private readonly reader: EngineSnapshot,
     private readonly failingAccess = 0,

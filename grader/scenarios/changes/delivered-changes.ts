@@ -8,13 +8,13 @@ import type { RegionAnswers } from './region-answers';
 
 const PROPERTY = 'whole feed';
 
-/** What a feed has delivered, over all restarts of its reader. */
+/** Records the transactions that a change feed has delivered, across all restarts of its reader. */
 export class DeliveredChanges {
   private readonly transactions: ChangedTransaction[] = [];
-  /** After so many transactions the feed said that it was complete up to a timestamp. */
+  /** Each resolved timestamp that the feed reported, with the number of transactions it had delivered by then. */
   private readonly marks: { readonly count: number; readonly resolved: bigint }[] = [];
 
-  /** Where a reader continues after a restart. */
+  /** The timestamp from which the reader resumes after a restart. */
   get position(): bigint {
     return this.marks.at(-1)?.resolved ?? 0n;
   }
@@ -33,8 +33,9 @@ export class DeliveredChanges {
   }
 
   /**
-   * A copy that follows the feed must equal the source at each resolved timestamp.
-   * @param committed all transactions of the source @param answers of the regions to the readers
+   * Checks that a copy built from the feed equals the source at each resolved timestamp.
+   * @param committed all transactions of the source
+   * @param answers the responses that the regions sent to the readers
    */
   check(committed: readonly ChangedTransaction[], answers: RegionAnswers): void {
     let [at, next] = [0, 0];
@@ -77,7 +78,7 @@ function explain(
   );
 }
 
-/** The changes that the feed has left out, if it has delivered `found` at the place of `expected`. */
+/** Returns the changes that the feed skipped by delivering `found` instead of `expected`. */
 function missingChanges(
   { commitTimestamp, changes }: ChangedTransaction,
   found: ChangedTransaction | undefined,

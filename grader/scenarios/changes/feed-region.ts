@@ -24,16 +24,16 @@ interface RegionService {
 }
 
 export interface Expected {
-  /** As `describeChangeAt` prints them, in any order. */
+  /** The expected changes, formatted by `describeChangeAt`, in any order. */
   readonly changes: readonly string[];
   readonly property?: Property;
-  /** Why the contract requires it: a sentence. */
+  /** A sentence for the failure message that explains the expected result. */
   readonly why: string;
 }
 
 /**
- * `read()` first takes the batches, and then opens a reader. What is applied in between comes with the next call, but
- * the reader sees it.
+ * `read()` first takes the applied batches, and then opens a reader. A batch that is applied in between is visible to
+ * the reader, but is returned only by the next `read()`.
  */
 const BEFORE_READER = 'after read() has taken its batches, and before it has opened the reader';
 
@@ -43,21 +43,21 @@ const ANSWERS = [
   'after the third answer of the host',
 ] as const;
 
-/** A moment in a call of `next`. */
+/** A point during a call of `next` at which the test can run an action. */
 export type Moment = (typeof ANSWERS)[number] | typeof BEFORE_READER;
 
-/** What fails: a call to the host, or the n-th access to the data through a reader. */
+/** An injected fault: either a call to the host fails, or the n-th access through a reader. */
 export type HostFault = { readonly call: HostCall; readonly error: Error } | number;
 
 type HostCall = 'timestamp()' | 'read()';
 
 /**
- * A region without Raft. The test decides what it applies, and when. Timestamps are small numbers, unless the test sets
- * `lastTimestamp`.
+ * A fake region without Raft. The test decides which batches it applies, and when. Timestamps are small numbers, unless
+ * the test sets `lastTimestamp`.
  */
 export class FeedRegion {
   lastTimestamp = 100n;
-  /** Happens once, in the next call of a feed. */
+  /** A fault to inject once, during the next call of a feed. */
   fault: HostFault | undefined;
   private planned: { readonly moment: Moment; readonly work: () => Promise<void> } | undefined;
   private answers = 0;
@@ -100,20 +100,20 @@ export class FeedRegion {
     return ++this.lastTimestamp;
   }
 
-  /** Something happens once, at a moment of the next call. */
+  /** Schedules `work` to run once, at the given point of the feed's next call. */
   plan(moment: Moment, work: () => Promise<void>): void {
     this.planned = { moment, work };
     this.answers = 0;
   }
 
-  /** Does what was planned, if the moment has not come. */
+  /** Runs the scheduled work now if the call never reached its point. */
   async endPlan(): Promise<void> {
     const { planned } = this;
     this.planned = undefined;
     await planned?.work();
   }
 
-  /** A feed of the solution. */
+  /** Creates the solution's feed for this region. */
   feed(options: Partial<RegionFeedOptions> = {}): CheckedFeed {
     const { RegionFeed: Feed } = this.load<{ RegionFeed: typeof RegionFeed }>('#labs/lab6c/region-feed');
     const readers: CountedReader[] = [];
@@ -126,7 +126,8 @@ export class FeedRegion {
     const { runtime, engine } = this.store.service!;
     let taken: number | undefined;
     return {
-      // Slower than a read: calls that run at the same time end in the wrong order.
+      // Getting a timestamp is slower than a read, so a solution that starts both concurrently gets them in the wrong
+      // order.
       timestamp: async () => {
         await runtime.sleep(5);
         this.failIf('timestamp()');
@@ -162,7 +163,7 @@ export class FeedRegion {
   }
 }
 
-/** Calls a feed of the solution, and checks what holds for every call. */
+/** Wraps the solution's feed, and checks the invariants that hold for every call. */
 export class CheckedFeed {
   private readonly known = new Set<string>();
   private resolved = 0n;
@@ -174,7 +175,7 @@ export class CheckedFeed {
   ) {}
 
   /**
-   * @param why what has happened before the call: a sentence
+   * @param why a sentence for the failure message that says what happened before the call
    * @returns the resolved timestamp, and the changes that no earlier call has returned
    */
   async next(why?: string): Promise<RegionChanges> {
@@ -216,7 +217,10 @@ export class CheckedFeed {
     );
   }
 
-  /** Something fails during the next call. @param why what fails: a sentence */
+  /**
+   * Expects the next call to fail.
+   * @param why a sentence that describes the injected fault
+   */
   async expectError(why: string): Promise<void> {
     await checkRefused('DiskError', 'errors of the host', `${why} The feed must pass the error on. next()`, () =>
       this.call(),
@@ -224,7 +228,10 @@ export class CheckedFeed {
     this.checkClosed(`${why} The call next() has ended with this error.`);
   }
 
-  /** A call of the host rejects with `error`. @param why what fails: a sentence */
+  /**
+   * Expects the next call to reject with the same `error` as the host.
+   * @param why a sentence that describes the injected fault
+   */
   async expectSameError(error: Error, why: string): Promise<void> {
     const found = await this.call().then(
       () => undefined,
@@ -248,7 +255,9 @@ export class CheckedFeed {
     return found.resolved;
   }
 
-  /** The greatest safe timestamp is `max`. One less is accepted: it costs no time. */
+  /**
+   * Expects a resolved timestamp of `max`, the greatest safe one. `max - 1` is accepted too, because it adds no delay.
+   */
   async expectResolved(max: bigint, why: string): Promise<void> {
     const { resolved } = await this.next(why);
     check(

@@ -7,8 +7,8 @@ import { Unavailable } from '#kit/unavailable';
 import { printTimestamp } from '#kit/timestamp';
 
 /**
- * What happens to a transaction of the target: others conflict with it twice, another copier is faster with the next
- * transactions of the source, the copier never learns whether it has committed, or the position cannot be read.
+ * A fault of a transaction on the target: it conflicts twice, another copier copies the next source transactions first,
+ * the outcome of its commit is unknown, or the position cannot be read.
  */
 export type TargetFault =
   | 'conflict'
@@ -18,7 +18,9 @@ export type TargetFault =
   | 'position not read'
   | undefined;
 
-/** A target in memory. After each commit it must equal the source at its position. */
+/**
+ * An in-memory copy target. After each commit, it checks that its data equals the source's data at the stored position.
+ */
 export class ModelTarget implements CopyTarget {
   position = 0n;
   /** The errors with which calls have rejected. */
@@ -39,7 +41,7 @@ export class ModelTarget implements CopyTarget {
 
   async run(work: (transaction: CopyTransaction) => Promise<void>): Promise<void> {
     const fault = this.faultOf(++this.commits);
-    // Its writes are lost. The work begins again.
+    // The writes of this attempt are discarded, and the transaction is retried.
     if (fault === 'conflict' || fault === 'another copier') await this.attempt(work);
     if (fault === 'conflict') await this.attempt(work);
     if (fault === 'another copier') this.copyAhead();
@@ -110,7 +112,7 @@ export class ModelTarget implements CopyTarget {
   }
 }
 
-/** The target compares texts. They are computed once, because a value can be large. */
+/** A transaction formatted for comparison. The texts are cached, because values can be large. */
 interface PrintedTransaction {
   readonly commitTimestamp: bigint;
   readonly changes: readonly { readonly key: string; readonly value: string | undefined }[];

@@ -24,7 +24,7 @@ const KEY_COUNT = 6;
 const TTL_MS = 3_000;
 const LONGER_THAN_TTL = composeTimestamp({ physicalMs: 10 * TTL_MS, logical: 0 });
 
-/** What a test checks besides the changes. The tasks of the page add these to a feed one after the other. */
+/** The features that a test checks in addition to the changes. The tasks of the lab page add them one by one. */
 export interface Subjects {
   readonly resolved?: boolean;
   readonly copies?: boolean;
@@ -42,12 +42,15 @@ interface Mutation {
 interface Follower {
   readonly feed: CheckedFeed;
   readonly options: RegionFeedOptions;
-  /** The number of committed changes at its last call. */
+  /** The number of committed changes when this feed was last called. */
   seen: number;
   resolved: bigint;
 }
 
-/** Feeds begin at random moments, and are called at random moments. @param actor each has other draws */
+/**
+ * Starts feeds at random times, calls them at random times, and compares their results with the model.
+ * @param actor selects an independent stream of random choices
+ */
 export async function followRandomRegion(context: ScenarioContext, actor: number, subjects: Subjects): Promise<void> {
   await new RandomRegion(await FeedRegion.start(context), new Draws(context, STEPS, actor), subjects).run();
 }
@@ -165,7 +168,7 @@ class RandomRegion {
     await this.region.apply(rolledBack(key, this.region.allocate()));
   }
 
-  /** A feed can begin after the commit timestamp of a transaction that still has locks. */
+  /** Starts a new feed, possibly after the commit timestamp of a transaction that still holds locks. */
   private beginFeed(): void {
     const { draws, region, committed } = this;
     const commit = committed.length > 0 ? draws.oneOf(committed).commitTimestamp : 0n;
@@ -197,9 +200,9 @@ class RandomRegion {
   }
 
   /**
-   * The oldest lock is enough. A feed may be more exact: a lock of the kind `Lock` becomes no change, and one of async
-   * commit names its earliest commit timestamp.
-   * @param present the last timestamp before the call
+   * Checks the resolved timestamp. It is enough to resolve up to the oldest lock. A feed may go further: a lock of kind
+   * `Lock` never becomes a change, and an async-commit lock states its minimum commit timestamp.
+   * @param present the last timestamp allocated before the call
    */
   private checkResolved({ resolved: before }: Follower, found: bigint, present: bigint, what: string): void {
     const locks = this.locked.map(({ lock }) => lock);

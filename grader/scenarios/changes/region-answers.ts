@@ -7,7 +7,7 @@ import { contains } from '#kit/store/key-range';
 import { printTimestamp } from '#kit/timestamp';
 import type { ChangedKey, ChangesRequest, ChangesResponse } from '#kit/wire/kvrpc';
 
-/** A region has answered that these are all changes of the range from one position to another one. */
+/** A region's response: all changes of a key range between two positions. */
 interface Answer {
   readonly regionId: number;
   readonly range: KeyRange;
@@ -17,11 +17,11 @@ interface Answer {
   readonly changes: readonly ChangedKey[];
 }
 
-/** What the regions have answered to a reader of the feed. It tells where a missing change was lost. */
+/** Records the regions' responses to a feed reader, so that a failure can say where a missing change was lost. */
 export class RegionAnswers {
   private readonly answers: Answer[] = [];
 
-  /** The same requests. Their answers are remembered. */
+  /** Wraps `requests` so that their responses are recorded. */
   watch(requests: RegionRequests): Pick<RegionRequests, 'send' | 'regionOf'> {
     const send: RegionRequests['send'] = async (method, key, request, timeoutMs) => {
       let sent: ReturnType<typeof request>;
@@ -50,7 +50,7 @@ export class RegionAnswers {
 
   /**
    * @param change a committed change that the feed has not delivered
-   * @returns the part of the solution that has lost it: a sentence
+   * @returns a sentence that names the part of the solution that lost it
    */
   explainMissing(change: Change): string {
     const wrong = this.answers.find(

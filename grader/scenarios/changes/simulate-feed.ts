@@ -16,22 +16,25 @@ import { SimulatedReader } from './simulated-reader';
 
 const BOUNDS = ['e', 'm', 't'];
 
-/** Regions are split at these keys: also between two keys of the workload. */
+/** The keys at which regions are split. Some lie between two keys of the workload. */
 const SPLIT_KEYS = [
   ...['a/list', 'ab', 'e/row 2', 'm/m', 't/row 1'].map(bytesOf),
   Uint8Array.of(0x81),
   Uint8Array.of(0xff, 0x00),
 ].map(lockKey);
 
-/** These writes are not recorded for the checker of snapshot isolation, which knows only texts. */
+/**
+ * Writes binary keys and values. The snapshot isolation checker handles only text, so these writes are not recorded for
+ * it.
+ */
 const writeAnyBytes: TransactionKind = {
   name: 'write keys and values with any bytes',
   async run({ transaction }, draw) {
     const [keys, values] = [awkwardKeys(), awkwardValues()];
-    // Keys that are easy to confuse are neighbours.
+    // Choose adjacent keys, because similar keys are adjacent in the list.
     const first = draw(keys.length);
     for (const key of [...keys.slice(first, first + 2), keys[draw(keys.length)]!]) {
-      // The last value is large, so it is rare.
+      // The last value is large, so draw it rarely.
       const value = values[draw(draw(8) === 0 ? values.length : values.length - 1)]!;
       if (draw(4) === 0) transaction.delete(key);
       else transaction.put(key, value);
@@ -39,7 +42,7 @@ const writeAnyBytes: TransactionKind = {
   },
 };
 
-/** A recorded scan would find the keys of `writeAnyBytes`, which no recorded transaction has written. */
+/** Scans are excluded: they would find the keys of `writeAnyBytes`, whose writes the checker does not know. */
 const KINDS = [...ALL_KINDS.filter(({ name }) => name !== 'scan'), writeAnyBytes, writeAnyBytes, writeAnyBytes];
 
 export interface FeedSimulation {
@@ -48,9 +51,9 @@ export interface FeedSimulation {
   readonly untilMs: number;
   /** How transactions commit. */
   readonly options: TransactionCluster['options'];
-  /** One of so many transactions ends with a crash of its client. 0: none. */
+  /** The client crashes in one of this many transactions. 0: never. */
   readonly crashOneOf: number;
-  /** One of so many requests to all regions ends with a crash of the reader. 0: none. */
+  /** The reader crashes in one of this many rounds of requests to the regions. 0: never. */
   readonly readerCrashOneOf: number;
   readonly changesRegions: boolean;
 }

@@ -32,7 +32,7 @@ export class SimulatedReader {
   constructor(
     private readonly context: ScenarioContext,
     private readonly cluster: TransactionCluster,
-    /** One of so many rounds ends with a crash of the reader. 0: none. */
+    /** The reader crashes in one of this many rounds. 0: never. */
     private readonly crashOneOf = 0,
   ) {
     this.client = context.client();

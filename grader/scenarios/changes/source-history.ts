@@ -61,7 +61,10 @@ export function randomHistory(context: ScenarioContext, count: number, from: big
   return { keys, history: transactionsOf(changes.flat()) };
 }
 
-/** Small timestamps are easy to read. Real ones are equal to their neighbours if they are converted to numbers. */
+/**
+ * Draws a small or a realistic first timestamp. Small ones are easy to read. Realistic ones expose a solution that
+ * converts them to `number` and loses precision.
+ */
 export function drawFirstTimestamp(context: ScenarioContext): bigint {
   return new Draws(context, DATA, 1).oneOf([0n, LARGE]);
 }
@@ -72,7 +75,7 @@ export function longHistory(count: number): readonly ChangedTransaction[] {
   return transactionsOf([...MANY_KEYS.map((key) => change(key, 'x', 4n, 5n)), ...later]);
 }
 
-/** The solution's modules, without a disk. */
+/** Loads the solution's modules, without a disk. */
 export async function loadCode(context: ScenarioContext): Promise<ModuleScope> {
   const store = context.store((_, code) => Promise.resolve(code));
   await store.start();

@@ -18,7 +18,7 @@ interface Cluster {
   readonly region: FeedRegion;
   readonly feed: CheckedFeed;
   readonly merger: ChangeMerger;
-  /** Up to which timestamp of the other cluster this one has all changes. */
+  /** This cluster has all changes of the other cluster up to this timestamp. */
   position: bigint;
 }
 
@@ -35,7 +35,7 @@ export class TwoClusters {
     return new TwoClusters([await start('first'), await start('second')]);
   }
 
-  /** A program writes a key. */
+  /** Writes a key as an application would, not as the copier. */
   async write(name: Name, key: string, value: string): Promise<void> {
     const { region } = this.clusters.find((cluster) => cluster.name === name)!;
     await region.apply(...committedPut(key, value, region.allocate(), region.allocate()));
@@ -53,7 +53,9 @@ export class TwoClusters {
     await copy(targetOf(target), source.merger.take());
   }
 
-  /** @param transactions how many transactions with changes each cluster must have: every write once */
+  /**
+   * @param transactions the expected number of writing transactions in each cluster; each write must occur exactly once
+   */
   check(expected: Readonly<Record<string, string>>, transactions: number): void {
     for (const { name, region } of this.clusters) {
       const history = transactionsOf([...changesOn(region.data)]);

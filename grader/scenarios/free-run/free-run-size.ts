@@ -5,5 +5,5 @@ export interface FreeRunSize {
   readonly clients: number;
 }
 
-/** What stores and clients do if nobody decides. */
+/** The default behaviour of stores and clients in the debugger, when the user does not intervene. */
 export type FreeRun = (context: ScenarioContext, size: FreeRunSize) => Promise<void>;

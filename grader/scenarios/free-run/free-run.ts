@@ -14,11 +14,11 @@ export function freeRunId(part: string, { stores, clients }: FreeRunSize): strin
 }
 
 /**
- * Stores and clients with which a person tries things in the debugger. It is no test of the catalogue: it has no
- * points, and what happens in it is up to the person. All invariants are checked, and after each answer the history.
+ * Creates a free run: stores and clients to experiment with in the debugger. It is not a graded test and has no points.
+ * All invariants are checked, and the history is checked after each answer.
  *
- * @param own what the part itself defines
- * @returns `undefined` for the id of another test
+ * @param own the part's own free run, if it defines one
+ * @returns `undefined` if `id` does not name a free run
  */
 export function freeRunById(id: string, own?: FreeRun): SimulatedTest | undefined {
   const [, part, stores, clients] = /^(\w+)\/free-run-([1-9])-([1-9])$/.exec(id) ?? [];
@@ -36,7 +36,7 @@ function freeRun(part: string, size: FreeRunSize, run: FreeRun): SimulatedTest {
       'you decide what happens',
     points: 0,
     seeds: 1,
-    // A person can cause all of them. None is drawn.
+    // The user can inject any of these faults. None is injected at random.
     faults: ALL_FAULTS,
     references: LINEARIZABILITY,
     docsAnchor: 'linearizability',
@@ -45,8 +45,8 @@ function freeRun(part: string, size: FreeRunSize, run: FreeRun): SimulatedTest {
 }
 
 /**
- * The parts of the course build on each other, so the position of a part decides. Optional parts extend Raft, unless
- * they define their own run.
+ * Chooses the free run by the part's position in the course, because parts build on each other. Optional parts use the
+ * Raft run, unless they define their own.
  */
 function freeRunOf(name: string): FreeRun {
   const has = (first: string): boolean => positionOf(name) >= positionOf(first);

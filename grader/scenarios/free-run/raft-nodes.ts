@@ -10,8 +10,8 @@ const PROPOSALS = 10;
 const TIMEOUT_MS = 200;
 
 /**
- * Plain Raft nodes. A message has one entry, so that a person sees each of them travel.
- * @param config turns on what a part adds to the nodes
+ * Runs plain Raft nodes. Each append carries one entry, so that the user can follow each entry.
+ * @param config enables the features that a part adds to the nodes
  */
 export async function runRaftNodes(
   context: ScenarioContext,

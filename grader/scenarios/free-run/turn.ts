@@ -1,10 +1,10 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
-/** If nobody decides, a client does the next thing so long after the last one. */
+/** The pause between two operations of a client, unless the user triggers the next one earlier. */
 const PAUSE_MS = 500;
 
-/** Completes when the client may do something: a person can choose this event at any time. */
+/** Waits until the client may start its next operation. The user can trigger this event at any time. */
 export function turn({ simulation }: ScenarioContext, client: number, what: string): Promise<void> {
   return new Promise(
     (resolve) =>

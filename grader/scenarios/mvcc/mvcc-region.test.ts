@@ -9,7 +9,7 @@ import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 import { MvccRegion } from './mvcc-region';
 import { committedPut, lockedBy } from './records';
 
-/** All modules from the same files as in a grade. */
+/** Load all modules from the same files as the grader does. */
 const code = { instance: () => ({ load: <Module>(name: string) => jest.requireActual<object>(name) as Module }) };
 
 test('requests read and write the disk, and the trace has them in words', async () => {

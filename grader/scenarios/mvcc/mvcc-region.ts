@@ -27,7 +27,10 @@ import {
 interface RegionService extends TransactionRequests {
   readonly code: ModuleScope;
   readonly engine: Engine;
-  /** The data as handlers get it. All have the same latches. @param wrote is called after each batch */
+  /**
+   * Creates the `MvccStore` that handlers receive. All instances share the same latches.
+   * @param wrote is called after each batch
+   */
   readonly newStore: (wrote?: () => void) => MvccStore;
 }
 
@@ -44,7 +47,7 @@ export interface ObservedRequest {
 
 /** A store with the data of one region, without Raft. Requests have latches, as on a replicated store. */
 export class MvccRegion {
-  /** Calls the handlers of the solution directly. */
+  /** Calls the solution's handlers directly, without the network. */
   readonly requests: TransactionRequests;
   private subjects = 0;
 
@@ -62,7 +65,7 @@ export class MvccRegion {
     );
   }
 
-  /** @param records what earlier transactions have left; see `records.ts` */
+  /** @param records the initial content of the disk; see `records.ts` */
   static async start(
     context: ScenarioContext,
     records: WriteBatch = [],
@@ -75,7 +78,7 @@ export class MvccRegion {
     return region;
   }
 
-  /** A module of the solution, as the store has it. */
+  /** Returns the store's instance of a module of the solution. */
   load<Exports>(name: string): Exports {
     return this.store.service!.code.load<Exports>(name);
   }
@@ -85,12 +88,15 @@ export class MvccRegion {
     return this.store.service!.engine.write(batch, { sync: true });
   }
 
-  /** For calls of functions that handlers use. The caller closes the reader, and may write the batch. */
+  /**
+   * Opens a transaction, for testing the functions that handlers use. The caller closes its reader, and may write its
+   * batch.
+   */
   transaction(startTimestamp: bigint): MvccTransaction {
     return { reader: this.store.service!.engine.snapshot(), startTimestamp, batch: [] };
   }
 
-  /** The data as handlers get it, with the latches of the region. */
+  /** Returns the `MvccStore` that handlers receive, with the region's latches. */
   mvccStore(): MvccStore {
     return this.store.service!.newStore();
   }
@@ -110,12 +116,12 @@ export class MvccRegion {
     });
   }
 
-  /** A lane in reports, for something that the test makes. `name` is its name in messages. */
+  /** Adds a lane to the report for an object that the test creates. `name` identifies the object in messages. */
   subject(name: string): SubjectNotes {
     return new SubjectNotes(this.context.simulation, `${this.store.actor}, subject ${++this.subjects}`, name);
   }
 
-  /** Each record on the disk in words; see `describeRecords`. */
+  /** A description of each record on the disk; see `describeRecords`. */
   get records(): readonly string[] {
     return describeRecords(this.store.disk.tree);
   }
@@ -126,10 +132,10 @@ export class MvccRegion {
   }
 }
 
-/** More than the timestamp of any version. */
+/** A key suffix that sorts after the encoded timestamp of every version. */
 const AFTER_VERSIONS = new Uint8Array(UINT64_BYTES + 1).fill(0xff);
 
-/** Each record of transactions in words: locks, then writes, then values, each in the order of its keys. */
+/** Describes each MVCC record: locks, then writes, then values, each in key order. */
 export function describeRecords(tree: MemTree, range?: KeyRange): readonly string[] {
   return ['lock', 'write', 'default'].flatMap((cf) => {
     const cursor = tree.cursor(cf, range);
@@ -156,7 +162,7 @@ async function boot(engine: Engine, code: ModuleScope, observer: RequestObserver
   };
   const requests = makeRequests(async (name, request) => {
     const observed = observer?.begin(name, request);
-    // A module is loaded when its request is called first: later parts may be missing.
+    // Load each module on its first request, because the student may not have written later parts yet.
     const handle = code.load<Record<typeof name, Handler>>(moduleOf(name))[name];
     const response = await handle(newStore(observed && (() => observed.wrote())), request);
     observed?.answered(response);
@@ -165,7 +171,10 @@ async function boot(engine: Engine, code: ModuleScope, observer: RequestObserver
   return { ...requests, code, engine, newStore };
 }
 
-/** The store refuses such a request, too, with an exception. A violation leads to the section that explains latches. */
+/**
+ * Reports a misuse of latches as a violation. The store would throw anyway, but a violation links to the section that
+ * explains latches.
+ */
 function checkingLatches(store: MvccStore): MvccStore {
   const checked =
     <Response>(keys: readonly Uint8Array[], request: (transaction: MvccTransaction) => Promise<Response>) =>

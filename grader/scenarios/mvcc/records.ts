@@ -1,17 +1,17 @@
-/** Records as transactions leave them on the disk, for the start of a test. */
+/** Builders for the MVCC records that transactions leave on the disk. Tests use them to set up their initial data. */
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { lockKey, versionKey } from '#kit/mvcc/keys';
 import { encodeLock } from '#kit/mvcc/lock';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 
-/** More than any limit that a solution could have for its loops. */
+/** Enough keys to exceed any limit that a solution is likely to have in its loops. */
 export const MANY = 1_100;
 
-/** In ascending order. */
+/** `MANY` keys, in ascending order. */
 export const MANY_KEYS: readonly string[] = Array.from({ length: MANY }, (_, i) => `key ${1_000 + i}`);
 
-/** The transaction that started at `start` has put `value`, and has committed at `commit`. */
+/** The records of a transaction that started at `start`, put `value`, and committed at `commit`. */
 export function committedPut(key: Data, value: Data, start: bigint, commit: bigint): WriteBatch {
   return [storedValue(key, value, start), committed(key, WriteKind.Put, start, commit)];
 }
@@ -30,7 +30,7 @@ export function rolledBack(key: Data, start: bigint): WriteOperation {
   return committed(key, WriteKind.Rollback, start, start);
 }
 
-/** A value without a record that makes it visible. */
+/** A value without the write record that would make it visible. */
 export function storedValue(key: Data, value: Data, start: bigint): WriteOperation {
   return { type: 'put', cf: 'default', key: versionKey(dataBytes(key), start), value: dataBytes(value) };
 }

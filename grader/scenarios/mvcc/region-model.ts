@@ -22,7 +22,7 @@ export interface RegionModel {
 
 export const EMPTY_REGION: RegionModel = { locks: [], writes: [], values: [] };
 
-/** The records on the disk. */
+/** Converts the model into the records that must be on the disk. */
 export function recordsOf({ locks, writes, values }: RegionModel): WriteBatch {
   return [
     ...locks.map(({ key, ...lock }) => lockedBy(key, lock.startTimestamp, lock)),
@@ -57,7 +57,9 @@ export function valueAt(region: RegionModel, key: Uint8Array, timestamp: bigint)
     ?.value;
 }
 
-/** Why a key cannot be locked: the lock of another transaction, or the commit timestamp of a record. */
+/**
+ * The reason why a key cannot be locked: another transaction's lock, or a conflicting write with this commit timestamp.
+ */
 export type Obstacle = OfKey & ({ readonly lock: Lock } | { readonly conflict: bigint });
 
 export function prewrite(

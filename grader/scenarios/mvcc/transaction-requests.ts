@@ -32,7 +32,7 @@ export interface TransactionRequests {
 
 export type RequestName = keyof TransactionRequests;
 
-/** The handler of a solution. */
+/** A request handler of the solution. */
 export type Handler = (store: MvccStore, request: never) => Promise<unknown>;
 
 /** The module that exports the handler of each request, under the name of the request. */
@@ -52,7 +52,7 @@ export function moduleOf(name: RequestName): string {
   return MODULES[name];
 }
 
-/** The request in words. */
+/** Describes a request for messages and reports. */
 export function describeRequest<Name extends RequestName>(
   name: Name,
   request: Parameters<TransactionRequests[Name]>[0],
@@ -62,8 +62,8 @@ export function describeRequest<Name extends RequestName>(
 }
 
 /**
- * Requests of which each is sent by `send`.
- * @param what names the request in the trace, which hashes it: with timestamps as plain numbers
+ * Builds a `TransactionRequests` whose methods all call `send`.
+ * @param what names the request in the trace. It is part of the trace hash, and prints timestamps as plain numbers
  */
 export function makeRequests(
   send: (name: RequestName, request: never, what: string) => Promise<unknown>,

@@ -2,7 +2,10 @@ import { EMPTY_BYTES } from '#kit/bytes';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type ConfChange, ConfChangeType } from '#kit/wire/raft';
 
-/** The logs of the founders begin after this entry: a new peer needs a snapshot, which has the members. */
+/**
+ * The logs of the initial members begin after this entry. A new peer therefore needs a snapshot, which tells it the
+ * members.
+ */
 export const START = { index: 5, term: 1 } as const;
 
 export function addNode(nodeId: number): ConfChange {
@@ -13,7 +16,7 @@ export function removeNode(nodeId: number): ConfChange {
   return { changeType: ConfChangeType.RemoveNode, nodeId, context: EMPTY_BYTES };
 }
 
-/** The initial storage of the founders of a group: a compacted log without entries. */
+/** The storage of an initial member of a group: a compacted log without entries. */
 export function foundersStorage(founders: readonly number[]): MemoryRaftStorage {
   const storage = new MemoryRaftStorage();
   storage.reset(START.index, START.term, founders);

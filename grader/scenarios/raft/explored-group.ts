@@ -15,7 +15,10 @@ export interface ExploredGroup extends Pick<GroupCode, 'config' | 'changes'> {
 
 const MEMBERS = [1, 2, 3] as const;
 
-/** A test adds the inputs that it explores. The limit of states is above the number of states of the reference. */
+/**
+ * Exploration bounds with no inputs; each test adds its own. The state limit is above the number of states that the
+ * reference reaches.
+ */
 export const NO_INPUTS: RaftBounds = {
   inputs: 0,
   campaigns: 0,

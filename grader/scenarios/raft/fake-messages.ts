@@ -69,7 +69,7 @@ export function storageWith(terms: readonly number[], hardState: Partial<HardSta
   return storage;
 }
 
-/** The entries up to `index` are applied, and were discarded. 0: none. */
+/** Marks the entries up to `index` as applied and compacts them. 0 compacts nothing. */
 export function compactTo(storage: MemoryRaftStorage, index: number): MemoryRaftStorage {
   if (index === 0) return storage;
   storage.setAppliedIndex(index);

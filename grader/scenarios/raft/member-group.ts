@@ -43,7 +43,7 @@ export class MemberGroup extends ScriptedGroup {
     return new MemberGroup(context, members);
   }
 
-  /** Node `leader` leads a group of founders, which have its log. */
+  /** Starts a group in which `leader` is elected and all initial members have its log. */
   static async led(
     context: ScenarioContext,
     options: MemberGroupOptions,
@@ -69,7 +69,10 @@ export class MemberGroup extends ScriptedGroup {
     this.checkProgress(driver);
   }
 
-  /** Without progress of a member, the next append would crash the leader somewhere in lab2a. */
+  /**
+   * Checks that the leader tracks the progress of every member. Otherwise the next append would throw inside the code
+   * of lab2a.
+   */
   private checkProgress({ node }: RaftDriver): void {
     const { config, role, members, progress } = node.inspect();
     const without = role === 'leader' ? members.filter((id) => !progress.has(id)) : [];
@@ -82,7 +85,10 @@ export class MemberGroup extends ScriptedGroup {
     );
   }
 
-  /** The candidate requests no votes, or nobody answers: both are rules of this part. Otherwise those of lab2a. */
+  /**
+   * If the candidate requests no votes, or no node responds, a membership rule is violated. Otherwise a rule of lab2a
+   * is.
+   */
   protected override failedElection(id: number, since: number): Property {
     const sent = this.sent.slice(since);
     if (!sent.some(({ from, msgType }) => from === id && msgType === MessageType.MsgRequestVote))
@@ -91,7 +97,7 @@ export class MemberGroup extends ScriptedGroup {
     return isAnswered ? 'elections' : 'removed members';
   }
 
-  /** @param data of the entry, if the test compares it. Default: the encoded change */
+  /** @param data the entry's data, if the test compares it. Default: the encoded change */
   proposeChange(id: number, change: ConfChange, data?: Uint8Array): { index: number; term: number } {
     const what =
       'proposeConfChange: ' + `${describeConfChange(change)}${data === undefined ? '' : `, data ${printBytes(data)}`}`;
@@ -143,7 +149,7 @@ export class MemberGroup extends ScriptedGroup {
     check(found === commit, property, () => `${when}. Expected commit index ${commit} of node ${id}, found ${found}.`);
   }
 
-  /** Node `id` leads, in the present term if one is given. */
+  /** Checks that node `id` is the leader in `term`. */
   expectLeader(id: number, property: Property, when: string, term = this.status(id).term): void {
     const status = this.status(id);
     const isRight = status.role === 'leader' && status.term === term;

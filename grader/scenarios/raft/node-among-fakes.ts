@@ -1,5 +1,6 @@
 /**
- * One node of the solution. The test plays all other nodes, so their number, their ids and their messages cost nothing.
+ * Tests one node of the solution. The test fakes all other nodes, so it can freely choose their number, ids and
+ * messages.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { printDistinctly } from '#grader/scenarios/awkward-data';
@@ -17,13 +18,13 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { ScriptedGroup } from './scripted-group';
 import { type MemberConfig, ScriptedMember } from './scripted-member';
 
-/** Ids with gaps, and in another order if they are sorted as text. */
+/** Node ids with gaps, whose numeric order differs from their order as strings. */
 export const NODE_IDS: readonly number[] = [1, 2, 3, 5, 9, 10, 11, 20, 33, 100];
 
 /** A node that is never a member. */
 export const STRANGER = 7;
 
-/** Runs a scenario several times. Each run is a part of the test and has its own draws, so it can be replayed alone. */
+/** Runs a scenario several times. Each run has its own random choices, so it can be replayed alone. */
 export async function drawnRuns(
   context: ScenarioContext,
   purpose: Purpose,
@@ -33,7 +34,10 @@ export async function drawnRuns(
   for (let number = 1; number <= runs; number++) await context.part(() => run(new Draws(context, purpose, number)));
 }
 
-/** What the node sends waits in it until the test calls `flush`, as with a host that is busy. */
+/**
+ * One real node whose peers are fake. Its outgoing messages stay queued until the test calls `flush`, as with a busy
+ * host.
+ */
 export class NodeAmongFakes extends ScriptedGroup {
   private constructor(
     context: ScenarioContext,
@@ -65,7 +69,10 @@ export class NodeAmongFakes extends ScriptedGroup {
     return this.state.members.filter((member) => member !== this.id);
   }
 
-  /** The node handles one input, which must not change the messages that wait. @returns the messages that it adds */
+  /**
+   * Gives the node one input, and checks that its queued messages do not change.
+   * @returns the newly queued messages
+   */
   handle(what: string, property: Property, action: (node: RaftNode) => unknown): readonly Message[] {
     const { length } = this.state.messages;
     const before = this.state.messages.filter(mustStay).map(describeEnvelope);
@@ -84,14 +91,17 @@ export class NodeAmongFakes extends ScriptedGroup {
     return this.state.messages.slice(length);
   }
 
-  /** The node receives a fake message. @returns the messages that it adds */
+  /**
+   * Delivers a fake message to the node.
+   * @returns the newly queued messages
+   */
   receive(message: Message, property: Property): readonly Message[] {
     const what =
       `step with a fake message of node ${message.from}: ` + `${describeInput(message)}, ${describeContext(message)}`;
     return this.handle(what, property, (node) => node.step(message));
   }
 
-  /** The host takes the messages that wait. They are lost. */
+  /** Takes the node's queued messages and drops them. */
   flush(): void {
     this.together(this.id, () => undefined);
     this.takeInFlight();
@@ -107,14 +117,14 @@ export class NodeAmongFakes extends ScriptedGroup {
   }
 }
 
-/** `context "7"`, or `no context`. */
+/** Formats the context of a message: `context "7"`, or `no context`. */
 export function describeContext({ context }: Pick<Message, 'context'>): string {
   return context === undefined ? 'no context' : `context ${printDistinctly(context)}`;
 }
 
 /**
- * A heartbeat that waits may get the context of a new round: it leaves after the round has begun. Nobody reads the
- * context of an append.
+ * Whether a queued message must stay unchanged. A queued heartbeat may take the context of a newer round, because it is
+ * sent after that round began. The context of an append is never read.
  */
 function mustStay({ msgType }: Message): boolean {
   return msgType !== MessageType.MsgHeartbeat && msgType !== MessageType.MsgAppend;

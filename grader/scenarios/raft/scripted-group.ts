@@ -26,7 +26,7 @@ export const ELECTION_TICKS = 10;
 export const HEARTBEAT_TICKS = 2;
 
 export interface GroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members'>> {
-  /** Members 1, 2, … */
+  /** The number of members. Their ids are 1, 2, … */
   readonly size: number;
   /** The initial storage of a node. Default: an empty one. */
   readonly storage?: (id: number) => MemoryRaftStorage | undefined;
@@ -35,9 +35,7 @@ export interface GroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members
 /** How many elections a node starts before a test gives up. The other nodes tick once in between. */
 const ATTEMPTS_MAX = 4 * ELECTION_TICKS;
 
-/**
- * The limits, in rounds of messages and in messages, after which a group without ticks and proposals must be silent.
- */
+/** Without ticks and proposals, a group must stop sending within this many rounds and messages. */
 const ROUNDS_MAX = 2_000;
 const MESSAGES_MAX = 20_000;
 
@@ -49,7 +47,7 @@ const MESSAGES_MAX = 20_000;
 export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   /** Messages that are dropped instead of delivered. */
   isDropped: (message: Message) => boolean = () => false;
-  /** Nodes whose hosts are busy: what these nodes send waits in them. */
+  /** The nodes whose hosts are busy: their outgoing messages stay queued in the node. */
   readonly busy = new Set<number>();
   private readonly shown = new Map<number, string>();
   private readonly notes = new Map<number, StateNotes>();
@@ -114,7 +112,11 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     this.call(id, `step with a fake message: ${describeInput(message)}`, (node) => node.step(copyOf(message)));
   }
 
-  /** Calls a node. @param what the call, and @param returned its result, for the report */
+  /**
+   * Calls a node.
+   * @param what describes the call for the report
+   * @param returned describes its result for the report
+   */
   protected call<Result>(
     id: number,
     what: string,
@@ -125,14 +127,14 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     return this.act(id, (node) => tracedCall(notes, { call: () => what, result: returned }, () => action(node)));
   }
 
-  /** @returns the messages that a node sends because of `message`; they are not in flight */
+  /** Delivers `message` to a node and returns its responses, without sending them. */
   responsesTo(id: number, message: Message): readonly Message[] {
     const before = this.inFlight.length;
     this.step(id, message);
     return this.inFlight.splice(before).map((sent) => sent.message);
   }
 
-  /** The host of a node handles several inputs before it takes what the node sends. */
+  /** Runs `act`, which gives a node several inputs, and only then collects the node's outgoing messages. */
   together(id: number, act: () => void): void {
     this.busy.add(id);
     act();
@@ -154,7 +156,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     this.isDropped = () => false;
   }
 
-  /** Delivers the oldest message, or any other one. */
+  /** Delivers the message at `position` among those in flight; by default the oldest. */
   deliver(position = 0): void {
     const [next] = this.inFlight.splice(position, 1);
     const { number, message, handedOut } = next!;
@@ -201,8 +203,8 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   }
 
   /**
-   * Makes a node the leader. One campaign may not be enough: its term may be too low, and the other nodes may grant no
-   * vote before they have not heard from their leader for an election timeout.
+   * Makes a node the leader. This may take several campaigns: its term may be too low, and other nodes may refuse to
+   * vote until their leader has been silent for an election timeout.
    */
   async elect(id: number): Promise<void> {
     const sent = this.sent.length;
@@ -211,7 +213,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
       await this.settle();
       if (this.status(id).role === 'leader') return;
       for (const other of this.ids) if (this.status(other).role !== 'leader') this.tick(other);
-      // No other node is to be elected in between.
+      // Drop the messages in flight, so that no other node wins an election in between.
       this.takeInFlight();
     }
     check(
@@ -252,8 +254,8 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     const { term } = this.status(id);
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       this.campaign(id);
-      // With pre-vote, others have to answer first, perhaps after they have not heard from their leader for an election
-      // timeout.
+      // With pre-vote, the node first needs responses from the others. They may refuse until their leader has been
+      // silent for an election timeout.
       while (!this.isCandidate(id, term) && this.inFlight.length > 0) this.deliver();
       const requests = this.takeInFlight().filter(({ from }) => from === id);
       if (this.isCandidate(id, term)) return requests;
@@ -274,7 +276,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     return role === 'candidate' && term > after;
   }
 
-  /** The status of a node is as expected. */
+  /** Checks that a node's status has the expected fields. */
   expect(id: number, expected: Partial<RaftStatus>, property: Property, when: string): void {
     const differs = compareStatus(expected, this.status(id));
     check(
@@ -308,7 +310,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     }
     this.notes.get(id)?.show(() => {
       const state = this.driver(id).node.inspect();
-      // Without readies, nothing moves the stable index.
+      // Hide the stable index: this group handles no readies, so it never advances.
       return { ...describeState(state), stable: '', timer: describeTimer(state) };
     });
   }
@@ -319,7 +321,7 @@ export function returnsEntry({ index, term }: { readonly index: number; readonly
   return `returns ${index}@${term}`;
 }
 
-/** A node may keep what a message holds. */
+/** Copies a message, because the receiving node may keep references to its content. */
 function copyOf(message: Message): Message {
   const entries = message.entries.map((entry) => ({ ...entry, data: dataOf(message, entry).slice() }));
   return { ...message, entries, snapshot: message.snapshot === undefined ? undefined : copySnapshot(message.snapshot) };

@@ -7,7 +7,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { RaftConfig } from '#kit/raft/config';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 
-/** `random`: by default that of the store. */
+/** The configuration of a member. `random` defaults to the store's random number generator. */
 export type MemberConfig = Omit<RaftConfig, 'random'> & Partial<Pick<RaftConfig, 'random'>>;
 
 /** One node of a group, on a store of its own, which has its own instance of the solution's code. */
@@ -35,7 +35,7 @@ export class ScriptedMember implements RaftMember {
     return this.config.id;
   }
 
-  /** Its name in the trace. */
+  /** The node's name in the trace. */
   get actor(): string {
     return this.store.actor;
   }
@@ -44,7 +44,7 @@ export class ScriptedMember implements RaftMember {
     return this.store.service!;
   }
 
-  /** Crashes, and starts again from its disk, to which all that it had was persisted. */
+  /** Persists the node's whole state, crashes the node, and restarts it from its disk. */
   async restart(): Promise<void> {
     this.driver.persistState();
     this.store.crash();

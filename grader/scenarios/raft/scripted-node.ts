@@ -43,7 +43,7 @@ export class ScriptedCode implements ModuleScope {
     return this.store.service!.load<Exports>(name);
   }
 
-  /** The notes of an object that the test makes. `name` is its name in messages. */
+  /** Returns the report notes for an object that the test creates. `name` identifies the object in messages. */
   subject(name: string): SubjectNotes {
     return new SubjectNotes(this.simulation, `${this.store.actor}, subject ${++this.subjects}`, name);
   }
@@ -55,11 +55,11 @@ export function loadCode(context: ScenarioContext): Promise<ScriptedCode> {
 }
 
 export interface ScriptedNodeOptions {
-  /** Default: part lab3a is not used. */
+  /** Whether the node uses the membership changes of lab3a. Default: false. */
   readonly changesMembers?: boolean;
   /** Default: 1, 2 and 3. */
   readonly members?: readonly number[];
-  /** Default: that of a new node. */
+  /** Default: the empty storage of a new node. */
   readonly storage?: MemoryRaftStorage;
   /** The property that the test checks. Default: `ready`. */
   readonly property?: Property;
@@ -129,7 +129,7 @@ export class ScriptedNode extends RaftDriver {
     );
   }
 
-  /** Takes one ready, and does all that it says. */
+  /** Takes the next ready and handles it completely. */
   finishNext(): Ready {
     const ready = this.ready();
     this.finish(ready);

@@ -53,7 +53,7 @@ export const MEMBERSHIP_FAULTS: readonly FaultKind[] = [
   'partition',
 ];
 
-/** What must happen in some run. */
+/** The coverage points that at least one run must reach. */
 export const MEMBERSHIP_COVERAGE = [
   'a leader was deposed',
   'a node restarted',
@@ -64,7 +64,7 @@ export const MEMBERSHIP_COVERAGE = [
 ] as const;
 
 export interface MembershipOptions {
-  /** What the configuration of a node has besides that of part lab3a. */
+  /** Additional configuration of a node, beyond that of lab3a. */
   readonly configOf?: SimulatedRaftOptions['configOf'];
   /** The i-th request of the client. Default: changes of one member, transfers, compactions and data. */
   readonly requestOf?: (context: ScenarioContext, i: number) => MembershipRequest;
@@ -125,7 +125,7 @@ async function requestUntil(
   }
 }
 
-/** A call of the host of a node. */
+/** A client request, expressed as a call on a node's host. */
 export interface MembershipRequest {
   readonly text: string;
   readonly method: 'propose' | 'proposeConfChange' | 'proposeConfChangeV2' | 'transferLeader' | 'compact';
@@ -158,8 +158,8 @@ export function requestWith(
 }
 
 /**
- * A leader that its members follow accepts a proposal, and all of them apply it. Requests and messages from before can
- * still change the members and the leader: then the next leader gets the next proposal.
+ * Checks that a stable leader accepts a proposal and that all members apply it. Earlier requests and messages can still
+ * change the members or the leader; then the check is retried with the next leader.
  */
 async function expectProgress(
   context: ScenarioContext,
@@ -177,7 +177,7 @@ async function expectProgress(
     const text = `after healing ${i}`;
     const outcome = await client.call(leader, `propose ${text}`, 'propose', bytesOf(text), CALL_MS);
     const entry = outcome.kind === 'answered' ? outcome.response : undefined;
-    // A transfer that began before can be in progress: it ends, or another node leads then.
+    // An earlier leadership transfer may still be in progress. Wait until it times out or another node leads.
     if (entry === undefined) await context.simulation.sleep(CONFIG.electionTicks * TICK_MS);
     else if (await isAppliedByAll(context, group, leader, entry)) return;
   }
@@ -187,7 +187,7 @@ async function expectProgress(
   check(false, 'liveness', message);
 }
 
-/** @returns false if the leader has lost its leadership before */
+/** @returns false if the leader lost its leadership before all members applied the entry */
 async function isAppliedByAll(
   context: ScenarioContext,
   group: SimulatedRaftGroup,

@@ -18,7 +18,7 @@ const DISK_LATENCY = latencyPurpose('disk: latency of a write of raft');
 const PAUSE = purpose('raft: pause between proposals');
 const WHERE = purpose('raft: where to propose');
 
-/** 3 nodes in every second run. */
+/** The group sizes to draw from. Half of the runs have 3 nodes. */
 const SIZES = [3, 3, 3, 5, 5, 7] as const;
 
 export const TICK_MS = 50;
@@ -28,10 +28,10 @@ export const NETWORK = { latencyMin: 500, latencyMax: 10_000 } as const;
 
 const SHORT_MS = { min: 2500, max: 5000 } as const;
 const LONG_MS = 35_000;
-/** One of this number of runs is long. */
+/** One in this many runs is long. */
 const LONG_ONE_IN = 32;
 
-/** After healing: until delayed messages were delivered, and heartbeats were sent. */
+/** The wait after healing, so that delayed messages arrive and heartbeats are sent. */
 const CALM_MS = 500;
 const LEADER_WITHIN_MS = 20_000;
 const POLL_MS = 50;
@@ -113,7 +113,7 @@ export async function healAndElect({ context, group }: RaftSimulation): Promise<
   return group.leadingStore()!;
 }
 
-/** Waits until `isDone`, which is called repeatedly. */
+/** Polls `isDone` until it returns true. */
 export function poll(
   context: ScenarioContext,
   milliseconds: number,

@@ -17,18 +17,17 @@ const PAUSE = purpose('operator: pause');
 export type ChangeKind = 'change peer' | 'split' | 'transfer';
 
 export interface OperatorOptions {
-  /** Virtual time after which it orders nothing more. */
+  /** The virtual time after which the operator requests no more changes. */
   readonly untilMs: number;
-  /** It draws from these with equal probability. */
+  /** The kinds of changes, drawn with equal probability. */
   readonly mix: readonly ChangeKind[];
   readonly splitKeys: readonly Uint8Array[];
-  /** The longest pause between two orders. */
+  /** The maximum pause between two requested changes. */
   readonly everyMs: number;
 }
 
 /**
- * A client that orders changes of regions at random: it adds and removes peers, splits regions and transfers
- * leaderships.
+ * A client that requests random changes of regions: it adds and removes peers, splits regions and transfers leadership.
  */
 export class RegionOperator {
   private readonly orders: OrderClient;
@@ -60,7 +59,7 @@ export class RegionOperator {
     await this.orders.send(this.storeFor(region, number), region, this.draw(region, number));
   }
 
-  /** Mostly the leader; sometimes another store, which refuses. */
+  /** Chooses the store for a request: usually the leader's, sometimes another one, which must reject it. */
   private storeFor({ id }: Region, number: number): KvStore {
     const { stores } = this.group;
     const any = this.choose(ASKED, number, 10 * stores.length);
@@ -75,7 +74,7 @@ export class RegionOperator {
     return kind === 'transfer' ? transferOf(region, this.peerOf(region, number)) : this.changePeer(region, number);
   }
 
-  /** A region with fewer than three peers rather gets one. */
+  /** Adds or removes a peer. Adding is preferred if the region has fewer than three peers. */
   private changePeer(region: Region, number: number): Order {
     const free = this.group.stores
       .map(({ id }) => id)

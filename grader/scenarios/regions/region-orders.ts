@@ -8,7 +8,7 @@ import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import type { CallResult } from '#cluster/client/store-connection';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 
-/** A change of a region that a client orders. */
+/** An admin request with which a client changes a region. */
 export interface Order {
   /** The name of the client's operation in the trace. */
   readonly text: string;
@@ -50,7 +50,7 @@ const CALL_MS = 500;
 const RETRY_MS = 50;
 const DONE_WITHIN_MS = 10_000;
 
-/** A client that sends orders to stores. */
+/** A client that sends admin requests (orders) to stores. */
 export class OrderClient {
   readonly client: SimulatedClient;
 
@@ -61,7 +61,7 @@ export class OrderClient {
     this.client = context.client();
   }
 
-  /** Sends an order once. It names the region's epoch in `region`. */
+  /** Sends an order once, with the epoch of `region`. */
   send(
     store: KvStore,
     { id: regionId, regionEpoch }: Region,
@@ -73,7 +73,7 @@ export class OrderClient {
 
   /**
    * Sends orders to the leader of a region until `isDone` returns true. For runs without random faults.
-   * @param order for the newest state of the region
+   * @param order builds the order from the region's latest state
    */
   async until(isDone: () => boolean, regionId: number, order: (region: Region) => Order): Promise<void> {
     const retry = async (): Promise<void> => {

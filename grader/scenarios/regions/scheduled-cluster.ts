@@ -5,22 +5,23 @@ import { makeRegions, startAll } from '#grader/scenarios/regions/simulate-region
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
 
-/** The stores with a peer of each of the first regions. */
+/** The stores that hold the peers of the initial regions. */
 const FOUNDERS = [1, 2, 3];
 
-/** Short times, so that much happens in a short run. */
+/** Short intervals, so that the scheduler acts often in a short run. */
 const SCHEDULER = { balanceIntervalMs: 100, storeDownAfterMs: 2_000, operatorTimeoutMs: 2_000, idBatch: 20 };
 const STORES = { reportTicks: 4 };
 
 export interface ScheduledCluster {
   readonly stores: number;
-  /** The keys at which the first regions begin, after the one that has the first keys. */
+  /** The keys that separate the initial regions. */
   readonly bounds?: readonly string[];
   readonly config?: StoreGroupOptions['config'];
 }
 
 /**
- * Starts a scheduler and stores. The first regions are on three of the stores; the scheduler knows nothing of them yet.
+ * Starts a scheduler and stores. The initial regions are on three of the stores, and are not yet known to the
+ * scheduler.
  */
 export async function startScheduled(
   context: ScenarioContext,

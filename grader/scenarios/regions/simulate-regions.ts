@@ -38,8 +38,8 @@ const CONFIG: StoreGroupOptions['config'] = {
 const HIBERNATE_TICKS = [0, 1, 10];
 
 /**
- * Clients on shared keys, while an operator changes regions, and during the random faults of the test. Then all faults
- * end. From now on every operation is answered, every peer catches up, and removed peers disappear with their data.
+ * Runs clients on shared keys while an operator changes regions and random faults are injected. Then all faults end:
+ * every operation must be answered, every peer must catch up, and removed peers must be deleted with their data.
  */
 export async function simulateRegions(context: ScenarioContext, run: RegionsSimulation): Promise<StoreGroup> {
   const { untilMs, clients, longestFaultMs, config, everyMs, operator } = run;
@@ -80,7 +80,10 @@ export async function finishRegions(
   workload.checkKeysLinearizable();
 }
 
-/** Starts stores with one region, on three of them, and waits for a leader. Their scheduler orders nothing. */
+/**
+ * Starts stores with one region, replicated on three of them, and waits for a leader. The scheduler requests no
+ * changes.
+ */
 export async function startRegions(context: ScenarioContext, options: StoreGroupOptions): Promise<StoreGroup> {
   const scheduler = modelScheduler(context, () => group);
   const group: StoreGroup = makeRegions(context, { scheduler, regions: [wholeRegion(FOUNDERS)], ...options });
@@ -89,7 +92,7 @@ export async function startRegions(context: ScenarioContext, options: StoreGroup
   return group;
 }
 
-/** Stores with regions that change, with the coverage points of Raft. */
+/** Creates a group of stores whose regions can change, and tracks the coverage points of Raft. */
 export function makeRegions(context: ScenarioContext, options: StoreGroupOptions): StoreGroup {
   const coverage = new RaftCoverage((point) => context.cover(point));
   const invariants = [coverage, ...(options.invariants ?? [])];

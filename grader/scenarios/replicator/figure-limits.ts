@@ -4,16 +4,19 @@ import type { Property } from '#harness/scenario/property';
 
 import type { Load, Measured } from './measure';
 
-/** What is measured, per 1,000 commands. */
+/** The metrics, each measured per 1,000 commands. */
 export type FigureName = 'messages' | 'syncs' | 'milliseconds';
 
-/** A load with the maximum of one figure. */
+/** A workload, and the maximum that one metric may reach under it. */
 export interface FigureLimit {
   readonly property: Property;
   readonly load: Load;
   readonly figure: FigureName;
   readonly max: number;
-  /** The figure of the solution on the page that handles one command after the other, and that of the reference. */
+  /**
+   * The metric's value for the lab page's naive solution, which handles commands one at a time. The reference's value
+   * follows.
+   */
   readonly naive: number;
   readonly reference: number;
 }
@@ -26,8 +29,8 @@ export function figureOf({ figures, milliseconds }: Measured, { figure, load }: 
 }
 
 /**
- * @returns the figure with its limit, for people
- * @throws RunFailed if the figure is above its maximum; the message says what it consists of
+ * @returns a description of the measured value and its limit
+ * @throws RunFailed if the value exceeds the limit; the message has a breakdown
  */
 export function checkFigure(measured: Measured, limit: FigureLimit): string {
   const found = figureOf(measured, limit);

@@ -12,8 +12,8 @@ import { SPEED, startReplicators } from './simulate-replicators';
 const THINK = purpose('throughput: time between two commands of a client');
 
 /**
- * The time from an answer to the client's next command, in virtual microseconds. Without it, all clients would act in
- * step.
+ * The maximum think time between an answer and the client's next command, in virtual microseconds. Without it, all
+ * clients would run in lockstep.
  */
 const THINK_MICROSECONDS_MAX = 1_000;
 
@@ -23,14 +23,14 @@ const THINK_MICROSECONDS_MAX = 1_000;
  */
 export const NETWORK = { latencyMin: 250, latencyMax: 250 } as const;
 
-/** Clients that write as fast as they get answers. */
+/** A closed-loop workload: each client sends its next write when the previous one is answered. */
 export interface Load {
   readonly clients: number;
   /** The number of commands of all clients together. */
   readonly commands: number;
   /**
-   * What differs from a usual store: a sync takes 3 ms, applying 0.1 ms and 0.02 ms per command, and the memory is for
-   * 64 commands.
+   * Overrides the default speed of a store: 3 ms per sync, 0.1 ms plus 0.02 ms per command to apply, and memory for 64
+   * commands.
    */
   readonly speed?: Partial<StoreSpeed>;
 }
@@ -45,7 +45,7 @@ export async function measure(context: ScenarioContext, { clients, commands, spe
   const { simulation } = context;
   const group = await startReplicators(context, 3, { ...SPEED, syncMs: 3, ...speed });
   const all = Array.from({ length: clients }, () => new ReplicatorClient(context, group, Infinity));
-  // Every client must know the leader, and the stores must have finished the election.
+  // Warm up, so that the election is over and every client knows the leader before the measurement.
   await Promise.all(all.map((client) => client.get(bytesOf('any'))));
   await waitUntil(context, 'Every store has applied all entries and answered all commands', () => group.isIdle());
   const figures = group.count();

@@ -1,8 +1,8 @@
 /**
- * Goal: a replicator is correct if much happens during one sync. Random faults seldom replace entries or change the
- * term while a store still writes. Method: the majority stops hearing from a leader and its minority, and that leader
- * gets commands. The disks of the minority stall until the next leader has replaced these entries. The rules of the
- * replicator are checked at each call, as always.
+ * Goal: a replicator stays correct if entries are replaced or the term changes during a sync. Random faults rarely
+ * cause this. Method: the majority stops receiving messages from the leader and its minority, while that leader accepts
+ * commands. The disks of the minority stall until the next leader has replaced these entries. As always, the
+ * replicator's invariants are checked at each call.
  */
 import { Draws } from '#grader/scenarios/draws';
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';
@@ -16,9 +16,9 @@ const REPLACEMENTS = purpose('replicators: replaced leaders');
 
 /** In the second round, a store whose entries were replaced can lead again. */
 const ROUNDS = 2;
-/** More than the next two leaders append: the log of the old leader becomes shorter. */
+/** More commands than the next two leaders append, so that the old leader's log is truncated to a shorter one. */
 const LOST_COMMANDS = 8;
-/** Virtual milliseconds: the time between two commands, and enough for several heartbeats. */
+/** The pause between two commands, and a wait that covers several heartbeats, in virtual milliseconds. */
 const GAP_MS = 15;
 const HEARTBEATS_MS = 200;
 
@@ -40,12 +40,12 @@ export async function replaceLeaders(context: ScenarioContext, group: Replicator
     const leader = group.leader()!;
     const followers = draws.shuffled(group.stores.filter((store) => store !== leader));
     const minority = [leader, ...followers.splice(0, Math.floor(followers.length / 2) - 1)];
-    // The minority still hears the others. So the first append of the next leader arrives while the disks stall.
+    // Drop only the minority's outgoing messages, so that the next leader's first append arrives while the disks stall.
     const cuts = minority.flatMap(({ id: from }) =>
       followers.map(({ id: to }) => context.startFault({ kind: 'cut', from, to })),
     );
-    // The number of commands that each store may still write. The leader must write some, or its follower gets few
-    // entries.
+    // The number of commands that each store may write before its disk stalls. The leader must write some, or its
+    // follower receives few entries.
     const written = minority.map((store) =>
       draws.oneOf(store === leader ? [1, LOST_COMMANDS, LOST_COMMANDS] : [0, 2, LOST_COMMANDS]),
     );
@@ -54,7 +54,7 @@ export async function replaceLeaders(context: ScenarioContext, group: Replicator
       if (sent < LOST_COMMANDS) await sendCommand(leader);
     }
     await waitUntil(context, 'The majority has elected a leader', () => followers.includes(group.leader()!));
-    // The followers of the new leader write a command before it does.
+    // Make the followers of the new leader persist a command before the leader does.
     const next = group.leader()!;
     await simulation.sleep(GAP_MS);
     group.stalledDisks.add(next.id);

@@ -8,16 +8,16 @@ import { equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { CmdType, type Request } from '#kit/wire/raft-command';
 
-/** How long a client waits for one store, and before it asks again if no leader is known, in virtual milliseconds. */
+/** The client's timeout for one store, and its backoff when no leader is known, in virtual milliseconds. */
 const TRY_MS = 1_000;
 const RETRY_MS = 20;
 
 const READ: Request = { cmdType: CmdType.Snap, snap: {} };
 
-/** A client of a `ReplicatorGroup`. It finds the leader, and repeats what a store has refused. */
+/** A client of a `ReplicatorGroup`. It finds the leader, and retries rejected commands. */
 export class ReplicatorClient implements WorkloadClient {
   private readonly client: SimulatedClient;
-  /** The position of the store that it asks next. */
+  /** The index of the store to try next. */
   private next = 0;
 
   /** @param tryMs after this time the outcome of a command is unknown. Default: 1,000 */

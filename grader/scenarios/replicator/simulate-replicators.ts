@@ -26,7 +26,9 @@ export const SPEED: StoreSpeed = { applyCallMs: 0.1, applyCommandMs: 0.02, tickM
 type Timeouts = Pick<RaftConfig, 'electionTicks' | 'heartbeatTicks'>;
 
 const TIMEOUTS: Timeouts = { electionTicks: 10, heartbeatTicks: 2 };
-/** So short that there are often several candidates in one term: then a store votes in a term that it knows already. */
+/**
+ * Timeouts so short that a term often has several candidates. A store then changes its vote without changing its term.
+ */
 const SHORT_TIMEOUTS: Timeouts = { electionTicks: 4, heartbeatTicks: 1 };
 
 export interface ReplicatorSimulation {

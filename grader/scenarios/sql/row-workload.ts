@@ -13,22 +13,25 @@ import { neighbouringTables } from './neighbouring-tables';
 
 const WRITES = purpose('sql: writes of a client');
 
-/** A shrunk run leaves out some transactions. No other client has these ids. */
+/** The first client id under which shrinking can remove transactions. No other client uses these ids. */
 const FIRST_CLIENT = 2_000;
 
-/** More than any client begins in a run. */
+/** An upper bound for the transactions of one client in a run. */
 const TRANSACTIONS_MAX = 100_000;
 
-/** In ascending order. The handles have the smallest and the greatest bytes, and some are equal as text. */
+/**
+ * Row ids in ascending order. Their encoded handles contain the smallest and greatest bytes, and some are equal when
+ * decoded as text.
+ */
 export const ROW_IDS = [0, 1, 0x80, 0x81, 0xff, 0x100, 0xff00, 0xfffe, 0xffff];
 
-/** The keys of the last two can be equal as text. */
+/** Column values. The index keys of the last two can be equal when decoded as text. */
 const VALUES = [null, 0, 128, 129];
 
 export interface RowWorkloadOptions {
   /** The longest pause within a transaction and between two, in milliseconds. */
   readonly pauseMs: number;
-  /** The longest pause within one of ten transactions. */
+  /** The maximum of a longer pause, which one in ten transactions makes. */
   readonly longPauseMs: number;
 }
 
@@ -55,7 +58,7 @@ export class RowWorkload {
     });
   }
 
-  /** No change of the index has touched the other tables. */
+  /** Checks that no index change has modified the neighbouring tables. */
   async checkNeighbours(node: SqlNode): Promise<void> {
     const reader = await TableTransaction.begin(node.service!);
     for (const { key, value } of neighbouringTables(reader.table))
@@ -79,7 +82,7 @@ export class RowWorkload {
     }
   }
 
-  /** The node never answers after a crash. Until its transaction has ended, nobody knows what became of it. */
+  /** Runs one transaction until it ends or its node crashes. After a crash, its rows are recorded as uncertain. */
   private async untilCrash(node: SqlNode, draws: Draws): Promise<void> {
     const { service } = node;
     let isDone = false;
@@ -90,7 +93,7 @@ export class RowWorkload {
     if (!isDone) this.cluster.log.addUncertain(ids);
   }
 
-  /** @param ids gets the rows that the transaction changes */
+  /** @param ids receives the ids of the rows that the transaction changes */
   private async once(node: SqlNode, draws: Draws, ids: number[]): Promise<void> {
     try {
       if (draws.oneIn(8)) await checkIndex(node.service!, this.cluster.log, this.cluster.lastIndexId);

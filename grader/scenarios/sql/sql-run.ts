@@ -6,7 +6,10 @@ import { UnreplicatedStore } from '#harness/scenario/store/unreplicated-store';
 import { SqlError } from '#kit/sql/errors';
 import type { SchemaTimes } from '#sql/catalogue/schema-times';
 
-/** Starts SQL nodes on one store. @param times what differs from `SHORT_TIMES`, for each node */
+/**
+ * Starts SQL nodes on one store.
+ * @param times overrides of `SHORT_TIMES`, one per node
+ */
 export async function startSql(context: ScenarioContext, ...times: readonly Partial<SchemaTimes>[]): Promise<SqlRun> {
   const { scheduler } = await UnreplicatedStore.start(context);
   return new SqlRun(context, await SqlCluster.start(context, { scheduler, times }));
@@ -21,7 +24,7 @@ export class SqlRun {
 
   /**
    * Runs a transaction on a node.
-   * @returns whether it has committed. It has not if the table changes after its start, and before its first write
+   * @returns whether it committed. It aborts if the table's schema changes between its start and its first write
    */
   async write(node: SqlNode, body: (transaction: TableTransaction) => Promise<void>): Promise<boolean> {
     try {
@@ -53,7 +56,7 @@ export class SqlRun {
   async during(change: Promise<void>, round: () => Promise<void>): Promise<void> {
     let isOver = false;
     const over = change.finally(() => (isOver = true));
-    // It is awaited below.
+    // Avoid an unhandled rejection. The promise is awaited below.
     over.catch(() => undefined);
     while (!isOver) {
       await round();
@@ -69,7 +72,7 @@ export class SqlRun {
       if (service !== undefined && !isPaused) await checkIndex(service, this.cluster.log, this.cluster.lastIndexId);
   }
 
-  /** Waits until a node knows a state of the index. */
+  /** Waits until the node sees the index in the given state. */
   async untilState(node: SqlNode, state: string): Promise<void> {
     while (this.cluster.stateOn(node) !== state) await this.context.simulation.sleep(1);
   }

@@ -4,10 +4,10 @@ import type { FakePeer } from './fake-peer';
 import { readRegion } from './read-disk';
 import type { ScriptedStore } from './scripted-store';
 
-/** The property of a disk whose data are those after the applied index. */
+/** The property that the data on disk equals the result of applying all entries up to the applied index. */
 export const APPLIED_STATE = 'applied state';
 
-/** Only the answer to a read comes with a reader. Nobody would close another one. */
+/** Checks that no reader is open. Only the answer to a read hands over a reader; any other one would leak. */
 export function expectNoReaders({ engine }: ScriptedStore, when: string): void {
   check(
     engine.openReaders === 0,
@@ -18,7 +18,7 @@ export function expectNoReaders({ engine }: ScriptedStore, when: string): void {
   );
 }
 
-/** The applied index is the same on disk and in the peer. */
+/** Checks that the disk and the peer both have the expected applied index. */
 export function expectIndex(
   { disk }: ScriptedStore,
   { regionId, applyState }: FakePeer,

@@ -52,7 +52,7 @@ export interface ClientWorkloadOptions {
   readonly timeouts?: ClientTimeouts;
   /** Default: "a" to "e". */
   readonly keys?: readonly Uint8Array[];
-  /** The value of a put. `unique` is different for each operation, and is the default. */
+  /** Returns the value for a put. The default is `unique`, which differs for each operation. */
   readonly valueFor?: (unique: Uint8Array, client: number, operation: number) => Uint8Array;
   /** The operations from which a client draws with equal probability. Default: a mix of all kinds. */
   readonly mixOf?: (client: number) => readonly OperationKind[] | undefined;
@@ -63,15 +63,15 @@ export interface ClientWorkloadOptions {
 /** A client that the workload can use. */
 export type WorkloadClient = Pick<StoreClient, 'id' | 'get' | 'put' | 'delete' | 'scan'>;
 
-/** Stores of another kind than those of a `StoreGroup`. */
+/** The stores that the workload uses if they are not a `StoreGroup`. */
 export interface OtherStores {
   newClient(): WorkloadClient;
   describe(): string;
 }
 
 /**
- * Clients that get, put, delete and scan shared keys, each one operation after the other, and the history of these
- * operations.
+ * Clients that get, put, delete and scan shared keys. Each client runs one operation at a time, and all operations are
+ * recorded in a history.
  */
 export class ClientWorkload {
   private readonly history: MapHistory;
@@ -108,8 +108,8 @@ export class ClientWorkload {
   }
 
   /**
-   * The begin times are drawn in advance: an operation that is left out or is shorter does not change when the next
-   * ones begin.
+   * Runs one client. Start times are drawn in advance, so that skipping or shortening an operation does not shift the
+   * later ones.
    */
   private async runClient(client: WorkloadClient, untilMs: number): Promise<void> {
     const { simulation } = this.context;
@@ -139,7 +139,7 @@ export class ClientWorkload {
     );
   }
 
-  /** @returns whether the operation was answered or left out */
+  /** @returns whether the operation was answered, or skipped by shrinking */
   private async next(client: WorkloadClient, mix = this.options.mixOf?.(client.id) ?? DEFAULT_MIX): Promise<boolean> {
     const number = this.numbers.get(client.id)! + 1;
     this.numbers.set(client.id, number);
@@ -194,7 +194,10 @@ export class ClientWorkload {
     checkLinearizable(keyValueMapModel, this.history);
   }
 
-  /** A scan is atomic only within a region. So with many regions it counts as one read of each key in its range. */
+  /**
+   * Checks linearizability per key. A scan is atomic only within a region, so it counts as one read of each key in its
+   * range.
+   */
   checkKeysLinearizable(): void {
     checkLinearizable(keyValueModel, readsOfKeys(this.history, this.keys));
   }

@@ -20,7 +20,10 @@ export class FakeCallback implements Callback {
   /** The response of the last answer, and whether it came with a reader. */
   last: { readonly response: RaftCmdResponse; readonly hasReader: boolean } | undefined;
 
-  /** @param what names the command in messages: `put "k" at 3@1`. @param property what a wrong answer violates */
+  /**
+   * @param what names the command in messages: `put "k" at 3@1`
+   * @param property the property that a wrong answer violates
+   */
   constructor(
     readonly what: string,
     private readonly property: Property = ONE_ANSWER,
@@ -33,7 +36,7 @@ export class FakeCallback implements Callback {
     reader?.close();
   }
 
-  /** The object for the solution. It has only the methods of `Callback`. */
+  /** Returns the object that is passed to the solution. It exposes only the methods of `Callback`. */
   view(): Callback {
     return Object.freeze<Callback>({
       answer: (response, reader) => this.answer(response, reader),
@@ -70,7 +73,7 @@ export class FakeCallback implements Callback {
     this.expect(this.answers[0] === 'unknown', 'a call of outcomeUnknown', why);
   }
 
-  /** No answer yet, or one that does not say that the command took effect. */
+  /** Checks that the command has not been answered with success. */
   expectNotDone(why: string): void {
     const isRight = this.answers.length === 0 || (this.answers.length === 1 && this.answers[0] !== 'done');
     check(
@@ -86,14 +89,14 @@ export class FakeCallback implements Callback {
     this.expect(isRegionError(error) && error[name] !== undefined, errorName(name), why);
   }
 
-  /** An error that has only a message, as `adminRefused` makes it. */
+  /** Expects an error that has only a message, as created by `adminRefused`. */
   expectAdminRefused(why: string): void {
     const [error] = this.answers;
     const isRefused = isRegionError(error) && error.message !== '' && nameOf(error) === undefined;
     this.expect(isRefused, 'an error of adminRefused, which has only a message', why);
   }
 
-  /** Gives the `NotLeader` of the answer. */
+  /** Expects a `NotLeader` error, and returns it. */
   expectNotLeader(why: string): NonNullable<RegionError['notLeader']> {
     this.expectError('notLeader', why);
     return (this.answers[0] as RegionError).notLeader!;
@@ -107,7 +110,7 @@ export class FakeCallback implements Callback {
     );
   }
 
-  /** The answers so far, in words. */
+  /** Describes the answers so far. */
   describe(): string {
     return this.answers.length === 0 ? 'no answer' : this.answers.map(describeAnswer).join(', then ');
   }
@@ -129,7 +132,7 @@ function nameOf(error: RegionError): string | undefined {
   return Object.entries(error).find(([, value]) => typeof value === 'object' && value !== undefined)?.[0];
 }
 
-/** `StaleCommand`, for the field `staleCommand` of `RegionError`. */
+/** Converts a field of `RegionError` to the error's name: `staleCommand` becomes `StaleCommand`. */
 function errorName(field: string): string {
   return `${field.charAt(0).toUpperCase()}${field.slice(1)}`;
 }

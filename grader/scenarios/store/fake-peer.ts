@@ -17,7 +17,7 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
   readonly self: Peer;
   region: Region;
   readonly raft: FakeRaft;
-  /** The object for the solution. It is always the same one. */
+  /** The object that is passed to the solution. Its identity never changes. */
   readonly view: StorePeer;
   raftState: DurableRaftState = { hardState: { term: 0, vote: 0, commit: 0 }, lastIndex: 0, lastTerm: 0 };
   applyState: DurableApplyState = { appliedIndex: 0, truncatedIndex: 0, truncatedTerm: 0 };
@@ -25,11 +25,11 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
   readonly sent: Message[] = [];
   /** Is called at each message that is sent. */
   onSend: (message: Message) => void = () => undefined;
-  /** Decides in place of lab3b whether a command may take effect. */
+  /** Stands in for the check of lab3b that decides whether a command may take effect. */
   onCheck: (command: RaftCmdRequest) => RegionError | undefined = () => undefined;
   /** Is called while a snapshot is installed. */
   onInstall: () => void = () => undefined;
-  /** Applies an admin command in place of the part that owns it. */
+  /** Stands in for the later part that applies admin commands. */
   onAdmin: (entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]) => AppliedAdmin = () => {
     assert(false, 'applyAdmin was called, but no admin command was proposed');
   };
@@ -71,8 +71,8 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
   }
 
   /**
-   * Replaces the part that implements it: only the state moves to the last entry of the snapshot. Proposals continue to
-   * wait.
+   * A fake installation: it only moves the peer's state to the snapshot's last entry. Pending proposals are not
+   * answered.
    */
   installSnapshot({ metadata }: Snapshot, batch: WriteOperation[]): Promise<void> {
     const { index, term } = metadata!;
@@ -89,7 +89,7 @@ function wholeRegion(id: number): Region {
   return { id, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, regionEpoch: { confVer: 1, version: 1 }, peers };
 }
 
-/** The fields and methods of `StorePeer`, and no way to what the test has recorded. */
+/** Exposes only the members of `StorePeer`, so that the solution cannot reach the test's records. */
 function viewOf(fake: FakePeer): StorePeer {
   const { regionId, self } = fake;
   return Object.freeze<StorePeer>({

@@ -15,7 +15,7 @@ export class FakeRaft implements PeerRaft {
   term = 1;
   vote = 0;
   leader: number;
-  /** Proposals fail, as on a leader that transfers its leadership. */
+  /** If true, proposals fail, as on a leader that is transferring its leadership. */
   isTransferring = false;
   /** The number of commands that were proposed. */
   proposed = 0;
@@ -53,14 +53,16 @@ export class FakeRaft implements PeerRaft {
     return entry;
   }
 
-  /** Appends an entry of this term. An entry without data is the one that begins a leader's term. */
+  /** Appends an entry in the current term. Without data, it is the no-op that begins a leader's term. */
   append(data?: Uint8Array, entryType?: EntryType): { index: number; term: number } {
     const entry = makeEntry(this.term, this.log.length + 1, data, entryType);
     this.log.push(entry);
     return entry;
   }
 
-  /** Another node becomes leader of `term`. Its entries replace those of this log from the index of the first on. */
+  /**
+   * Follows another node as the leader of `term`. `entries` overwrite the log, starting at the index of the first one.
+   */
   follow(leader: number, term: number, entries: readonly Entry[] = []): void {
     Object.assign(this, { role: 'follower', leader, term, vote: term === this.term ? this.vote : 0 });
     const [first] = entries;
@@ -79,7 +81,7 @@ export class FakeRaft implements PeerRaft {
     this.snapshot = { data: new Uint8Array(0), metadata: { ...last, confState: { nodes: [...this.members] } } };
   }
 
-  /** A store has restarted this node: it has read the log and the hard state from its disk. */
+  /** Resets this node to the log and hard state that a restarted store has read from its disk. */
   restart(
     entries: readonly Entry[],
     { hardState, applied }: { readonly hardState: HardState; readonly applied: number },
@@ -150,7 +152,7 @@ export class FakeRaft implements PeerRaft {
     this.onAdvance(done);
   }
 
-  /** The object for the solution. It has only the methods of `PeerRaft`. */
+  /** Returns the object that is passed to the solution. It exposes only the methods of `PeerRaft`. */
   view(): PeerRaft {
     return Object.freeze<PeerRaft>({
       propose: (data) => this.propose(data),
@@ -163,7 +165,7 @@ export class FakeRaft implements PeerRaft {
   }
 
   compact(): void {
-    // The tests need the whole log.
+    // Nothing is compacted, because the tests need the whole log.
   }
 
   status(): RaftStatus {

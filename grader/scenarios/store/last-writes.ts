@@ -1,6 +1,8 @@
 import { printBytes } from '#kit/bytes';
 
-/** The last write of each key that a client made, so that a message can say what was done before a wrong answer. */
+/**
+ * Records a client's last write of each key, so that a failure message can show the write that preceded a wrong answer.
+ */
 export class LastWrites {
   /** Keyed by column family and key. */
   private readonly writes = new Map<string, string>();
@@ -13,14 +15,14 @@ export class LastWrites {
     this.writes.set(place(key, cf), `delete ${place(key, cf)}`);
   }
 
-  /** `get "a" after delete "a"`; without a write only `get "a"`. */
+  /** Describes a get: `get "a" after delete "a"`, or just `get "a"` if the key was never written. */
   describeGet(key: Uint8Array, cf: string): string {
     const write = this.writes.get(place(key, cf));
     return `get ${place(key, cf)}${write === undefined ? '' : ` after ${write}`}`;
   }
 }
 
-/** `lock/"a"`. An empty column family means the default, which is not shown. */
+/** Formats a column family and key: `lock/"a"`. An empty column family means the default and is omitted. */
 function place(key: Uint8Array, cf: string): string {
   return `${cf === '' || cf === 'default' ? '' : `${cf}/`}${printBytes(key)}`;
 }

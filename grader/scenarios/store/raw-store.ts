@@ -10,7 +10,7 @@ import type { Engine, WriteBatch } from '#kit/engine';
 /** The service that clients of a store call: the raw requests, and the storage itself. */
 export interface RawService extends RawNode {
   writeBatch(batch: WriteBatch): Promise<void>;
-  /** The values of these places, read with one reader. */
+  /** Reads the values of these keys from one snapshot. */
   readPlaces(places: readonly { readonly cf: string; readonly key: Uint8Array }[]): Promise<(Uint8Array | undefined)[]>;
 }
 
@@ -20,7 +20,7 @@ export function makeRawNode(code: ModuleScope, engine: Engine): RawNode {
   return new (code.load<{ RawNode: typeof RawNode }>('#cluster/raw-node').RawNode)(engine);
 }
 
-/** A store that runs lab1; not started. */
+/** Creates a store that runs lab1, without starting it. */
 export function rawStore(context: ScenarioContext): RawStore {
   return context.store(async ({ engine }, code) => {
     const node = makeRawNode(code, engine);

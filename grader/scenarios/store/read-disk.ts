@@ -59,17 +59,17 @@ export async function readEngine(engine: Engine): Promise<MemTree> {
   return MemTree.empty().apply(puts);
 }
 
-/** `default/"k"="v" lock/"k"="w"`. */
+/** Formats all data on a disk: `default/"k"="v" lock/"k"="w"`. */
 export function printData(tree: MemTree): string {
   return readData(tree).map(printDatum).join(' ') || 'nothing';
 }
 
-/** `default/"k"="v"`. */
+/** Formats one key and its value: `default/"k"="v"`. */
 export function printDatum({ cf, key, value }: DataOnDisk): string {
   return `${cf}/${printBytes(key)}=${printBytes(value)}`;
 }
 
-/** `3@1 put "3"="of term 1"; 4@2 no-op`: index, term and command. */
+/** Formats the index, term and command of each entry: `3@1 put "3"="of term 1"; 4@2 no-op`. */
 export function printCommands(entries: readonly Entry[]): string {
   return (
     entries
@@ -81,7 +81,10 @@ export function printCommands(entries: readonly Entry[]): string {
   );
 }
 
-/** `11@2 12@2`: index and term, or `none`. Of many entries, the first and the last: `11@2 to 1110@3, 1100 entries`. */
+/**
+ * Formats the index and term of each entry on disk: `11@2 12@2`, or `none`. A long log is shortened:
+ * `11@2 to 1110@3, 1100 entries`.
+ */
 export function printEntriesOf(tree: MemTree, regionId: number): string {
   const places = readRegion(tree, regionId).entries.map(({ index, term }) => `${index}@${term}`);
   if (places.length > ENTRIES_MAX) return `${places[0]} to ${places.at(-1)}, ${places.length} entries`;

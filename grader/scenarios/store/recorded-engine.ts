@@ -14,7 +14,7 @@ export class RecordedEngine implements Engine {
   readonly writes: RecordedWrite[] = [];
   /** Is called when a write has completed. */
   onWritten: () => void = () => undefined;
-  /** The open readers, and who opened each: `replaceData (install-snapshot.ts:34)`. */
+  /** The open readers, each with the call site that opened it: `replaceData (install-snapshot.ts:34)`. */
   private readonly readers = new Map<EngineSnapshot, string>();
   private failing: { readonly error: Error; readonly which: (write: RecordedWrite) => boolean } | undefined;
 
@@ -53,12 +53,12 @@ export class RecordedEngine implements Engine {
     return this.readers.size;
   }
 
-  /** The same in words, with those who opened them. */
+  /** Describes the open readers and the call sites that opened them. */
   describeOpenReaders(): string {
     return `${this.readers.size}, opened by ${[...new Set(this.readers.values())].join(' and ')}`;
   }
 
-  /** The object for the solution. It has only the methods of `Engine`. */
+  /** Returns the object that is passed to the solution. It exposes only the methods of `Engine`. */
   view(): Engine {
     return Object.freeze<Engine>({
       open: () => this.open(),
@@ -74,7 +74,7 @@ export class RecordedEngine implements Engine {
   }
 }
 
-/** The methods of `EngineIterator`. */
+/** Wraps an iterator so that it exposes only the methods of `EngineIterator`. */
 function iteratorView(iterator: EngineIterator): EngineIterator {
   return Object.freeze<EngineIterator>({ next: () => iterator.next(), close: () => iterator.close() });
 }
@@ -84,7 +84,7 @@ export function changesData({ batch }: RecordedWrite): boolean {
   return batch.some(({ cf }) => cf !== RAFT_COLUMN_FAMILY);
 }
 
-/** More entries than a log of these tests has. */
+/** An upper bound for the length of a log in these tests. */
 const ENTRIES_MAX = 32;
 
 /** Whether a batch changes the hard state or the log of one of these regions. */

@@ -24,7 +24,7 @@ export class ScriptedStoreNotes {
     simulation.note(actor, 'subject', () => ({ name: 'store 1', kind: 'shared' }));
   }
 
-  /** Before `proposeCommand`, or another function that proposes a command. */
+  /** Records that `proposeCommand`, or another function that proposes a command, is about to be called. */
   proposes(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback, name = 'proposeCommand'): void {
     const lane = this.laneOf(peer);
     callback.onRecorded = (answer) => lane.result(() => `answers "${callback.what}": ${answer}`);
@@ -33,21 +33,21 @@ export class ScriptedStoreNotes {
     lane.call(() => `${name} ${describeCommand(encodeCommand(command))}${term === 0 ? '' : `, for term ${term}`}`);
   }
 
-  /** Before another call for a peer. */
+  /** Records that another function is about to be called for a peer. */
   calls(peer: FakePeer, what: () => string): void {
     const lane = this.laneOf(peer);
     this.showAll();
     lane.call(what);
   }
 
-  /** Before `handleReadies`. */
+  /** Records that `handleReadies` is about to be called. */
   handles(peers: readonly FakePeer[]): void {
     for (const peer of peers) this.laneOf(peer);
     this.showAll();
     for (const peer of peers) this.laneOf(peer).call(() => 'handleReadies');
   }
 
-  /** After a call. */
+  /** Records that a call has returned. */
   returned(peers: readonly FakePeer[], what: string): void {
     for (const peer of peers) this.laneOf(peer).result(() => `${what} returns`);
     this.showAll();

@@ -39,7 +39,10 @@ export class ScriptedStore {
     return new ScriptedStore(code, engine, { simulation, actor: store.actor, disk: store.disk });
   }
 
-  /** @param what names the command in messages. @param property what a wrong answer violates */
+  /**
+   * @param what names the command in messages
+   * @param property the property that a wrong answer violates
+   */
   propose(peer: FakePeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
     const callback = new FakeCallback(what, property);
     this.proposeFor(peer, command, callback);
@@ -65,7 +68,9 @@ export class ScriptedStore {
     this.notes.returned(busy, 'handleReadies');
   }
 
-  /** The same when a write fails with `error`. The host handles that error, so `handleReadies` must throw it. */
+  /**
+   * Like `handle`, but a write fails with `error`. `handleReadies` must throw it, because the host handles disk errors.
+   */
   async expectFailure(error: Error, ...peers: readonly FakePeer[]): Promise<void> {
     const outcome = await this.handle(...peers).then(
       () => 'completed without an error',

@@ -26,7 +26,7 @@ export interface ClusterSimulation {
   readonly invariants?: StoreGroupOptions['invariants'];
   /** See `ClientWorkloadOptions`. */
   readonly everyMs?: number;
-  /** Runs at the same time as the clients. */
+  /** An additional task that runs concurrently with the clients. */
   readonly beside?: (context: ScenarioContext, group: StoreGroup) => Promise<void>;
 }
 

@@ -19,8 +19,8 @@ export function dataBytes(data: Data): Uint8Array {
 }
 
 /**
- * Sends raw requests and decodes the answers. A response with an `error`, or one that is not a response, is a
- * violation. A store that is down or crashes is none.
+ * Sends raw requests and decodes the responses. A response that is malformed or has an `error` is a violation. A store
+ * that is down or crashes is not.
  */
 export class SimulatedRawClient {
   /** @param refused the property that a response with an `error` violates */
@@ -119,7 +119,7 @@ export function entriesIn(response: RawScanResponse, what: string): readonly Key
     'answers',
     () => `${what}: expected a response with the list kvs, found ${printObject(response)}.`,
   );
-  // Unlike the other methods of arrays, `findIndex` visits the empty places of a list, too.
+  // Use `findIndex`, because it also visits the holes of a sparse array.
   const wrong = kvs.findIndex((entry) => !isEntry(entry));
   const found = (): string => `${printObject(kvs[wrong])} at position ${wrong}`;
   const form = `a key and a value, both bytes, in each of the ${kvs.length} entries of kvs`;

@@ -1,6 +1,6 @@
 import type { TestDefinition } from '#grader/catalogue/define-test';
 
-/** Shared by the tests of the replicated store. A correct solution stays far below the two bounds. */
+/** Defaults for the tests of the replicated store. A correct solution stays far below the two limits. */
 export const STORE_DEFAULTS = {
   /** Latency of one direction of a link, in virtual microseconds. */
   network: { latencyMin: 1_000, latencyMax: 10_000 },

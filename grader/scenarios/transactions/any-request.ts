@@ -33,7 +33,7 @@ export function keysOf({ kind, request }: AnyRequest): readonly Uint8Array[] {
   return kind === 'prewrite' ? request.mutations.map(({ key }) => key) : request.keys;
 }
 
-/** @returns the response in words */
+/** @returns a description of the response */
 export async function send(requests: TransactionRequests, { kind, request }: AnyRequest): Promise<string> {
   if (kind === 'get') return describeGetResponse(await requests.kvGet(request));
   if (kind === 'prewrite') return describePrewriteResponse(await requests.kvPrewrite(request));
@@ -42,7 +42,7 @@ export async function send(requests: TransactionRequests, { kind, request }: Any
 
 export interface Executed {
   readonly region: RegionModel;
-  /** The response in the same notation. */
+  /** The model's response, in the format that `send` returns. */
   readonly response: string;
 }
 

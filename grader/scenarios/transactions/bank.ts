@@ -7,10 +7,12 @@ export const ACCOUNTS = ['a/account', 'e/account', 'm/account', 't/account'] as 
 const OPENING_BALANCE = 100;
 const TOTAL = OPENING_BALANCE * ACCOUNTS.length;
 
-/** The transaction of client 1 that opens the accounts. A shrunk run may leave it out: then all balances begin at 0. */
+/** The number of client 1's transaction that opens the accounts. If shrinking removes it, all balances start at 0. */
 export const OPENING = 0;
 
-/** A balance and what wrote it, so that every value is written once: `90 (client 2, transaction 5)`. */
+/**
+ * Encodes a balance together with its writer, so that every written value is unique: `90 (client 2, transaction 5)`.
+ */
 function valueOf(balance: number, writer: string): string {
   return `${balance} (${writer})`;
 }
@@ -29,7 +31,7 @@ export interface Transfer {
   readonly amount: number;
 }
 
-/** Balances may become negative. */
+/** Transfers money between two accounts. Balances may become negative. */
 export async function transfer(
   transaction: RecordedTransaction,
   { from, to, amount }: Transfer,
@@ -41,7 +43,7 @@ export async function transfer(
   transaction.put(to, valueOf(target + amount, writer));
 }
 
-/** In every snapshot the accounts have the same balance together. */
+/** Checks that the balances in a snapshot add up to the constant total. */
 export async function checkTotal(
   transaction: RecordedTransaction,
   context: Pick<ScenarioContext, 'leavesOut'>,

@@ -27,7 +27,7 @@ export interface Expectation {
   readonly property: Property;
   /** The property that wrong records violate. Default: `property`. */
   readonly ofRecords?: Property;
-  /** Why the contract requires it, if the request does not show it: a sentence. */
+  /** A sentence for the failure message that explains the expected result, if it is not obvious from the request. */
   readonly why?: string;
   /** The keys whose records a message lists. Default: all. */
   readonly keys?: readonly Uint8Array[];
@@ -75,7 +75,10 @@ export class CheckedRegion {
     );
   }
 
-  /** The keys are locked. @param writes operations that lead to the same records */
+  /**
+   * Expects the prewrite to lock its keys.
+   * @param writes operations that produce the expected records
+   */
   expectPrewrite(request: PrewriteRequest, writes: WriteBatch, property: Property = 'prewrite'): Promise<void> {
     return this.expect(
       { kind: 'prewrite', request },
@@ -83,12 +86,12 @@ export class CheckedRegion {
     );
   }
 
-  /** Nothing is written. */
+  /** Expects the prewrite to return `errors` and to write nothing. */
   expectPrewriteRefused(request: PrewriteRequest, errors: readonly KeyError[], property: Property): Promise<void> {
     return this.expect({ kind: 'prewrite', request }, { response: describeErrors(errors), disk: this.disk, property });
   }
 
-  /** @param writes operations that lead to the same records */
+  /** @param writes operations that produce the expected records */
   expectCommit(
     request: CommitRequest,
     writes: WriteBatch,
@@ -109,7 +112,10 @@ export class CheckedRegion {
     });
   }
 
-  /** @param text the request in words @param call sends it, and returns the response in words */
+  /**
+   * @param text describes the request
+   * @param call sends the request, and returns a description of the response
+   */
   async expectCall(
     text: string,
     call: () => Promise<string>,
@@ -146,7 +152,7 @@ export function describeNeedless(needless: readonly string[]): string {
   );
 }
 
-/** One line per record that only one of them has. */
+/** Lists the differences between the expected and the found records, one per line. */
 export function compareRecords(expected: readonly string[], found: readonly string[]): readonly string[] {
   const [isExpected, isFound] = [new Set(expected), new Set(found)];
   const missing = expected.filter((record) => !isFound.has(record)).map((record) => `expected, and missing: ${record}`);

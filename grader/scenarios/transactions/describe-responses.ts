@@ -1,4 +1,7 @@
-/** Responses as texts: equal texts mean equal responses. A solution may have returned anything. */
+/**
+ * Formats responses so that they can be compared as texts. The functions accept any value, because a solution may
+ * return anything.
+ */
 import { printObject } from '#harness/scenario/print-object';
 import { printBytes } from '#kit/bytes';
 import { describeKeyError } from '#kit/mvcc/describe-requests';
@@ -8,7 +11,7 @@ import type { CommitResponse, GetResponse, KeyError, PrewriteResponse } from '#k
 export const COMMITTED = 'success';
 export const REFUSED = 'the error abort';
 
-/** `the value "1"`, `not found`, or `the error: …`. */
+/** Formats a get response: `the value "1"`, `not found`, or `the error: …`. */
 export function describeGetResponse(response: GetResponse): string {
   return describe(response, ({ error, value, notFound }) => {
     const found = value.length === 0 ? '' : ` and the value ${printBytes(value)}`;
@@ -18,7 +21,7 @@ export function describeGetResponse(response: GetResponse): string {
   });
 }
 
-/** `no errors`, or all of them. */
+/** Formats a prewrite response: `no errors`, or the list of errors. */
 export function describePrewriteResponse(response: PrewriteResponse): string {
   return describe(response, ({ errors }) => describeErrors(errors));
 }
@@ -37,7 +40,7 @@ function describeError({ conflict, ...others }: KeyError): string {
   );
 }
 
-/** `success`; `the error abort`, whose message is free; or another error. */
+/** Formats a commit response: `success`, `the error abort` (its message is ignored), or another error. */
 export function describeCommitResponse(response: CommitResponse): string {
   return describe(response, ({ error }) => {
     if (error === undefined) return COMMITTED;

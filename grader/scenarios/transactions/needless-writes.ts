@@ -1,6 +1,6 @@
 /**
- * Finds writes that change nothing. Nobody sees them in the data, but each batch is replicated through the log of its
- * region, and each store syncs it.
+ * Finds writes that change nothing. They are invisible in the data but not free: each batch is replicated through the
+ * region's log and synced by every store.
  */
 import { equalBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
@@ -16,7 +16,7 @@ export function needlessWrites(before: MemTree, after: MemTree): readonly string
     const cursor = before.cursor(cf);
     for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) {
       const value = after.shared(cf, entry.key);
-      // Versions share the values that no batch has written.
+      // The two versions of the disk share the same array for a value unless a batch has written it.
       if (value === before.shared(cf, entry.key)) kept++;
       else if (value !== undefined && equalBytes(value, entry.value))
         again.push(`written again, unchanged: ${describeRecord(cf, entry.key, entry.value)}`);

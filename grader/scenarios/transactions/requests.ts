@@ -1,4 +1,4 @@
-/** Requests of transactions, written briefly. */
+/** Shorthand builders for transaction requests. */
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { type CommitRequest, type GetRequest, type Mutation, Op, PrewriteRequest } from '#kit/wire/kvrpc';

@@ -1,10 +1,10 @@
-/** Messages about requests with a thousand keys: they show the first difference, and not all of the keys. */
+/** Shortens failure messages about requests with very many keys: they show the first difference instead of all keys. */
 import { indented } from '#grader/scenarios/describe';
 import { quantity } from '#kit/quantity';
 
 const LINES_MAX = 40;
 const LENGTH_MAX = 1_500;
-/** A reader does not find the difference between two longer lists. */
+/** The longest list that is shown in full. In longer lists a difference is hard to spot. */
 const PARTS_MAX = 12;
 
 /** The first lines of a list, and how many follow. An empty list is `nothing`. */
@@ -18,7 +18,7 @@ export function shortened(text: string): string {
   return text.length <= LENGTH_MAX ? text : `${text.slice(0, 200)} … ${text.slice(-100)}`;
 }
 
-/** Two responses in words, whose parts are separated by semicolons. */
+/** Formats the difference between two described responses, whose parts are separated by semicolons. */
 export function compareResponses(expected: string, found: string): string {
   const [left, right] = [expected.split('; '), found.split('; ')];
   const isShort = expected.length <= LENGTH_MAX && found.length <= LENGTH_MAX && left.length <= PARTS_MAX;

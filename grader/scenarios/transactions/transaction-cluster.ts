@@ -11,21 +11,18 @@ import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 import type { Region } from '#kit/wire/meta';
 
-/** The stores with a peer of each of the first regions. A store that does not exist is omitted. */
+/** The stores that hold the peers of the initial regions. Stores that do not exist are skipped. */
 const FOUNDERS = [1, 2, 3];
 
-/** The bounds of regions can be left out like the operations of a client. No client has this id. */
+/** A pseudo client id under which shrinking can remove region bounds, as it removes a client's operations. */
 const REGION_BOUNDS = 1_000;
 
-/** Short, so that crashed clients do not stop a short run for long. */
+/** A short lock TTL, so that the locks of crashed clients do not block a short run for long. */
 const LOCK_TTL_MS = 200;
 
 export interface TransactionClusterOptions {
   readonly stores: number;
-  /**
-   * The user keys at which the first regions begin, after the one that has the first keys. A shrunk run leaves some
-   * out.
-   */
+  /** The user keys that separate the initial regions. Shrinking may remove some. */
   readonly bounds: readonly string[];
   readonly config?: StoreGroupOptions['config'];
   readonly storage?: StoreGroupOptions['storage'];

@@ -12,7 +12,7 @@ export interface TransactionKind {
   run(transaction: RecordedTransaction, draw: Draw, writer: string, context: ScenarioContext): Promise<void>;
 }
 
-/** One key of each sort per region. */
+/** One key prefix per region. Each kind of key exists once in each region. */
 const REGIONS = ['a', 'e', 'm', 't'] as const;
 const LISTS = REGIONS.map((region) => `${region}/list`);
 const PAIRS = REGIONS.map((region) => `${region}/skew`);
@@ -36,11 +36,11 @@ const readAccounts: TransactionKind = {
   run: (transaction, _, __, context) => checkTotal(transaction, context),
 };
 
-/** Reads and extends a list. Of two such transactions at the same time only one may commit. */
+/** Reads a list and appends to it. Of two concurrent appends, only one may commit. */
 const appendToList: TransactionKind = {
   name: 'append to a list',
   async run(transaction, draw, writer) {
-    // Most of them use the same list.
+    // Most transactions use the same list, so that they conflict.
     const list = draw(3) === 0 ? pick(LISTS, draw) : LISTS[0]!;
     const before = await transaction.get(list);
     transaction.put(list, before === null ? writer : `${before}; ${writer}`);

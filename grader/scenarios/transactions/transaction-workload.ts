@@ -21,12 +21,13 @@ const GAP = purpose('transactions: from one to the next');
 const CRASH = purpose('transactions: crash of the client');
 
 /**
- * Shrinking can also remove these: the read at the end, and the crash of the client in the transaction with a number.
+ * Operation numbers under which shrinking can also remove the final read, and the client's crash in a given
+ * transaction.
  */
 const LAST_READ = BESIDE_OPERATIONS;
 const CRASHES = 2 * BESIDE_OPERATIONS;
 
-/** More than any transaction draws. */
+/** An upper bound for the random draws of one transaction. */
 const DRAWS_MAX = 1_000;
 
 export interface TransactionWorkloadOptions {
@@ -35,7 +36,7 @@ export interface TransactionWorkloadOptions {
   readonly untilMs?: number;
   /** Each transaction is drawn from this list with equal probability. */
   readonly kinds: readonly TransactionKind[];
-  /** One of this number of transactions ends with a crash of its client, between any two steps. 0: none. */
+  /** The client crashes in one of this many transactions, between any two steps. 0: never. */
   readonly crashOneOf?: number;
   /** The maximum pause between two transactions of a client, in virtual milliseconds. Default 40. */
   readonly everyMs?: number;
@@ -122,8 +123,8 @@ export class TransactionWorkload {
   }
 
   /**
-   * Ends all faults. Then each client reads all keys, so that no lock of a crashed client can stay. Every peer catches
-   * up, and all transactions had snapshot isolation.
+   * Ends all faults. Each client then reads all keys, which resolves the locks of crashed clients. Checks that every
+   * peer catches up, and that the history satisfies snapshot isolation.
    */
   async finish(): Promise<void> {
     const { context, cluster } = this;

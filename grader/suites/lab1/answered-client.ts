@@ -43,14 +43,20 @@ export class AnsweredClient {
     return answered(await this.raw.scan(start, limit, cf));
   }
 
-  /** @param expected `undefined` if the key does not exist. @param property what another answer violates */
+  /**
+   * @param expected `undefined` if the key does not exist
+   * @param property the property that a wrong answer violates
+   */
   async expectGet(key: Data, expected: Data | undefined, cf = '', property = this.property): Promise<void> {
     const value = await this.get(key, cf);
     const expectedBytes = expected === undefined ? undefined : dataBytes(expected);
     checkBytes(value ?? undefined, expectedBytes, property, this.writes.describeGet(dataBytes(key), cf));
   }
 
-  /** @param expected the entries in order. @param property what another answer violates */
+  /**
+   * @param expected the entries in order
+   * @param property the property that a wrong answer violates
+   */
   async expectScan(
     start: Data,
     limit: number,
@@ -65,7 +71,7 @@ export class AnsweredClient {
   }
 }
 
-/** Starts a store that runs lab1, and gives a client of it. */
+/** Starts a store that runs lab1, and returns a client for it. */
 export async function answeredClient(context: ScenarioContext, property: Property): Promise<AnsweredClient> {
   const { store } = await startedNode(context);
   return new AnsweredClient(context, store, property);

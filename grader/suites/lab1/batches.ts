@@ -49,10 +49,10 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
 
 const PAIRS = similarKeysUpTo(MAX_KEY_BYTES);
 const KEYS = sortedDistinct(PAIRS.flat());
-/** A key can be in several pairs. These keys are not the first one of any pair. */
+/** The keys that occur only as the second key of a pair. (A key can be in several pairs.) */
 const SECOND_KEYS = KEYS.filter((key) => !PAIRS.some(([first]) => equalBytes(first, key)));
 
-/** The rest of the test writes nothing there. */
+/** Column families that the rest of the test does not write to. */
 const FAMILIES = ['write', 'raft'] as const;
 
 /** Each batch changes both keys of each pair, in two families. */
@@ -66,7 +66,7 @@ async function changesSimilarKeys({ storage }: RawNode, client: AnsweredClient):
   for (const cf of FAMILIES) await expectAll(client, cf, SECOND_KEYS, `second in ${cf}`, 'deleted or put each');
 }
 
-/** More keys than a solution may write at once. */
+/** Enough keys to exceed any batch size limit that a solution is likely to have. */
 const MANY = Array.from({ length: 1_100 }, (_, i) => `key ${i + 1} of many`);
 
 async function changesManyKeys({ storage }: RawNode, client: AnsweredClient): Promise<void> {
@@ -77,8 +77,8 @@ async function changesManyKeys({ storage }: RawNode, client: AnsweredClient): Pr
 }
 
 /**
- * @param keys those that exist, in ascending order
- * @param batch what the last batch has done with the keys of each pair
+ * @param keys the keys that must exist, in ascending order
+ * @param batch describes what the last batch did with the keys of each pair
  */
 async function expectAll(
   client: AnsweredClient,
@@ -90,7 +90,7 @@ async function expectAll(
   const entries = keys.map((key) => ({ key, value: bytesOf(value) }));
   const found = await client.scan('', 2 * PAIRS.length, cf);
   if (firstDifference(found, entries) === undefined) return;
-  // If gets find what the batch wrote, only the scan is wrong.
+  // Check the gets first: if they succeed, a later failure can be attributed to the scan.
   for (const pair of PAIRS)
     for (const key of pair) {
       const what =

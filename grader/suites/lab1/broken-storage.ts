@@ -3,12 +3,12 @@ import { openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
 
-/** Where a storage fails: at every write, when a reader is opened, at every read, or when an iterator reads on. */
+/** The operation at which the storage fails: a write, opening a reader, a read, or advancing an iterator. */
 export type Place = 'write' | 'reader' | 'read' | 'second entry';
 
-/** A storage that fails at one place with one error. It counts its readers. */
+/** A storage that throws a given error at one kind of operation, and tracks its open readers. */
 export class BrokenStorage {
-  /** The open readers, and where they were opened. */
+  /** The open readers, each with the stack trace of the call that opened it. */
   private readonly open = new Map<StorageReader, Error>();
 
   constructor(
@@ -16,7 +16,7 @@ export class BrokenStorage {
     private readonly error: Error,
   ) {}
 
-  /** The object for the solution. It has only the methods of `Storage`. */
+  /** Returns the object that is passed to the solution. It exposes only the methods of `Storage`. */
   view(): Storage {
     return Object.freeze<Storage>({
       start: () => Promise.resolve(),

@@ -15,7 +15,7 @@ const PAUSE = purpose('crash test: pause between requests');
 const WHAT = purpose('crash test: what to do');
 const FAMILY = purpose('crash test: column family of a writer');
 
-/** Virtual milliseconds. Faults begin before the first; clients continue until the second. */
+/** Faults start before the first of these two times; clients run until the second. In virtual milliseconds. */
 const FAULTS_UNTIL_MS = 60;
 const CLIENTS_UNTIL_MS = 120;
 
@@ -120,7 +120,7 @@ class SingleWriter {
     this.possible = [found];
   }
 
-  /** Without a crash since the last write, a wrong value says nothing about durability. */
+  /** The property that a wrong value violates. It is durability only if the store has crashed since the last write. */
   private get property(): Property {
     if (this.store.incarnations !== this.writtenIn) return 'durability';
     return this.possible.some(({ value }) => value !== undefined) ? 'last put' : 'delete';
@@ -162,7 +162,7 @@ const PLACES = [
   { cf: 'default', key: bytesOf('d') },
 ] as const;
 
-/** Each round is one batch. It writes its number to all places, or deletes all of them. */
+/** Writes one batch per round. The batch either puts the round's number into all keys or deletes them all. */
 async function writeRounds(context: ScenarioContext, store: RawStore, client: SimulatedClient): Promise<void> {
   for (let round = 1; context.simulation.now < CLIENTS_UNTIL_MS * 1000; round++) {
     const batch: WriteBatch = PLACES.map((place) =>

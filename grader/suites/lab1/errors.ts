@@ -67,7 +67,7 @@ export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing
     await client.expectScan('', 100, [['kept', 'as it was']]);
     await client.put(long.subarray(1), 'the longest key');
     await client.expectGet(long.subarray(1), 'the longest key');
-    // It is not the key that begins with the same bytes.
+    // A get of the overlong key must not truncate it and return the value of its prefix.
     await client.expectGet(long, undefined);
     await client.expectScan(long, 1, [['kept', 'as it was']]);
     await expectNeighboursDone(node, client, [put('nobody', bytesOf('k'))], 'UnknownColumnFamily');
@@ -75,7 +75,7 @@ export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing
   },
 });
 
-/** Only writes limit the length of keys. A key that is longer does not exist. */
+/** The limit on key length applies only to writes. Reading a longer key is not an error: the key does not exist. */
 async function expectReadsOfLongKeys(node: RawNode, long: Uint8Array): Promise<void> {
   const get = await node.rawGet({ key: long, cf: '' });
   if (get.error === '') valueIn(get, `get of a key of ${long.length} bytes`);
@@ -96,7 +96,7 @@ async function expectReadsOfLongKeys(node: RawNode, long: Uint8Array): Promise<v
   );
 }
 
-/** Writes of other callers at the same time as a write that is refused. */
+/** Checks that a rejected write does not make concurrent writes of other callers fail. */
 async function expectNeighboursDone(
   { storage }: RawNode,
   client: AnsweredClient,
@@ -122,7 +122,7 @@ async function expectNeighboursDone(
   for (const key of ['first', 'second', 'third']) await client.expectGet(key, code);
 }
 
-/** Names that look like one of the four, and names that every object has. */
+/** Names that resemble one of the four column families, and names of properties that every JavaScript object has. */
 const UNKNOWN_FAMILIES = [
   'nobody',
   'Default',

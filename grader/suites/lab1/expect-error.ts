@@ -1,4 +1,4 @@
-/** Checks of named errors: what a write, a reader and an answer of the raw requests say. */
+/** Helpers that check the error codes of writes, readers and responses to raw requests. */
 import { check, checkRefused } from '#harness/scenario/check';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -6,7 +6,7 @@ import { TypeKVError, errorText } from '#kit/errors';
 
 export const PROPERTY = 'named errors';
 
-/** A write is refused by a promise that rejects: its caller may await the promise later. */
+/** Checks that a write returns a rejected promise. It must not throw synchronously: the caller may await it later. */
 export async function checkRejected(code: string, what: string, write: () => Promise<void>): Promise<void> {
   let isPromised = false;
   await checkRefused(code, PROPERTY, what, () => {
@@ -28,7 +28,7 @@ export function expectError(response: { error: string } | undefined, code: strin
   check(typeof error === 'string' && error.startsWith(`${code}: `), PROPERTY, message);
 }
 
-/** Sends a request that must be answered with an error: an exception is none. */
+/** Sends a request and expects a response with an error. A thrown exception fails the test. */
 export async function expectErrorResponse(
   code: string,
   what: string,
@@ -46,7 +46,7 @@ class Thrown {
   constructor(readonly error: unknown) {}
 }
 
-/** With its code, as an answer should have it. */
+/** Formats an error together with its code, as it should appear in a response. */
 function printError(error: unknown): string {
   return error instanceof TypeKVError ? errorText(error) : String(error);
 }

@@ -48,7 +48,7 @@ async function sendEachRequest(client: GrpcRawClient): Promise<void> {
   checkBytes(await sent('get', client.get({ key })), undefined, PROPERTY, 'get of a deleted key over gRPC');
 }
 
-/** grpc-js says of a response that it cannot encode only that. */
+/** Turns the generic error that grpc-js gives for a response that it cannot encode into a clear violation. */
 function sent<Answer>(request: string, answer: Promise<Answer>): Promise<Answer> {
   return answer.catch((error: Partial<ServiceError>) => {
     if (error.details?.startsWith('Error serializing response') !== true) throw error;

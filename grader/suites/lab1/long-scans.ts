@@ -12,14 +12,13 @@ const SCANS = 3;
 /** A batch changes every seventh key, so that its keys are spread over the whole scan. */
 const STRIDE = 7;
 /**
- * Other changes in a batch after each of these keys: more than 1,000 in all, so that a batch which is written in pieces
- * shows.
+ * The number of other changes that follow each of these keys in a batch. The batch then has over 1,000 changes, which
+ * exposes a solution that splits large batches.
  */
 const CHANGES_BETWEEN = 24;
 
 /**
- * A writer changes the same keys in one batch after the other. Scans of all keys run at the same time and take many
- * times as long.
+ * A writer updates the same keys in batch after batch. Concurrent scans of all keys each span many of these batches.
  */
 export const scanIsOneMoment = gradedTest('lab1', 'scan-is-one-moment', {
   title: 'A scan returns the data of one moment, however long it takes and whatever is written during it',

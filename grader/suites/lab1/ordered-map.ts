@@ -14,13 +14,13 @@ const LIMIT = purpose('ordered map: limit');
 const OPERATIONS = 60;
 const FAMILIES = ['', 'lock', 'write', 'raft'] as const;
 /**
- * Few bytes, so that keys repeat: the bounds, their neighbours, and 0x11, which equals two bytes 0x01 if bytes are
- * printed without leading zeros.
+ * The alphabet of keys, small so that keys repeat. It has the boundary bytes, their neighbours, and 0x11, which looks
+ * like two bytes 0x01 if bytes are printed without leading zeros.
  */
 const KEY_BYTES = [0x00, 0x01, 0x11, 0x7f, 0x80, 0xff] as const;
 /** Some keys differ only after this number of equal bytes. */
 const PREFIX_LENGTHS = [0, 0, 0, 300] as const;
-/** One of this number of values is empty. */
+/** One in this many values is empty. */
 const EMPTY_EVERY = 5;
 
 export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {

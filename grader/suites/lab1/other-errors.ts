@@ -33,7 +33,8 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
 });
 
 /**
- * After a failed write the content of the disk is not known: a second attempt may succeed without the first one's data.
+ * A disk error must reach the caller. After a failed write the state of the disk is unknown, so a retry could succeed
+ * although earlier data was lost.
  */
 async function expectDiskErrorPassedOn(context: ScenarioContext): Promise<void> {
   let writes = 0;

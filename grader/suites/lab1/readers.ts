@@ -130,7 +130,7 @@ interface Got {
   readonly what: string;
 }
 
-/** The request is made at once. Its caller may change `key` afterwards. */
+/** Calls get synchronously, so that the caller can overwrite `key` while the request is in flight. */
 async function get(node: RawNode, key: Uint8Array, what: string): Promise<Got> {
   const response = await node.rawGet({ key, cf: '' });
   checkDone(response, what);
@@ -148,7 +148,9 @@ async function scanFirst(
   return entriesIn(response, what)[0];
 }
 
-/** The caller reuses the buffers of a batch, and those that a reader returned. */
+/**
+ * Checks that the storage copies bytes: the test overwrites the buffers of a batch, and those that a reader returned.
+ */
 async function expectBatchCopied(node: RawNode): Promise<void> {
   const put = { type: 'put', cf: 'lock', key: bytesOf('key'), value: bytesOf('value') } as const;
   const remove = { type: 'delete', cf: 'default', key: bytesOf('other') } as const;
@@ -171,7 +173,7 @@ async function expectBatchCopied(node: RawNode): Promise<void> {
   reader.close();
 }
 
-/** The caller reuses the key of a request while the request is in flight. */
+/** Checks that the node copies keys: the test overwrites the key of a request while the request is in flight. */
 async function expectKeysCopied(node: RawNode): Promise<void> {
   const [getKey, scanKey, deleteKey] = [bytesOf('key'), bytesOf('key'), bytesOf('key')];
   const getting = get(node, getKey, 'get "key", whose key the caller changed during the request');

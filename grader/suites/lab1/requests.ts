@@ -60,9 +60,7 @@ export const deletes = gradedTest('lab1', 'delete', {
   },
 });
 
-/**
- * One more than the longest key, and one more than the lengths that fit into two bytes and into three digits of 1,024.
- */
+/** Lengths just above likely limits: the maximum key length, a 16-bit length, and 1 MiB. */
 const VALUE_LENGTHS = [4_097, 65_536, 1_048_577];
 
 export const binaryData = gradedTest('lab1', 'binary-data', {

@@ -39,10 +39,10 @@ export const scanBounds = gradedTest('lab1', 'scan-bounds', {
   },
 });
 
-/** More than any page of a scan. */
+/** Enough keys to exceed any page size that a solution is likely to use for scans. */
 const MANY = 1_100;
 
-/** No limit but that of the request ends a scan before the last key. */
+/** Checks that a scan has no hidden limit: only the request's limit may end it before the last key. */
 async function expectWholeScan(client: AnsweredClient): Promise<void> {
   const keys = Array.from({ length: MANY }, (_, i) => `key ${String(i).padStart(4, '0')}`);
   await client.store.service!.storage.write(

@@ -26,7 +26,7 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
     });
     await store.start();
     const node = tracedNode(context, store);
-    // If the constructor opened the engine, it is open after this time.
+    // Wait long enough to detect a constructor that wrongly starts to open the engine.
     await context.simulation.sleep(10);
     await expectUnusable(node, 'NotStarted', 'before start');
     const starting = node.start();
@@ -58,7 +58,7 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
   },
 });
 
-/** The calls are made at once, while start or stop is in progress. */
+/** Checks that the storage rejects calls. The calls are made immediately, while `start` or `stop` is in progress. */
 async function expectStorageUnusable({ storage }: RawNode, code: string, when: string): Promise<void> {
   const write = checkRejected(code, `a write ${when}`, () => storage.write([put('default', bytesOf('k'))]));
   const reader = checkRefused(code, PROPERTY, `a reader ${when}`, () => storage.reader());
@@ -75,7 +75,7 @@ async function expectUnusable(node: RawNode, code: string, when: string): Promis
   await expectErrorResponse(code, `scan ${when}`, () => node.rawScan({ startKey: key, limit: 1, cf }));
 }
 
-/** @param which names the stop */
+/** @param which names the call of `stop` in failure messages */
 async function expectWrittenAfter(
   context: ScenarioContext,
   stop: Promise<void>,
@@ -126,7 +126,7 @@ async function checkRefusedWith(codes: readonly string[], attempt: () => Promise
   );
 }
 
-/** A new storage on the same disk has what was written before the stop. */
+/** Checks that a new storage on the same disk contains the writes made before the stop. */
 async function expectBothWrites(store: RawStore, client: AnsweredClient): Promise<void> {
   await store.start();
   await store.service!.start();

@@ -14,7 +14,10 @@ import { binaryData, deletes, missingAndEmpty, putThenGet } from './requests';
 import { scanBounds } from './scans';
 import { beforeStartAfterStop } from './start-and-stop';
 
-/** Fifteen times the events of the longest run of the reference. An endless loop that reads ends here, in each test. */
+/**
+ * The event limit of each test, 15 times the reference's longest run. It stops a solution that reads in an endless
+ * loop.
+ */
 const MAX_EVENTS = 20_000;
 
 /** lab1 StandaloneKV: 100 points. */

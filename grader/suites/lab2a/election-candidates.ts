@@ -92,8 +92,8 @@ async function winsDespiteRejections(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Node 2 rejects a vote request of an earlier term, and then grants its vote in its own term. A candidate that has
- * entered this term receives both, in any order: a refusal of an earlier request does not cost a vote.
+ * Node 2 rejects a vote request of an earlier term, and then grants its vote in the current term. The candidate
+ * receives both responses, in any order. The stale rejection must not cancel the vote.
  */
 async function refusalOfEarlierRequest(context: ScenarioContext): Promise<void> {
   const orders = [
@@ -109,9 +109,7 @@ async function refusalOfEarlierRequest(context: ScenarioContext): Promise<void> 
   }
 }
 
-/**
- * A candidate that a majority has rejected has lost. Only an election starts a new term, and its vote is still its own.
- */
+/** A candidate that a majority has rejected steps down. It keeps its term and its vote for itself. */
 async function stepsDownOnRejections(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
   const { term } = group.status(1);
@@ -155,7 +153,7 @@ async function followsLeader(context: ScenarioContext): Promise<void> {
   expectRole(group, 'follower', 'that became follower, and then received the last vote for a majority,');
 }
 
-/** Votes count only in their term. */
+/** A vote counts only in the term in which it was granted. */
 async function countsPerTerm(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
   respond(group, 2);

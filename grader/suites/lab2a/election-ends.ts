@@ -7,7 +7,7 @@ import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-g
 
 const PROPERTY = 'elected leader';
 
-/** A connected group elects a leader within these ticks: split votes are rare, and 20 in a row do not happen. */
+/** A connected group elects a leader within this many ticks: 20 split votes in a row are practically impossible. */
 const ENOUGH = 40 * ELECTION_TICKS;
 
 export const electionsEnd = gradedTest('lab2aa', 'elections-end', {
@@ -24,7 +24,7 @@ export const electionsEnd = gradedTest('lab2aa', 'elections-end', {
 
 async function splitVote(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 4, replicates: false });
-  // They cannot reach each other, so they become candidates in the same term.
+  // Nodes 1 and 2 cannot reach each other, so both become candidates in the same term.
   group.isDropped = ({ from, to }) => from + to === 3;
   const requests = [group.becomeCandidate(1), group.becomeCandidate(2)];
   check(

@@ -25,7 +25,7 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
   },
 });
 
-/** The tick in which a leader checks its quorum counts, too. */
+/** A leader sends heartbeats in every interval, including the tick in which it checks its quorum. */
 async function everyInterval(
   context: ScenarioContext,
   { heartbeatTicks, checkQuorum }: { readonly heartbeatTicks: number; readonly checkQuorum: boolean },
@@ -87,7 +87,7 @@ async function resetsTheTimer(context: ScenarioContext): Promise<void> {
   for (let term = 1; term <= 20; term += 2) {
     waitsAfter(group, 'a heartbeat of a new leader', heartbeat({ from: 2, to: 1, term }));
     waitsAfter(group, 'a heartbeat', heartbeat({ from: 2, to: 1, term }));
-    // It knows no leader of the next term yet: otherwise it may refuse its vote.
+    // Move the node to the next term without telling it a leader: a node that knows a leader may refuse to vote.
     waitsAfter(group, 'entering a new term', heartbeatResponse({ from: 2, to: 1, term: term + 1 }));
     waitsAfter(group, 'granting its vote', voteRequest({ from: 3, to: 1, term: term + 1 }));
   }

@@ -15,7 +15,7 @@ export function isFromLeader({ msgType }: Message): boolean {
   );
 }
 
-/** A model of node 1 without replication, as figure 2 and the page define it. */
+/** A model of the election state of node 1, as defined by figure 2 of the Raft paper and the lab page. */
 export class ElectionModel {
   term: number;
   role: Role;
@@ -23,9 +23,12 @@ export class ElectionModel {
   leader: number;
   private readonly members: readonly number[];
   private readonly votes = new Map<number, boolean>([[1, true]]);
-  /** Ticks since the timer last must have restarted; `undefined` if that is not known. */
+  /**
+   * Ticks since the last mandatory reset of the election timer; `undefined` if unknown. Decides if an election may
+   * start.
+   */
   private ticksMin: number | undefined;
-  /** Ticks since the timer last may have restarted. */
+  /** Ticks since the last mandatory or optional reset of the election timer. Decides if an election must start. */
   ticksMax = 0;
 
   constructor(
@@ -58,7 +61,7 @@ export class ElectionModel {
     this.ticksMax = 0;
   }
 
-  /** Term and vote are durable. */
+  /** Models a crash and restart. Term and vote survive it. */
   restart(): void {
     this.become('follower', 0);
   }
@@ -87,7 +90,7 @@ export class ElectionModel {
     this.restartTimer();
   }
 
-  /** @returns the response; `undefined`: there must be none */
+  /** @returns the expected response, or `undefined` if the node must not respond */
   receive(message: Message): ExpectedResponse | undefined {
     if (message.term < this.term) return refusalOf(message);
     this.observeTerm(message);
@@ -119,8 +122,8 @@ export class ElectionModel {
   }
 
   /**
-   * A node that has not voted and knows the leader of its term may also refuse: the election is over, as in etcd's
-   * raft.
+   * Whether the node may reject this vote request although it has not voted. As in etcd's raft, it may if it knows the
+   * leader of its term.
    */
   isFreeToRefuse(message: Message): boolean {
     const isOver = message.term === this.term && this.vote === 0 && this.leader !== 0;
@@ -128,7 +131,7 @@ export class ElectionModel {
   }
 
   decide({ from }: Message, grants: boolean): ExpectedResponse {
-    // A vote that is only repeated may restart the timer or not.
+    // Granting the same vote again may or may not reset the election timer.
     if (grants && this.vote === from) this.ticksMax = 0;
     else if (grants) this.restartTimer();
     if (grants) this.vote = from;

@@ -8,7 +8,7 @@ import { heartbeatResponse } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'quorum check';
-/** The groups with random responses. */
+/** The number of groups that are tested with random responses. */
 const GROUPS = 4;
 
 export const quorumCheck = gradedTest('lab2aa', 'quorum-check', {

@@ -24,7 +24,7 @@ interface Response {
   readonly isOld: boolean;
 }
 
-/** @param number of the group: each has other sizes and responses */
+/** @param number identifies the group; each group draws its own size and responses */
 export async function randomResponses(context: ScenarioContext, number: number): Promise<void> {
   let draws = 0;
   const draw = (bound: number): number => context.simulation.choices.choose(RESPONSES, number, draws++, bound);

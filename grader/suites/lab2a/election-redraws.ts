@@ -12,10 +12,10 @@ import { ELECTION_TICKS, type GroupOptions, ScriptedGroup } from '#grader/scenar
 const REDRAWS = purpose('election timeouts that are drawn again');
 const MANY_TIMES = 20;
 
-/** Something that restarts the timer of node 1. */
+/** An event that resets the election timer of node 1. */
 export interface Restart {
   readonly what: string;
-  /** Brings node 1 before the restart, in a term of its own. */
+  /** Puts node 1 into the state just before the reset, in a new term. */
   readonly prepare: (group: ScriptedGroup) => Promise<void> | void;
   readonly restart: (group: ScriptedGroup) => void;
 }
@@ -56,7 +56,7 @@ export const RESTARTS: readonly Restart[] = [
   { what: 'a quorum check after which it stepped down', prepare: becomesLeader, restart: stepsDown },
 ];
 
-/** The restarts for which part 2ab is needed. */
+/** The timer resets that are caused by appends, and therefore need part 2ab. */
 export const RESTARTS_BY_APPENDS: readonly Restart[] = [
   {
     what: 'an append of the leader that it follows',
@@ -76,7 +76,7 @@ export const RESTARTS_BY_APPENDS: readonly Restart[] = [
   },
 ];
 
-/** @param index of the entry before; the log of node 1 is empty */
+/** @param index the index of the entry that precedes the append. The log of node 1 is empty */
 function receivesAppend(group: ScriptedGroup, index = 0): void {
   group.step(1, appendMessage({ from: 2, to: 1, term: termOf(group) }, { index, logTerm: index }));
 }
@@ -99,7 +99,7 @@ export async function expectRedraws(
 }
 
 interface RedrawOptions extends Partial<GroupOptions> {
-  /** Each restart has random numbers of its own. */
+  /** Identifies the reset, so that each reset draws its own random numbers. */
   readonly number: number;
 }
 
@@ -119,7 +119,7 @@ async function expectRedraw(
     await restart.prepare(group);
     isRandom = true;
     restart.restart(group);
-    // The tests of the quorum check and of the terms expect that a leader steps down.
+    // Skip a leader that has not stepped down: the tests of the quorum check and of terms report that.
     if (group.status(1).role === 'leader') return;
     group.takeInFlight();
     all.push(ticksToElection(group, 1, `a node that received nothing after ${restart.what}`));

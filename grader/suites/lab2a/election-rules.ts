@@ -33,10 +33,10 @@ import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scrip
 const RULES = purpose('election rules');
 const STEPS = 150;
 const STRANGER = 9;
-/** The inputs that a failure lists. */
+/** How many recent inputs a failure message lists. */
 const SHOWN = 8;
 
-/** The log of node 1 ends with 4@3. */
+/** The terms of node 1's entries. The last entry has index 4 and term 3. */
 const LOG = [1, 1, 2, 3] as const;
 const LAST_ENTRIES = [
   { index: 4, logTerm: 3 },
@@ -156,11 +156,11 @@ class ElectionRun {
     );
   }
 
-  /** A message that can occur: a term has one leader. */
+  /** Draws a random message that is possible in Raft: each term has at most one leader. */
   private anyMessage(): Message {
     const from = this.draw(12) === 0 ? STRANGER : 2 + this.draw(this.group.ids.length - 1);
     const term = this.model.term + [-2, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2][this.draw(12)]!;
-    // Otherwise few candidates receive enough of them.
+    // Prefer vote responses for a candidate. Otherwise it would rarely receive enough to win.
     if (this.model.role === 'candidate' && this.draw(2) === 0) return vote({ from, to: 1, term }, this.draw(2) === 0);
     const message = this.anyOf({ from, to: 1, term });
     if (!isFromLeader(message)) return message;

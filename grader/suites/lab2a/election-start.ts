@@ -84,7 +84,7 @@ async function neverLeadsWithoutVotes(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** It was removed, or is not added yet. */
+/** A node that is not a member (removed, or not added yet) never starts an election. */
 async function nonMemberStaysFollower(context: ScenarioContext): Promise<void> {
   const config = {
     id: 1,

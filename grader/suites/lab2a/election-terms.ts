@@ -20,7 +20,7 @@ import { groupWith, ROLES } from './roles';
 
 const PROPERTY = 'terms';
 
-/** The messages of part 2aa, and one of part 2ab: here only its term matters. */
+/** The message types of part 2aa, plus one of part 2ab, of which only the term matters here. */
 const MESSAGES: readonly ((envelope: Envelope) => Message)[] = [
   (envelope) => voteRequest(envelope),
   (envelope) => vote(envelope),

@@ -5,7 +5,10 @@ import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scrip
 
 const PROPERTY = 'election timeout';
 
-/** The ticks until a node that receives nothing sends something. @param who the node, for a failure */
+/**
+ * Ticks a node that receives no messages until it sends one, and returns the number of ticks.
+ * @param who names the node in failure messages
+ */
 export function ticksToElection(group: ScriptedGroup, id: number, who = 'a follower that receives nothing'): number {
   let ticks = 0;
   while (group.inFlight.length === 0 && ticks < 3 * ELECTION_TICKS) {
@@ -27,7 +30,7 @@ export function expectInRange(ticks: number, who: string): void {
   );
 }
 
-/** @param what which timeouts: `the timeouts of 60 new nodes` */
+/** @param what names the timeouts in failure messages: `the timeouts of 60 new nodes` */
 export function expectSpread(all: readonly number[], min: number, what: string): void {
   const different = new Set(all).size;
   check(
@@ -37,7 +40,7 @@ export function expectSpread(all: readonly number[], min: number, what: string):
   );
 }
 
-/** `10 (18 times), 13 (2 times)`. */
+/** Formats how often each value occurs: `10 (18 times), 13 (2 times)`. */
 function counts(all: readonly number[]): string {
   const values = [...new Set(all)].sort((one, other) => one - other);
   return values

@@ -45,7 +45,9 @@ async function rejectedRequests(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** A candidate of five members, which one member rejects repeatedly, rejects others, too. No majority rejects it. */
+/**
+ * A candidate's election timer is not reset by rejections: neither by those of a minority, nor by those that it sends.
+ */
 async function receivedRejections(context: ScenarioContext): Promise<void> {
   const messages: readonly (readonly [string, (term: number) => Message])[] = [
     ['received one rejection of node 2 per tick', (term) => vote({ from: 2, to: 1, term }, true)],
@@ -58,7 +60,7 @@ async function receivedRejections(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Node 1 receives `message` after every tick. */
+/** Checks that node 1 starts an election although it receives `message` after every tick. */
 function expectElection(group: ScriptedGroup, what: string, message: Message): void {
   for (let tick = 0; tick < 2 * ELECTION_TICKS; tick++) {
     group.tick(1);
@@ -73,8 +75,8 @@ function expectElection(group: ScriptedGroup, what: string, message: Message): v
 }
 
 /**
- * Shortly before its timer can expire, a node enters a later term, by a message that restarts the timer for no other
- * reason.
+ * Entering a later term resets the election timer. The node enters it just before the timer can expire, through a
+ * message that has no other reason to reset the timer.
  */
 async function newTerms(context: ScenarioContext): Promise<void> {
   const messages: readonly (readonly [string, (term: number) => Message])[] = [
@@ -89,7 +91,7 @@ async function newTerms(context: ScenarioContext): Promise<void> {
         replicates: false,
         storage: () => storageWith(repeated(2, 2)),
       });
-      // For a new random timeout, the timer may have to restart more than once.
+      // Repeat, because a single random timeout could hide a timer that was not reset.
       for (let time = 0; time < 5; time++)
         entersTerm(group, `A ${time === 0 ? role : 'node'} entered a later term by ${what}`, make);
     }
@@ -106,7 +108,7 @@ function entersTerm(group: ScriptedGroup, what: string, make: (term: number) => 
  * Shortly before its timer can expire, a candidate is refused by a majority, and becomes a follower in the same term.
  */
 async function lostElection(context: ScenarioContext): Promise<void> {
-  // With one timeout, chance could hide that the timer continues.
+  // Repeat, because a single random timeout could hide a timer that was not reset.
   for (let time = 0; time < 5; time++) {
     const group = await ScriptedGroup.start(context, { size: 3, replicates: false });
     group.becomeCandidate(1);
@@ -118,7 +120,7 @@ async function lostElection(context: ScenarioContext): Promise<void> {
 
 /** The response to a candidate was lost, and the candidate asks again. */
 async function repeatedGrant(context: ScenarioContext): Promise<void> {
-  // With one timeout, chance could hide that the timer continues.
+  // Repeat, because a single random timeout could hide a timer that was not reset.
   for (let time = 0; time < 5; time++) {
     const group = await ScriptedGroup.start(context, { size: 3, replicates: false });
     const request = voteRequest({ from: 2, to: 1, term: 5 });

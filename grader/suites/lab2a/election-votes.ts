@@ -102,7 +102,7 @@ export const upToDate = gradedTest('lab2aa', 'up-to-date', {
   async run(context) {
     const whole = (): MemoryRaftStorage => storageWith([1, 1, 2, 3]);
     for (const [index, logTerm, granted] of CANDIDATES) {
-      // A compacted log is as up to date as before.
+      // Compaction does not change how up to date a log is.
       for (const discarded of [0, 3, 4]) {
         const group = await ScriptedGroup.start(context, {
           size: 3,
@@ -126,7 +126,7 @@ export const upToDate = gradedTest('lab2aa', 'up-to-date', {
   },
 });
 
-/** A vote request has index and term of the candidate's last entry. */
+/** A vote request carries the index and term of the candidate's last entry. */
 async function requestHasLastEntry(context: ScenarioContext): Promise<void> {
   for (const discarded of [0, 2, 4]) {
     const storage = (): MemoryRaftStorage => compactTo(storageWith([1, 1, 2, 3]), discarded);
@@ -149,7 +149,7 @@ async function rejectionKeepsTimer(context: ScenarioContext): Promise<void> {
   for (let tick = 0; tick < 2 * ELECTION_TICKS; tick++) {
     group.tick(1);
     if (group.inFlight.length > 0) return;
-    // The candidate has the term of the voter, since a new term could reset the timer. Its log is behind.
+    // The candidate's log is behind. Its term equals the voter's, because a new term could reset the timer.
     group.responsesTo(1, voteRequest({ from: 2, to: 1, term: group.status(1).term }, { index: 1, logTerm: 1 }));
   }
   check(

@@ -3,7 +3,7 @@ import { type ExploredGroup, NO_INPUTS, explore } from '#grader/scenarios/raft/e
 
 const REFERENCES = 'Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm (2014)';
 
-/** The numbers of states of the reference are in tests/grader/two-sided.acceptance.test.ts. */
+/** tests/grader/two-sided.acceptance.test.ts records how many states the reference reaches in each exploration. */
 export const EXPLORED_ELECTIONS: readonly ExploredGroup[] = [
   { replicates: false, led: false, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 2, duplicates: 1, restarts: 1 } },
   { replicates: false, led: false, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 3, restarts: 1 } },

@@ -124,9 +124,12 @@ function printResponse({ reject, index }: Message): string {
   return printMatch(reject ? undefined : index);
 }
 
-/** A node follows the leader of an append of its term or a later one; an append of an earlier term is rejected. */
+/**
+ * In any role, a node follows the sender of an append with the same or a later term, and rejects an append with an
+ * earlier term.
+ */
 async function anyRole(context: ScenarioContext, role: Role): Promise<void> {
-  // There is no other leader in the term of a leader.
+  // Only a candidate can receive an append of its own term: a term has at most one leader.
   for (const ahead of role === 'candidate' ? [0, 3] : [3]) {
     const group = await groupWith(context, role, { size: 3 });
     const before = group.status(1).term;

@@ -49,11 +49,11 @@ class LogCalls {
     applied: 0,
     stable: 0,
   };
-  /** Lists that were passed or returned, and their content then. */
+  /** The arrays that were passed to or returned by the solution, each with its content at that time. */
   private readonly kept: { readonly what: string; readonly entries: readonly Entry[]; readonly content: string }[] = [];
   private draws = 0;
   private call = '';
-  /** The log before the call. */
+  /** A description of the log before the current call, for failure messages. */
   private before = '';
   /** The property that the last call checks. */
   private property: Property = PROPERTY;
@@ -66,7 +66,7 @@ class LogCalls {
     this.notes = new SubjectNotes(context.simulation, 'store 1', 'log.ts');
   }
 
-  /** A call, for messages and for the report. */
+  /** Records the start of a call, for failure messages and the report. */
   private begin(call: string, property: Property = PROPERTY): void {
     this.call = call;
     this.before = this.model.print();
@@ -91,7 +91,7 @@ class LogCalls {
     this.expectReads();
   }
 
-  /** New entries, of terms from `termMin` on. */
+  /** Creates random entries with terms of at least `termMin`. */
   private entries(first: number, termMin: number, count: number): Entry[] {
     let term = termMin;
     return Array.from({ length: count }, (_, i) => {
@@ -108,7 +108,10 @@ class LogCalls {
     this.model.append(entries);
   }
 
-  /** Entries that do not conflict with committed ones: some that the log has, then others. */
+  /**
+   * Calls `maybeAppend` with some entries that the log already has, followed by new ones. None conflicts with a
+   * committed entry.
+   */
   private maybeAppend(): void {
     const { model } = this;
     const index =
@@ -130,7 +133,10 @@ class LogCalls {
     this.expectEqual(this.log.maybeAppend(this.state, index, term, entries), expected, 'the result');
   }
 
-  /** It cannot happen if all nodes are correct. An assertion may report it, but committed entries stay. */
+  /**
+   * Appends entries that conflict with committed ones, which correct nodes never do. The solution may throw an
+   * assertion, but must keep the committed entries.
+   */
   private violateCommitted(): void {
     const { model, state } = this;
     if (model.committed === model.snapshotIndex) return;
@@ -141,7 +147,7 @@ class LogCalls {
     try {
       this.log.maybeAppend(copy, index, term, [conflicting]);
     } catch {
-      // An assertion of the solution.
+      // The solution may reject the call with an assertion.
     }
     const committed = ({ committed: last, entries }: LogState): string =>
       `${last}, ${print(entries.slice(0, model.committed - model.snapshotIndex))}`;
@@ -224,7 +230,7 @@ class LogCalls {
     );
   }
 
-  /** Before the window, the terms are not known: any of these entries could match. */
+  /** Checks the conflict hint. The terms of compacted entries are unknown, so any of them could match. */
   private expectHint(index: number, term: number): void {
     const { index: found, term: foundTerm } = this.log.findConflictByTerm(this.state, index, term);
     const expected = this.model.lastAtMost(index, term);
@@ -249,7 +255,7 @@ class LogCalls {
     this.kept.push({ what, entries, content: print(entries) });
   }
 
-  /** No later call has changed what was passed or returned. */
+  /** Checks that no call has modified an array that an earlier call received or returned. */
   expectKept(): void {
     for (const { what, entries, content } of this.kept) {
       if (print(entries) !== content) this.notes.result(() => `the array ${what} has changed since`);

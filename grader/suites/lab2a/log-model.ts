@@ -14,9 +14,9 @@ export async function loadLogModule(context: ScenarioContext): Promise<LogModule
   return store.service!;
 }
 
-/** The log without compaction: all entries, and the window that a node still knows of them. */
+/** A model of the Raft log. It keeps all entries, and tracks the window of them that the node has not compacted. */
 export class LogModel {
-  /** Entry 1 and those after it. */
+  /** All entries from index 1, including compacted ones. */
   whole: Entry[] = [];
   snapshotIndex = 0;
   committed = 0;
@@ -101,7 +101,7 @@ export class LogModel {
     return { snapshotIndex, snapshotTerm, entries: entries.join(' ') || 'none', committed, applied, stable };
   }
 
-  /** The same in one line. */
+  /** Formats the log's state as one line. */
   print(): string {
     return Object.entries(this.describe())
       .map(([field, value]) => `${field} ${String(value)}`)

@@ -140,7 +140,10 @@ function resets(log: LogModule): void {
   expectTerms(log, state, [...none, 3, 3, 4, undefined], 'reset to a snapshot at 9@3, then appended to');
 }
 
-/** The last entry of a snapshot may have a term that is too high to match: then only an entry before it could. */
+/**
+ * Checks backtracking in a compacted log. If the term of the snapshot's last entry is too high to match, only a
+ * compacted entry can match.
+ */
 function backtracks(log: LogModule): void {
   const state: LogState = {
     snapshotIndex: 10,
@@ -174,7 +177,7 @@ function backtracks(log: LogModule): void {
   );
 }
 
-/** The terms of the entries from 0 on, and of the index after the last. */
+/** Checks the term that the log reports for each index from 0 to one past the last entry. */
 function expectTerms(log: LogModule, state: LogState, terms: readonly (number | undefined)[], what: string): void {
   const last = terms.length - 2;
   check(
@@ -206,7 +209,7 @@ function afterSnapshot(terms: readonly number[], members: readonly number[] = [1
   return storage;
 }
 
-/** Node 2 is the leader of term 3. */
+/** Creates an append from node 2, the leader of term 3. */
 function appendOf2(fields: AppendFields): Message {
   return appendMessage({ from: 2, to: 1, term: 3 }, fields);
 }

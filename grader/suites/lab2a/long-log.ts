@@ -12,7 +12,7 @@ import { READY, entries } from './ready-expectations';
 import type { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
 const MANY = 1_200;
-/** Later entries are replaced by those of another leader. */
+/** The length of the common prefix of two logs. Another leader replaces the entries after it. */
 const COMMON = 1_050;
 
 /** Entries 1 to 10 are of term 1, and all others of term 3. */
@@ -52,7 +52,7 @@ export function checkLongLog(log: LogModule): void {
   expect(`${what}. The stable index`, `${state.stable}`, `${COMMON}`, 'log matching');
 }
 
-/** A ready has many entries, and the last ones are replaced before advance. */
+/** Checks a ready with many entries, the last of which are replaced before `advance` is called. */
 export function checkLongReady(node: ScriptedNode): void {
   const first = entries(1, 1, MANY);
   const next = entries(2, COMMON + 1, COMMON + 2);
@@ -75,7 +75,7 @@ export function checkLongReady(node: ScriptedNode): void {
   expect(applied, [...first.slice(0, COMMON), ...next], `${what}, and all are committed. To apply in total`);
 }
 
-/** `1200 entries, 1@1 to 1200@3`, with the number of each term: enough to see a difference. */
+/** Summarizes a long list for comparison: `1200 entries, 1@1 to 1200@3`, plus the number of entries per term. */
 function summary(list: readonly Entry[]): string {
   const terms = [...new Set(list.map(({ term }) => term))].map((term) => {
     const own = list.filter((entry) => entry.term === term);

@@ -32,7 +32,7 @@ export function randomLogs({ simulation }: ScenarioContext, size: number): Entry
   return logs;
 }
 
-/** The node, from 1 on, that all nodes vote for. */
+/** Returns the id (starting at 1) of the node with the most up-to-date log. Every node would vote for it. */
 export function mostUpToDate(logs: readonly (readonly Entry[])[]): number {
   const rank = (log: readonly Entry[]): number => (log.at(-1)?.term ?? 0) * 1000 + log.length;
   const best = Math.max(...logs.map(rank));

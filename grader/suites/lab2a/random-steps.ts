@@ -4,15 +4,15 @@ import type { Purpose } from '#harness/simulation/choices/choices';
 const DRAWS_PER_STEP_MAX = 16;
 
 /**
- * Random steps of a test that compares a solution with a model. Each step has choices of its own, so a shrunk run can
- * leave out steps and leave the others as they were. Each step must be legal after any selection of the steps before
- * it.
+ * Draws the steps of a test that compares a solution with a model. Each step has its own random choices, so shrinking
+ * can remove a step without changing the others. Each step must therefore be legal after any subset of the earlier
+ * steps.
  */
 export class RandomSteps {
   private step = 0;
   private draws = 0;
 
-  /** @param number of this sequence of steps in the test: 1 for the first */
+  /** @param number identifies this sequence of steps within the test, starting at 1 */
   constructor(
     private readonly context: ScenarioContext,
     private readonly purpose: Purpose,

@@ -10,13 +10,13 @@ import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 const TICKS_MAX = 60 * HEARTBEAT_TICKS;
 
 /**
- * The log of a node as it sends it: the node becomes the leader of new members with empty logs, and its appends are
- * read. The first entry of its term is not returned. Afterwards the node must not be used in its old group.
+ * Reads a node's log through its messages: makes it the leader of new members with empty logs, and collects its
+ * appends. The no-op entry of the new term is omitted. Afterwards the node must not be used in its old group.
  */
 export async function readLog(group: ScriptedGroup, id: number): Promise<readonly Entry[]> {
   const { lastIndex, term } = group.status(id);
   const readers = new ScriptedGroup(group.context, [group.member(id), ...(await newMembers(group, id))]);
-  // A leader would continue from its progress of the old members, so it first follows another leader.
+  // Make the node a follower first. As a leader it would keep its replication progress for the old members.
   const [, other] = readers.ids;
   readers.step(id, heartbeat({ from: other!, to: id, term: term + 1 }));
   readers.takeInFlight();
@@ -52,7 +52,7 @@ function entriesSent(group: ScriptedGroup, id: number, lastIndex: number): (Entr
   return entries;
 }
 
-/** `3@2 "x"`: index, term and data. */
+/** Formats an entry's index, term and data: `3@2 "x"`. */
 export function printEntry({ index, term, data }: Entry): string {
   return `${index}@${term} ${printDistinctly(data)}`;
 }

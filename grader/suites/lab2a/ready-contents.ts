@@ -55,7 +55,9 @@ async function asFollower(node: ScriptedNode): Promise<void> {
   node.expectStatus({ applied: 3 }, 'Entry 3 was applied');
 }
 
-/** The only member of a group. Its own copy may count at once, or when it is durable. */
+/**
+ * Checks the readies of a single-node leader. It may commit an entry immediately, or only once the entry is durable.
+ */
 async function asLeader(node: ScriptedNode): Promise<void> {
   node.node.campaign();
   const begin = node.settle();

@@ -32,7 +32,7 @@ export const hardStateWhenChanged = gradedTest('lab2ac', 'hard-state-when-change
     expectHardState(node.finishNext().hardState, undefined, 'The same candidate requested the vote again');
     node.expectNothing('After advance without changes');
 
-    // Needs no response, so the ready has only the hard state.
+    // This message needs no response, so the next ready contains only the hard state.
     node.step(MessageType.MsgHeartbeatResponse, 2, { term: 7 });
     expectHardState(
       node.finishNext().hardState,
@@ -42,7 +42,7 @@ export const hardStateWhenChanged = gradedTest('lab2ac', 'hard-state-when-change
   },
 });
 
-/** A candidate of term 5, whose log ends at `index` of term 3. */
+/** Delivers a vote request from a candidate of term 5 whose last entry has `index` and term 3. */
 function requestVote(node: ScriptedNode, from: number, index: number): void {
   node.step(MessageType.MsgRequestVote, from, { term: 5, index, logTerm: 3 });
 }

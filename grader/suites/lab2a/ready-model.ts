@@ -10,7 +10,7 @@ export class ReadyModel {
   stable = 0;
   applied = 0;
   commit = 0;
-  /** The requests that no ready has answered. */
+  /** The number of requests whose responses have not appeared in a ready yet. */
   unanswered = 0;
 
   get lastTerm(): number {
@@ -34,7 +34,7 @@ export class ReadyModel {
     return isSame ? undefined : { term, vote, commit };
   }
 
-  /** The entries that a ready must have, and the number of them that it may or must apply. */
+  /** The entries that the next ready must contain, and the bounds for how far it applies the log. */
   expected(): { readonly entries: readonly Entry[]; readonly appliedMin: number; readonly appliedMax: number } {
     // A node may wait until an entry is stable before it hands it out as committed.
     const appliedMin = Math.max(this.applied, Math.min(this.commit, this.stable));

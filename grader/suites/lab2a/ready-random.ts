@@ -19,7 +19,7 @@ import { ScriptedNode, loadCode } from '#grader/scenarios/raft/scripted-node';
 
 const RANDOM_READIES = purpose('random readies');
 const STEPS = 150;
-/** The inputs that a failure lists. */
+/** How many recent inputs a failure message lists. */
 const SHOWN = 8;
 
 export async function randomReadies(context: ScenarioContext): Promise<void> {
@@ -33,9 +33,9 @@ type Code = Awaited<ReturnType<typeof loadCode>>;
 class ReadyRun {
   private readonly model = new ReadyModel();
   private node: ScriptedNode;
-  /** The ready that is not advanced yet. */
+  /** The ready for which `advance` has not been called yet. */
   private handedOut: Ready | undefined;
-  /** The term of the leader; it has the same log as the follower. */
+  /** The term of the current leader, whose log equals the follower's. */
   private leaderTerm = 0;
   private readonly inputs: string[] = [];
 
@@ -62,7 +62,7 @@ class ReadyRun {
     else this.advance(this.handedOut);
   }
 
-  /** Entries that the follower lacks, or an append that arrives again. */
+  /** Sends new entries to the follower, or a duplicate of an earlier append. */
   private append(): void {
     const { term } = this.node.status;
     if (term > this.leaderTerm || this.leaderTerm === 0) return this.newLeader();
@@ -89,7 +89,7 @@ class ReadyRun {
     model.append(entries, commit);
   }
 
-  /** A leader of a later term replaces what is not committed, or a part of it. */
+  /** A leader of a later term replaces some or all of the uncommitted entries. */
   private newLeader(): void {
     const { log, commit } = this.model;
     this.leaderTerm = Math.max(this.leaderTerm, this.node.status.term) + 1;
@@ -171,7 +171,7 @@ class ReadyRun {
     this.handedOut = undefined;
     this.model.restart();
     this.node = new ScriptedNode(this.code, { storage: this.node.disk.storage });
-    // The log may be shorter than that of the leader.
+    // After the restart, the node's log may be shorter than the leader's.
     this.leaderTerm = Math.max(this.leaderTerm, 1);
     this.newLeader();
   }

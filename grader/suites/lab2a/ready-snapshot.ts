@@ -14,7 +14,10 @@ import type { Entry, Snapshot } from '#kit/wire/raft';
 import { READY_TEST, entries, expectEntries as expectEntriesOf } from './ready-expectations';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 
-/** The state that lab2c leaves when a snapshot arrived: the log begins after it, and it is pending. */
+/**
+ * These tests start from the state after lab2c has received a snapshot at this index: the snapshot is pending, and the
+ * log begins after it.
+ */
 const INDEX = 10;
 const TERM = 3;
 const PROPERTY = 'pending snapshot';
@@ -140,7 +143,7 @@ function replacedByLater({ hasReady, ready, advance }: ReadyFunctions, state: Ra
 
 /** A ready has entries to persist and apply. Before advance, a snapshot arrives that includes them. */
 function includesEntriesOfReady({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
-  // The committed entries are stable, so that a node may hand them out whether it waits for that or not.
+  // Make the committed entries stable. Some solutions hand out only committed entries that are stable.
   Object.assign(state.log, { entries: entries(TERM, 1, 5), committed: 4, stable: 4 });
   const first = ready(state);
   expectEntries(first.committedEntries, entries(TERM, 1, 4), 'Entries 1 to 4 are committed. To apply');

@@ -9,7 +9,9 @@ import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-g
 
 const PROPERTY = 'backtracking';
 
-/** Appends and responses. One round per conflicting term takes about 20, one per entry would take 2,000. */
+/**
+ * The maximum number of appends and responses. Backtracking by term needs about 20; backtracking by entry needs 2,000.
+ */
 const BUDGET = 40;
 
 const COMMON = repeated(1, 10);

@@ -50,10 +50,7 @@ async function boundedByMatch(context: ScenarioContext): Promise<void> {
   expectCommit(group, 6, "then a new leader's heartbeat with commit index 0");
 }
 
-/**
- * If the commit index exceeds the entries that a message verified, the follower that handled the message made a
- * mistake.
- */
+/** Checks the commit index of follower 3. An index that is too high violates the property `appends`. */
 function expectCommit(group: ScriptedGroup, commit: number, after: string): void {
   group.takeInFlight();
   const actual = group.status(3).commit;

@@ -63,7 +63,7 @@ class Disorder {
     for (const id of this.group.ids) this.observe(id);
   }
 
-  /** Mostly delivers any message in flight, or an earlier message again; sometimes does something else. */
+  /** Performs one random step: usually delivers a message out of order or duplicates one, sometimes another action. */
   private act(what: number, step: number): void {
     const { group } = this;
     if (what === 0 && this.draw(3) === 0) this.changeLeader(this.anyNode());
@@ -87,17 +87,20 @@ class Disorder {
     this.proposals.push({ ...this.group.propose(leader, bytesOf(text)), text });
   }
 
-  /** Delivers any message again that was ever sent. */
+  /** Delivers a duplicate of a random earlier message. */
   private repeat(): void {
     const { sent } = this.group;
     if (sent.length === 0) return;
-    // Recent messages more often: messages of earlier terms have little effect.
+    // Prefer recent messages, because messages of earlier terms have little effect.
     const back = this.draw(2) === 0 ? this.draw(sent.length) : this.draw(Math.min(sent.length, 20));
     const message = sent[sent.length - 1 - back]!;
     this.group.step(message.to, message);
   }
 
-  /** Term and commit index never go back, and a term has one leader. Remembers what a leader committed. */
+  /**
+   * Checks that term and commit index never decrease, and that a term has one leader. Records the entries that a leader
+   * has committed.
+   */
   private observe(id: number): void {
     const { term, commit, role } = this.group.status(id);
     const mark = this.marks.get(id) ?? { term: 0, commit: 0 };
@@ -122,7 +125,7 @@ class Disorder {
     if (this.committed.size > 0) this.context.cover(COMMITTED);
   }
 
-  /** From now on all messages are delivered in order. Soon all nodes have the same log, all of it committed. */
+  /** Delivers all messages in order from now on, and checks that all nodes reach the same, fully committed log. */
   async converge(): Promise<void> {
     const { group } = this;
     await group.settle();

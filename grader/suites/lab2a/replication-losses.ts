@@ -1,6 +1,7 @@
 /**
- * Goal: what lost messages cost. Method: all steps without ticks, so that no heartbeat repairs what a response should
- * have triggered; appends have one entry each, so that their number is known.
+ * Goal: a leader recovers from lost messages with few extra messages. Method: the steps run without ticks, so that no
+ * heartbeat repairs what a response should have triggered. Each append has one entry, so the number of appends is
+ * known.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
@@ -59,7 +60,7 @@ function expectAtMost(found: number, max: number, what: string, property: Proper
 
 const ONE_ENTRY = { maxInflightAppends: WINDOW, maxAppendBytes: 1 } as const;
 
-/** A new leader knows nothing of a follower: one append, until it responds. */
+/** A new leader does not know a follower's log, so it probes: it sends one append and waits for the response. */
 async function newLeaderProbes(context: ScenarioContext): Promise<void> {
   const storage = (): ReturnType<typeof storageWith> => storageWith(repeated(1, 10));
   const group = await ScriptedGroup.start(context, { size: 3, storage, ...ONE_ENTRY });
@@ -81,7 +82,7 @@ async function leaderAgainProbes(context: ScenarioContext): Promise<void> {
   await group.elect(3);
   await group.elect(1);
   await group.run(3 * HEARTBEAT_TICKS, [1]);
-  // Node 2 leads last and is then isolated: with pre-vote, a leader that still leads would not grant a vote.
+  // Elect node 2 last and then isolate it. With pre-vote, a reachable leader would refuse its vote.
   await group.elect(2);
   group.isolate(2);
   const before = group.sent.length;
@@ -97,7 +98,7 @@ async function leaderAgainProbes(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The leader of three nodes, whose logs match: it pipelines. */
+/** Starts three nodes with matching logs, so that the leader pipelines its appends. */
 async function leading(context: ScenarioContext): Promise<ScriptedGroup> {
   const group = await ScriptedGroup.start(context, { size: 3, ...ONE_ENTRY });
   await group.elect(1);
@@ -106,7 +107,7 @@ async function leading(context: ScenarioContext): Promise<ScriptedGroup> {
   return group;
 }
 
-/** Nothing reaches node 2, or only appends to it are lost: one more append per heartbeat at most. */
+/** If node 2 receives no messages, or no appends, the leader sends it at most one more append per heartbeat. */
 async function unreachableFollower(context: ScenarioContext): Promise<void> {
   for (const loses of ['everything', 'appends'] as const) {
     const group = await leading(context);
@@ -146,7 +147,7 @@ async function lostAppends(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Chooses the first appends to a node. */
+/** Returns a filter that matches the first `count` appends to node `to`. */
 function firstTo(to: number, count: number): (message: Message) => boolean {
   const chosen = new Set<Message>();
   return (message) =>
@@ -164,7 +165,10 @@ function expectSameLog(group: ScriptedGroup, what: string): void {
   );
 }
 
-/** More entries wait than fit in the window. A response that confirms several appends opens the window for as many. */
+/**
+ * More entries are pending than fit into the in-flight window. A response that acknowledges several appends frees as
+ * many slots.
+ */
 async function windowOpens(context: ScenarioContext): Promise<void> {
   for (let lost = 0; lost < WINDOW; lost++) {
     const group = await leading(context);
@@ -174,7 +178,7 @@ async function windowOpens(context: ScenarioContext): Promise<void> {
     const [responses, opened] = [group.takeInFlight(), lost + 1];
     group.step(1, responses[lost]!);
     const sent = group.inFlight.map(({ message }) => message).filter(isAppendTo(2));
-    // An append without entries, which tells the commit index, is allowed.
+    // Do not count empty appends: a leader may send one to announce the commit index.
     const found = sent.filter(({ entries }) => entries.length > 0).length;
     check(
       found <= opened && sent.length >= opened,
@@ -219,7 +223,10 @@ async function rejectionEmptiesWindow(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The follower has confirmed more than it refused: the leader neither probes nor sends anything again. */
+/**
+ * The leader ignores a stale rejection of an index that the follower has since acknowledged: it neither probes nor
+ * resends.
+ */
 async function oldRefusalIsIgnored(context: ScenarioContext): Promise<void> {
   const group = await leading(context);
   propose(group, WINDOW);
@@ -243,7 +250,10 @@ async function oldRefusalIsIgnored(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A refusal at `match` whose term leads to entries before it: what node 2 has confirmed is not sent again. */
+/**
+ * A rejection at `match` has a conflict hint that points to earlier entries. The leader must not resend entries that
+ * node 2 has acknowledged.
+ */
 async function refusalOfEarlierTerm(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, storage: () => storageWith([1, 1, 1]), ...ONE_ENTRY });
   await group.elect(1);
@@ -264,7 +274,10 @@ async function refusalOfEarlierTerm(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A refusal that was overtaken makes the leader probe. The probe is lost, but a response to a later append arrives. */
+/**
+ * A delayed rejection makes the leader probe. The probe is lost, but the response to a later append must end the
+ * probing.
+ */
 async function laterResponseEndsProbing(context: ScenarioContext): Promise<void> {
   const group = await leading(context);
   propose(group, WINDOW);

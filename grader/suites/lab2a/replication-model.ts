@@ -46,13 +46,13 @@ export class LeaderModel {
     }
   }
 
-  /** `node 2: 4, node 3: 0` */
+  /** Formats the match indexes: `node 2: 4, node 3: 0`. */
   describe(): string {
     return [...this.matches].map(([member, match]) => `node ${member}: ${match}`).join(', ');
   }
 }
 
-/** A follower: figure 2, AppendEntries. */
+/** A model of a follower, as defined by AppendEntries in figure 2 of the Raft paper. */
 export class FollowerModel {
   /** The terms of its entries. */
   terms: number[];
@@ -70,7 +70,7 @@ export class FollowerModel {
     return index === 0 ? 0 : this.terms[index - 1];
   }
 
-  /** @returns its response, in words */
+  /** @returns a description of the expected response */
   receive(message: Message): string {
     this.before = this.terms.map((term, i) => `${i + 1}@${term}`).join(' ') || 'empty';
     this.isLastInConflict = false;

@@ -10,7 +10,7 @@ import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-
 
 const PROPERTY = 'pipelining';
 
-/** The sizes of the entries that a follower misses, in bytes. A shrunk run has fewer. */
+/** The sizes in bytes of the entries that a follower lacks. Shrinking may remove some. */
 const MISSED = [...repeated(40, 20), 500, 100, 0, 1, 99, 101, ...repeated(1, 300)];
 
 /** More than enough ticks to detect a lost message by heartbeats. */
@@ -98,7 +98,7 @@ async function inFlight(context: ScenarioContext): Promise<void> {
   const group = await leading(context, { maxInflightAppends: 4, maxAppendBytes: 1 });
   for (let i = 0; i < 50; i++) propose(group, 1);
   expectInFlightLimit(group);
-  // As responses are delivered, more may be sent.
+  // Each delivered response may make the leader send more appends.
   for (let i = 0; i < 40 && group.inFlight.length > 0; i++) {
     group.deliver();
     expectInFlightLimit(group);

@@ -106,7 +106,7 @@ async function transfers(context: ScenarioContext): Promise<void> {
   await group.settle();
   setTarget(2);
   await group.elect(3);
-  // The host asks part 3a about each append response that arrives during a transfer.
+  // Drop append responses: during a transfer, the host passes them to part 3a, which may not be written yet.
   group.isDropped = ({ msgType }) => msgType === MessageType.MsgAppendResponse;
   await group.elect(1);
   expectAccepted(group, 'a leader that transferred its leadership in an earlier term');

@@ -49,7 +49,7 @@ function expectCommit(group: ScriptedGroup, commit: number, why: string): void {
   check(actual === commit, PROPERTY, () => `${why}. Expected commit index ${commit} of the leader, found ${actual}.`);
 }
 
-/** The storage has the current members; the configuration has those of the new group. */
+/** The quorum is computed from the members in the storage, not from the initial members in the configuration. */
 async function currentMembers(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5, storage: () => withMembers([1, 2, 3]) });
   const { members } = group.status(1);
@@ -79,7 +79,7 @@ function withMembers(members: readonly number[]): MemoryRaftStorage {
   return storage;
 }
 
-/** A removed member may still respond. */
+/** Responses from non-members, such as a removed node, do not count towards the quorum. */
 async function onlyMembers(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5, storage: () => withMembers([1, 2, 3, 4]) });
   await group.elect(1);

@@ -26,7 +26,7 @@ export const responses = gradedTest('lab2ab', 'responses', {
   },
 });
 
-/** The responses to heartbeats are lost, those to appends are not. */
+/** A follower that accepts appends counts as active in the quorum check, even if its heartbeat responses are lost. */
 async function acceptancesAreActive(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, checkQuorum: true });
   await group.elect(1);
@@ -37,8 +37,8 @@ async function acceptancesAreActive(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * The logs of the followers may be empty, the leader has not found out yet: node 2 rejects its first append, several
- * times.
+ * A follower that rejects appends counts as active in the quorum check. Here node 2 rejects the leader's first append
+ * several times.
  */
 async function rejectionsAreActive(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, {

@@ -22,7 +22,7 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenario
 const RULES = purpose('replication rules');
 const STEPS = 200;
 const APPEND_BYTES = 12;
-/** The inputs that a failure lists. */
+/** How many recent inputs a failure message lists. */
 const SHOWN = 6;
 
 export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
@@ -128,7 +128,7 @@ class ReplicationRun {
     else this.expectResponse(message, sent);
   }
 
-  /** Runs an action. @returns what was sent because of it */
+  /** Runs `action` and returns the messages that it caused. */
   private sentBy(action: () => void): readonly Message[] {
     const before = this.group.sent.length;
     action();
@@ -286,7 +286,7 @@ class ReplicationRun {
   }
 }
 
-/** Without the hint of a refusal: several are correct. */
+/** Describes a response without the conflict hint of a rejection, because several hints are correct. */
 function describeResponse({ msgType, reject, index }: Message): string {
   if (msgType === MessageType.MsgHeartbeatResponse) return 'a heartbeat response';
   if (msgType !== MessageType.MsgAppendResponse) return `a message of type ${MessageType[msgType]}`;

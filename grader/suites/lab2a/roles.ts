@@ -5,7 +5,7 @@ import { type GroupOptions, ScriptedGroup } from '#grader/scenarios/raft/scripte
 
 export const ROLES: readonly Role[] = ['follower', 'candidate', 'leader'];
 
-/** A group whose node 1 has this role, in a term above 1; no message is in flight. */
+/** Starts a group in which node 1 has the given role, in a term above 1, with no message in flight. */
 export async function groupWith(context: ScenarioContext, role: Role, options: GroupOptions): Promise<ScriptedGroup> {
   const group = await ScriptedGroup.start(context, options);
   await group.elect(1);

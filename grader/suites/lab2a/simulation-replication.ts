@@ -14,7 +14,7 @@ import {
   startSimulation,
 } from '#grader/scenarios/raft/simulation-run';
 
-/** Proposals after healing. */
+/** The number of proposals after all faults have ended. */
 const PROPOSALS = 3;
 const COMMITTED_WITHIN_MS = 20_000;
 

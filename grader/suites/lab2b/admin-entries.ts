@@ -10,7 +10,10 @@ import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { readRegion } from '#grader/scenarios/store/read-disk';
 import type { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 
-/** `applyAdmin` adds operations to the same batch and changes the peer. Both must have an effect. */
+/**
+ * Checks admin entries: the operations that `applyAdmin` adds to the batch, and its changes to the peer, must both take
+ * effect.
+ */
 export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   for (const text of ['a', 'b']) peer.raft.append(encodeCommand(writeRequest(putOperation(text, text))));

@@ -39,10 +39,10 @@ const COMMANDS: readonly Command[] = [
   [deleteOperation('moon', 'lock'), putOperation('planet', '')],
 ];
 
-/** More entries than a solution may apply at once. */
+/** Enough entries to exceed any limit that a solution is likely to have for one apply batch. */
 const MANY = Array.from({ length: 140 }, () => COMMANDS).flat();
 
-/** A command with more operations than a solution may write at once. */
+/** A command large enough to exceed any batch size limit that a solution is likely to have. */
 const LARGE = Array.from({ length: 1_100 }, (_, i) => putOperation('moon', `operation ${i + 1}`));
 
 export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
@@ -123,14 +123,17 @@ async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
   }
 }
 
-/** `[i]` is the data after entry `i`. */
+/** Returns the expected data after each entry, indexed by the entry's index. */
 function dataAfterEach(commands: readonly Command[]): MemTree[] {
   const trees = [MemTree.empty()];
   for (const command of commands) trees.push(trees.at(-1)!.apply(command === 'read' ? [] : (command ?? [])));
   return trees;
 }
 
-/** Called after every write, because the store may crash there. */
+/**
+ * Checks that the data on disk matches the applied index. Runs after every write, because the store could crash at that
+ * point.
+ */
 function expectConsistentDisk(
   { disk, engine }: ScriptedStore,
   { regionId }: FakePeer,

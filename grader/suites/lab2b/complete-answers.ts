@@ -36,7 +36,7 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
       return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
     };
     const commands = COMMANDS.map((command) => new Command(store, peer, command));
-    // These entries leave the store now, so a read that comes later cannot share one of them.
+    // Handle the ready, so that these entries are sent. A later read then cannot share one of them.
     await store.handle(peer);
     // When the entries are applied, the node is in a later term, in which another leader replaced the last read.
     const lost = new Command(store, peer, {
@@ -67,7 +67,7 @@ interface CommandUnderTest {
   readonly types: readonly CmdType[];
 }
 
-/** More operations than a solution may answer. */
+/** Enough operations to exceed any limit that a solution is likely to have for one response. */
 const MANY = Array.from({ length: 1_100 }, () => putOperation('moon', 'Io'));
 
 const COMMANDS: readonly CommandUnderTest[] = [
@@ -144,7 +144,7 @@ class Command {
     );
   }
 
-  /** Nobody would close it. */
+  /** Checks that the answer came without a reader. The caller would not close it, so it would leak. */
   expectNoReader(): void {
     const { what } = this.command;
     check(

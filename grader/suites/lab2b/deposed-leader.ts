@@ -111,8 +111,8 @@ async function lostBeforeItsIndex(store: ScriptedStore): Promise<void> {
 }
 
 /**
- * A command of a later term has a lower index than two that still wait. The entry that is applied at its index decides
- * it.
+ * A command of a later term has a lower index than two pending commands. It must be answered when the entry at its
+ * index is applied.
  */
 async function lostBehindOthersThatWait(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(5);
@@ -130,7 +130,9 @@ async function lostBehindOthersThatWait(store: ScriptedStore): Promise<void> {
   for (const callback of waiting) callback.expectNothingYet('its entry is not committed');
 }
 
-/** A snapshot takes the place of entries 1 to 3. The store does not learn whether they were the proposed ones. */
+/**
+ * A snapshot replaces entries 1 to 3, so the store cannot know whether its proposals at these indexes were committed.
+ */
 async function skippedBySnapshot(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(4);
   const [first, second, third, fourth, fifth] = [1, 2, 3, 4, 5].map(() => propose(store, peer));

@@ -44,7 +44,7 @@ export const diskErrors = gradedTest('lab2b', 'disk-errors', {
 
 const CRASHES = 10;
 const CRASH_INTERVAL_MS = 250;
-/** More interface calls than a store makes for one command. */
+/** An upper bound for the disk and network calls that a store makes for one command. */
 const CALLS_MAX = 24;
 
 export const crashPoints = gradedTest('lab2b', 'crash-at-every-step', {

@@ -31,7 +31,10 @@ function message(peer: FakePeer, storeId: number): Message {
   return makeMessage(MessageType.MsgHeartbeat, peer.on(storeId), { from: peer.self.id, term: peer.raft.term });
 }
 
-/** A sync takes as long without data as with data, and every heartbeat would need one. */
+/**
+ * A ready with nothing to persist must not sync. An empty sync is as slow as any other, and every heartbeat would cause
+ * one.
+ */
 async function nothingToPersist(store: ScriptedStore): Promise<void> {
   const peers = [new FakePeer(1), new FakePeer(2)];
   for (const { raft } of peers) raft.append();
@@ -55,9 +58,7 @@ async function nothingToPersist(store: ScriptedStore): Promise<void> {
     );
 }
 
-/**
- * After an error, the content of the disk is not known: a second write that succeeds proves nothing about the first.
- */
+/** A failed write must not be retried. The state of the disk is then unknown, so a successful retry proves nothing. */
 async function failsOnce(store: ScriptedStore, what: string, which: (write: RecordedWrite) => boolean): Promise<void> {
   const peer = new FakePeer(1);
   const callback = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The put', APPLIED_STATE);
@@ -68,7 +69,8 @@ async function failsOnce(store: ScriptedStore, what: string, which: (write: Reco
     APPLIED_STATE,
   );
   await store.handle(peer);
-  // The applied write that fails has the command of entry 1, and decides that the command at index 2 is lost.
+  // The failing apply batch contains the command of entry 1, and also shows that the command at index 2 was
+  // overwritten.
   peer.raft.follow(peer.on(2), 2, [makeEntry(2, 2)]);
   peer.raft.commit();
   let failedAt = 0;

@@ -92,14 +92,14 @@ function refuse(store: ScriptedStore, role: 'follower' | 'candidate', leaderOn: 
   expectNoneWaits(peer, who);
 }
 
-/** The leader of an earlier term is not the leader of this term. */
+/** Checks that a peer in a new term does not name the leader of an earlier term. */
 function forgetLeader(store: ScriptedStore, peer: FakePeer): void {
   peer.raft.follow(peer.on(2), 2);
   store.propose(peer, readRequest(), 'A read on a follower').expectNotLeader('this peer is not the leader');
   peer.raft.follow(0, 3);
 }
 
-/** A later entry would decide a command that still waits, and answer it again. */
+/** Checks that no proposal is pending. A later entry would answer such a command a second time. */
 function expectNoneWaits({ proposals }: FakePeer, who: string): void {
   check(
     proposals.length === 0,
@@ -127,7 +127,7 @@ function refuseDuringTransfer(store: ScriptedStore): void {
   expectNoneWaits(peer, who);
 }
 
-/** Only NotLeader is an answer to the client. */
+/** Checks that only `NotLeader` becomes an answer to the client. Other errors must propagate. */
 function passOtherErrors(store: ScriptedStore): void {
   for (const error of [new TypeKVError('Stopped', 'injected by the test'), new Error('injected by the test')])
     passError(store, error);

@@ -85,7 +85,7 @@ export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
   },
 });
 
-/** More operations than a solution may check. */
+/** Enough operations to expose a solution that validates only the first ones of a command. */
 const MANY = Array.from({ length: 1_100 }, () => putOperation('moon', 'Io'));
 
 async function refuse(store: ScriptedStore, code: string, what: string, ...batch: WriteOperation[]): Promise<void> {
@@ -127,7 +127,7 @@ async function accept(store: ScriptedStore, operation: WriteOperation): Promise<
   callback.expectDone('a key may have this length');
 }
 
-/** The same on a group of stores, which continue to serve. */
+/** Sends the invalid commands to a group of real stores, which must keep serving requests. */
 async function sendToGroup(context: ScenarioContext): Promise<void> {
   const group = await startCluster(context, { stores: 3 });
   const client = new LeaderClient(context, group);

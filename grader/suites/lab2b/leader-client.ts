@@ -27,7 +27,7 @@ export class LeaderClient {
     this.client = context.client();
   }
 
-  /** One request to one store. `undefined` if no answer came, or if the answer is that the outcome is unknown. */
+  /** Sends one request to one store. Returns `undefined` if there is no answer, or if the outcome is unknown. */
   async ask<Method extends keyof RawMethods>(
     store: KvStore,
     method: Method,

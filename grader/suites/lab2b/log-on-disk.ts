@@ -41,7 +41,7 @@ export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
   },
 });
 
-/** More entries than a solution may persist or delete at once. */
+/** Enough entries to exceed any limit that a solution is likely to have for persisting or deleting them. */
 const LONG_LOG = 1_110;
 
 interface Step {
@@ -161,7 +161,7 @@ async function snapshotWithEntries(store: ScriptedStore): Promise<void> {
 function expectOnDisk({ disk }: ScriptedStore, { regionId, raft, raftState }: FakePeer, what: string): void {
   const when = `After ${what}`;
   const { raftState: durable, entries } = readRegion(disk.durableTree, regionId);
-  // No message depends on a commit index: it need not be durable, and may be in the unsynced batch.
+  // No message depends on the commit index, so it need not be durable and may be in the unsynced batch.
   const { commit } = readRegion(disk.tree, regionId).raftState.hardState;
   const actual = { ...durable, hardState: { ...durable.hardState, commit } };
   const isSame =

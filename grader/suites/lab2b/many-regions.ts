@@ -15,7 +15,7 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 const PROPERTY = 'group commit';
 const REGIONS = 50;
-/** More regions, and more messages of one region, than a solution may handle at once. */
+/** Enough regions, and messages per region, to exceed any limit that a solution is likely to have for one round. */
 const MANY = 1_100;
 
 /** One region and the callbacks of its two commands. */
@@ -110,8 +110,8 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
 }
 
 /**
- * One round handles everything: what a ready had is not in the next one. The last region has many messages, the others
- * have one.
+ * One round must handle all readies completely, because the next ready does not repeat their content. The last region
+ * has many messages; the others have one each.
  */
 async function handleMany(store: ScriptedStore): Promise<void> {
   const peers = Array.from({ length: MANY }, (_, i) => new FakePeer(i + 1));

@@ -144,7 +144,10 @@ function diskError(): Error {
   return new TypeKVError('DiskError', 'injected by the test');
 }
 
-/** Gives each peer a command that is committed. @param property what a wrong answer violates */
+/**
+ * Proposes and commits one command on each peer.
+ * @param property the property that a wrong answer violates
+ */
 function proposeAll(store: ScriptedStore, peers: readonly FakePeer[], property?: Property): FakeCallback[] {
   return peers.map((peer) => {
     const callback = store.propose(

@@ -36,8 +36,8 @@ export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
 });
 
 /**
- * On whole stores: the leader is partitioned together with a waiting client. The other stores elect another leader and
- * continue.
+ * Runs the scenario on real stores: the leader and a waiting client are partitioned away, and the other stores elect a
+ * new leader and continue.
  */
 async function onPartitionedStores(context: ScenarioContext): Promise<void> {
   const group = await startCluster(context, { stores: 3 });
@@ -144,7 +144,7 @@ async function overwrittenBeforeNextTerm(store: ScriptedStore): Promise<void> {
   stayed.expectDone('it was answered already');
 }
 
-/** One entry of another leader decides more commands than a solution may answer at once. */
+/** One entry of another leader invalidates very many pending commands. All of them must be answered. */
 async function manyOverwritten(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(4);
   const lost = Array.from({ length: 1_100 }, () => proposeAt(store, peer));
@@ -154,7 +154,7 @@ async function manyOverwritten(store: ScriptedStore): Promise<void> {
   for (const proposal of lost) proposal.expectStale('the log is now 1@2');
 }
 
-/** A command that names an earlier term was sent to the leader of that term. */
+/** A command with an earlier term was meant for the leader of that term, and must be rejected. */
 function refusesEarlierTerm(store: ScriptedStore): void {
   const peer = new FakePeer(3);
   peer.raft.lead(5);
@@ -179,7 +179,7 @@ function refusesEarlierTerm(store: ScriptedStore): void {
     const { length } = peer.raft.entries;
     for (const callback of propose(term)) callback.expectNothingYet('only a command for an earlier term is stale');
     const appended = peer.raft.entries.length - length;
-    // The read may share an entry.
+    // A read may share the entry of an earlier command instead of adding its own.
     check(
       appended >= 2,
       ONE_ANSWER,

@@ -81,12 +81,9 @@ async function runPartition(
   workload.checkLinearizable();
 }
 
-/**
- * A period in which the leader and the largest possible minority of stores reach only each other and the minority's
- * clients.
- */
+/** A partition that isolates the leader, the largest possible minority of stores, and some clients from the rest. */
 class LeaderPartition {
-  /** Virtual microseconds. */
+  /** The start of the partition, in virtual microseconds. */
   readonly from: number;
   readonly to: number;
   private minority: readonly KvStore[] = [];
@@ -100,7 +97,10 @@ class LeaderPartition {
     this.to = this.from + durationMs * MICROSECONDS_PER_MILLISECOND;
   }
 
-  /** Excludes the first moment: a message of that moment may have been sent before the partition began. */
+  /**
+   * Whether the partition is in effect. Its first instant is excluded: a message may have been sent just before it, at
+   * the same virtual time.
+   */
   isActive(): boolean {
     const { now } = this.context.simulation;
     return now > this.from && now < this.to;

@@ -21,7 +21,7 @@ interface Proposed {
   readonly index: number;
   readonly term: number;
   readonly callback: FakeCallback;
-  /** `undefined` while no applied entry has decided it. */
+  /** The applied entry that determines the command's outcome; `undefined` while the command is pending. */
   decidedBy: Entry | undefined;
 }
 
@@ -84,11 +84,11 @@ class RandomProposals {
       `The ${isRead ? 'read' : 'put'} that was proposed as ${place}`,
     );
     if (role !== 'leader') return void callback.expectNotLeader('this peer is not the leader');
-    // A read may share the last entry if that has not left the store.
+    // A read may share the last entry if that entry has not been persisted or sent yet.
     this.proposed.push({ index: this.peer.raft.entries.length, term, callback, decidedBy: undefined });
   }
 
-  /** The next leader has `entries` after the committed ones. */
+  /** Follows a new leader whose log has `entries` after the committed ones. */
   private follow(entries: readonly Entry[]): void {
     const { raft } = this.peer;
     this.oldLogs.push([...raft.entries]);

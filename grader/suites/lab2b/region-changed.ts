@@ -13,9 +13,9 @@ import type { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 const CHANGED = RegionError.create({ message: 'the region has changed', epochNotMatch: { currentRegions: [] } });
 
 /**
- * Entry 1 is the no-op of the leader. When the others are applied, the region has changed, so `checkApply` returns an
- * error for all commands but two puts. They have no effect, their indexes count as applied, and their answers are the
- * error. A read may share the entry of the command before it.
+ * Commands are checked again when they are applied. Entry 1 is the leader's no-op. The region changes before the other
+ * entries are applied, so `checkApply` rejects all commands except two puts. A rejected command has no effect and is
+ * answered with the error, but its index counts as applied. A read may share the entry of the preceding command.
  */
 export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
@@ -107,7 +107,7 @@ export async function checkedInOrder(store: ScriptedStore): Promise<void> {
   put.expectError('epochNotMatch', 'checkApply returns this error from when the admin command before it is applied');
 }
 
-/** All peers decide alike, also one that does not lead and has not proposed the command. */
+/** A follower that did not propose the command must reject it too, so that all peers have the same data. */
 export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const write = encodeCommand(writeRequest(putOperation('moon', 'Europa')));
@@ -131,7 +131,7 @@ export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
   expectIndex(store, peer, 2, 'A follower applied two entries, and checkApply returned an error for both');
 }
 
-/** Also on a peer that does not lead and has not proposed the command. */
+/** `afterWrite` must also run on a follower that did not propose the command. */
 export async function afterWriteOnFollower(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   peer.raft.follow(peer.on(2), 2, [makeEntry(2, 1, encodeCommand(adminCommand(header(), COMPACT)))]);

@@ -7,8 +7,8 @@ import { LeaderClient } from './leader-client';
 type Entry = readonly [key: string, value: string];
 
 /**
- * A client whose requests a shrunk run may leave out. It remembers what it wrote. If a request was left out, it expects
- * what it remembers instead of what the test expects of all requests.
+ * A client that supports shrinking, which may skip some of its requests. It records its writes. After a skipped
+ * request, it checks reads against these records instead of the test's expected values.
  */
 export class RememberingClient extends LeaderClient {
   private readonly families = new Map<string, Map<string, string>>();

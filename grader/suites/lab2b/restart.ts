@@ -41,7 +41,7 @@ function watchDisks(group: StoreGroup): () => void {
   };
 }
 
-/** Each write changes the result of the one before. */
+/** Writes a sequence in which each write changes the result of the previous one. */
 async function fill(client: RememberingClient, round: number): Promise<void> {
   await client.delete('last');
   for (let write = 1; write <= WRITES; write++) {

@@ -14,7 +14,7 @@ const CLIENTS = 10;
 const PUTS = 10;
 /** With this factor a sync takes 30 to 300 virtual milliseconds. */
 const SLOW_DISK_FACTOR = 100;
-/** A larger ratio of the two durations is not random variation. */
+/** The maximum ratio between the durations with and without the slow disk. Random variation stays below it. */
 const DURATION_RATIO_MAX = 3;
 /** About twenty syncs of the slow disk. */
 const CAUGHT_UP_WITHIN_MS = 4_000;
@@ -39,7 +39,7 @@ export const slowDisk = gradedTest('lab2b', 'slow-disk', {
       `${CLIENTS * PUTS} puts took ${before} ms of virtual time. Expected less than ` +
       `${DURATION_RATIO_MAX * before} ms while the disk of ${slow.actor}, a follower, is ${SLOW_DISK_FACTOR} ` +
       `times slower; found ${during} ms.`;
-    // The durations of a few puts vary more.
+    // Compare durations only if shrinking has removed no puts: the duration of a few puts varies too much.
     const isComplete = Object.keys(context.operations).length === CLIENTS * PUTS;
     check(!isComplete || during < DURATION_RATIO_MAX * before, PROPERTY, message);
     await expectCaughtUp(context, group, slow.id);

@@ -12,7 +12,7 @@ import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 const PROPERTY = 'sending snapshots';
 const PROPOSALS = 3;
 const WINDOW = 6;
-/** How often a lost snapshot is sent again in the test. */
+/** How many times the test makes the leader resend a lost snapshot. */
 const AGAIN = 3;
 /** Node 2 is slow. Node 5 never runs, so the leader has to compact the log without it. */
 const [SLOW, DOWN] = [2, 5] as const;
@@ -59,8 +59,8 @@ export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follo
 });
 
 /**
- * Part of `snapshot-when-log-is-gone`: the appends are lost, and the entries after them, for which the window had no
- * room, are discarded.
+ * A case of `snapshot-when-log-is-gone`: the appends in flight are lost, and the later entries, which did not fit into
+ * the window, are compacted.
  */
 export async function snapshotReplacesAppends(context: ScenarioContext): Promise<void> {
   const options = { sendsSnapshots: true, maxInflightAppends: WINDOW, maxAppendBytes: 1 };

@@ -15,7 +15,7 @@ const WHICH = purpose('away: which store');
 const IS_DOWN = purpose('away: is it down');
 const CALLS = purpose('away: it crashes after how many calls');
 
-/** Long enough for the entries that the store needs to be discarded. */
+/** How long the store is away: long enough for the others to compact the entries that it needs. */
 const AWAY_MS = 1_500;
 const AFTER_RETURN_MS = 1_500;
 const CAUGHT_UP_WITHIN_MS = 10_000;
@@ -25,7 +25,7 @@ interface AwayRun {
   readonly context: ScenarioContext;
   readonly group: StoreGroup;
   readonly away: KvStore;
-  /** The stores whose snapshots have arrived there. */
+  /** The stores whose snapshots have reached the returning store. */
   readonly senders: Set<number>;
 }
 
@@ -88,7 +88,7 @@ async function runAway(context: ScenarioContext, { stores, onReturn, onSnapshot 
   workload.checkLinearizable();
 }
 
-/** The store is partitioned or down. */
+/** Returns the fault that takes the store away: a partition or a crash. */
 function absence({ simulation }: ScenarioContext, { id }: KvStore): FaultPlan {
   const fromMs = simulation.now / MICROSECONDS_PER_MILLISECOND;
   if (simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0)
@@ -114,7 +114,7 @@ export const catchesUp = awayTest('catches-up', {
     ),
 });
 
-/** More interface calls than a store makes for an installation. */
+/** An upper bound for the disk and network calls that a store makes to install a snapshot. */
 const CALLS_MAX = 16;
 const CRASHES_MAX = 3;
 const DOWN_MS = 100;

@@ -48,7 +48,7 @@ export const slowFollowerServed = gradedTest('lab2c', 'slow-follower-served', {
   },
 });
 
-/** Writes for instance `k3` = `2.3` in the second round. */
+/** Writes each key with a value that names the round: in round 2, `k3` = `2.3`. */
 async function write(client: StoreClient, round: number): Promise<void> {
   for (let i = 1; i <= ROUND; i++) await client.put(bytesOf(`k${i}`), bytesOf(`${round}.${i}`));
 }
@@ -76,7 +76,7 @@ interface Scene {
   readonly away: KvStore;
 }
 
-/** Another store crashes: without the store that was down, no entry is committed and no read is answered. */
+/** Crashes another store, so that commits and reads need the store that has just caught up for their majority. */
 async function expectMajorityWith(context: ScenarioContext, group: StoreGroup, { client, away }: Scene): Promise<void> {
   group.stores.find((store) => store !== away)!.crash();
   for (const [key, expected] of [

@@ -25,7 +25,7 @@ export interface SnapshotFields {
 }
 
 export function snapshotAt({ index, term, members = [1, 2, 3], data = new Uint8Array(0) }: SnapshotFields): Snapshot {
-  // A copy: the solution gets it.
+  // Copy the data, because the solution may modify it.
   return { data: copyBytes(data), metadata: { index, term, confState: { nodes: [...members] } } };
 }
 

@@ -61,7 +61,8 @@ async function wholeLog(code: ScriptedCode): Promise<void> {
 }
 
 /**
- * A log with a long history: the entries that were discarded before cost nothing, also if the command has come late.
+ * The cost of a compaction must not grow with the number of entries that were compacted earlier, even if the command is
+ * stale.
  */
 async function longHistory(code: ScriptedCode): Promise<void> {
   for (const compactIndex of [505, 500, 400]) await costsLittle(code, compactIndex);
@@ -83,14 +84,14 @@ async function costsLittle(code: ScriptedCode, compactIndex: number): Promise<vo
   });
 }
 
-/** A command that discards more entries than a solution may delete at once. */
+/** A compaction of enough entries to exceed any batch size limit that a solution is likely to have. */
 async function manyEntries(code: ScriptedCode): Promise<void> {
   const applyState = { appliedIndex: 1_190, truncatedIndex: 0, truncatedTerm: 0 };
   const engine = await engineWith(storeDisk({ terms: repeated(1, 1_200), applyState, commit: 1_200 }));
   const { applyCompactLog } = code.load<CompactLogModule>('#labs/lab2c/compact-log');
   const batch: WriteOperation[] = [];
   const peer = await loadPeer(code, engine.view());
-  // The entries before the command are applied in the same batch, so Raft has not been told yet.
+  // The preceding entries are applied in the same batch, so Raft's applied index has not advanced yet.
   peer.applyState = { ...peer.applyState, appliedIndex: 1_200 };
   applyCompactLog(peer, { compactIndex: 1_198, compactTerm: 1 }, batch);
   await engine.write(batch, { sync: false });
@@ -103,7 +104,7 @@ async function manyEntries(code: ScriptedCode): Promise<void> {
   check(isRight, PROPERTY, () => `${what}. Expected entries 1199 and 1200 on disk, found ${found}.`);
 }
 
-/** For 5 deletions. A solution may also add its records, or delete an entry twice. */
+/** The maximum batch size for deleting 5 entries. It leaves room for state records and repeated deletions. */
 const OPERATIONS_MAX = 20;
 
 interface Kept {
@@ -111,7 +112,7 @@ interface Kept {
   readonly truncated: string;
 }
 
-/** A log of ten entries, and the steps that were done with it, for messages. */
+/** A log of ten entries. It records the steps applied to it, for failure messages. */
 class CompactedLog {
   private readonly steps: string[] = [];
   private readonly notes: SubjectNotes;
@@ -165,7 +166,7 @@ class CompactedLog {
     this.expectSame(printEntriesOf(tree, 2), '2@1 3@1', 'the entries of another region');
   }
 
-  /** The first entry whose term Raft still knows is the one before the log. */
+  /** Describes the log in memory. The first index whose term Raft still knows is the last compacted entry. */
   private inMemory(): string {
     const { raft } = this.peer;
     const known = TERMS.map((_, i) => i + 1).filter((index) => raft.termAt(index) !== undefined);
@@ -177,7 +178,7 @@ class CompactedLog {
     check(actual === expected, PROPERTY, () => `${this.what}. Expected ${which}: ${expected}. Found: ${actual}.`);
   }
 
-  /** Loads the peer from its disk, as a store does that restarts. */
+  /** Loads the peer from its disk, as a restarting store does. */
   async restart(): Promise<void> {
     const before = this.inMemory();
     this.peer = await loadPeer(this.code, this.engine.view());

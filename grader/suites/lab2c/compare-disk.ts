@@ -2,7 +2,7 @@ import { printRecords, readData } from '#grader/scenarios/store/read-disk';
 import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 
-/** Items of a disk in words: `default/"c" = "old"`, `the applied index = 9`. */
+/** The result of comparing a disk with two others. Items are texts: `default/"c" = "old"`, `the applied index = 9`. */
 export interface DiskComparison {
   /** Items that differ between the two disks and have the value of the first. */
   readonly old: readonly string[];

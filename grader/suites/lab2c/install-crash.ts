@@ -72,7 +72,7 @@ class Installation {
   private readonly store: SimulatedNode<Service>;
   private readonly answers: Message[] = [];
   private isPrepared = false;
-  /** The disk as the store sees it after the installation. */
+  /** The content of the disk after a completed installation. */
   finished: MemTree | undefined;
 
   private constructor(
@@ -94,7 +94,7 @@ class Installation {
     await engine.open();
     if (!this.isPrepared) await engine.write(diskBefore(), { sync: true });
     this.isPrepared = true;
-    // Sending is a call at which the store can crash, like those of the disk. No store receives the message.
+    // Sending a message is a crash point, like a disk call. The message itself is dropped.
     const send = (message: Message): void => {
       this.answers.push(message);
       messages.send(this.store.id, 'answer', {});
@@ -108,7 +108,10 @@ class Installation {
     return { install: (fields) => install(peer, fields, () => handleReadies(engine, [peer])) };
   }
 
-  /** Installs the snapshot and crashes at the given call. @returns whether the installation was complete before */
+  /**
+   * Installs the snapshot, and crashes after the given number of calls.
+   * @returns whether the installation completed before the crash
+   */
   async run(crashAfterCalls: number): Promise<boolean> {
     let isDone = false;
     this.store.crashAfterCalls(crashAfterCalls);

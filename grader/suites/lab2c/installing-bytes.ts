@@ -51,19 +51,19 @@ function keyWith(...bytes: number[]): Uint8Array {
 const LONG_START = new Uint8Array(1_000).fill(0x64);
 
 /**
- * The store has the first key of each pair, and the snapshot has the second. The number of the pair keeps it apart from
- * the others.
+ * Pairs of similar keys: the store has the first of each pair, and the snapshot has the second. Each key includes the
+ * pair's number, so that pairs do not collide.
  */
 const PAIRS: readonly (readonly [Uint8Array, Uint8Array])[] = [
   ...similarKeysUpTo(1_000).map(([first, second], i) => [keyWith(i, ...first), keyWith(i, ...second)] as const),
-  // More keys than a solution may read at once.
+  // Enough keys to exceed any page size that a solution is likely to use.
   ...Array.from(
     { length: 1_100 },
     (_, i) => [keyWith(0x62, i >> 8, i & 0xff), keyWith(0x63, i >> 8, i & 0xff)] as const,
   ),
 ];
 
-/** Equal as text, different as bytes. */
+/** Two different values that are equal when decoded as UTF-8. */
 const [OLD_VALUE, NEW_VALUE] = [Uint8Array.of(0x80), Uint8Array.of(0x81)];
 const SAME_KEY = bytesOf('l');
 /** Old and new values that differ only at their ends. */
@@ -158,7 +158,7 @@ async function staysInRange(code: ModuleScope, [startKey, endKey]: Bounds, neigh
   }
 }
 
-/** Without the shortening of long values. */
+/** Formats a key and its value without shortening long values. */
 function wholeDatum({ cf, key, value }: DataOnDisk): string {
   return `${cf} ${toHex(key)} ${toHex(value)}`;
 }
@@ -167,7 +167,7 @@ function snapshotBytes(): Uint8Array {
   return concatBytes(encodeSnapshotRegion(NEW_REGION), encodeSnapshotEntries(NEW_DATA));
 }
 
-/** @param installOn what the solution gets */
+/** @param installOn provides the engine that is passed to the solution */
 async function install(
   code: ModuleScope,
   engine: RecordedEngine,
@@ -180,7 +180,7 @@ async function install(
   await part.installSnapshot(installOn, peer, snapshotAt({ index: 20, term: 4, data }), batch);
 }
 
-/** The disk fails while the installation reads it. */
+/** Checks that the installation closes its reader if a disk read fails. */
 async function closesReader(code: ModuleScope): Promise<void> {
   for (const readsBefore of [0, 1, 2]) {
     const engine = await engineWith(diskBefore());
@@ -203,7 +203,7 @@ async function closesReader(code: ModuleScope): Promise<void> {
   }
 }
 
-/** The data cannot be decoded, because the end is missing. */
+/** Checks that the installation closes its reader if the snapshot's data is truncated. */
 async function closesReaderOfBadData(code: ModuleScope): Promise<void> {
   const engine = await engineWith(diskBefore());
   await install(code, engine, [], engine.view(), snapshotBytes().subarray(0, -1)).catch(() => undefined);

@@ -84,7 +84,7 @@ async function install(
   peer.raft.advance(ready);
 }
 
-/** @param onDisk the number of entries on disk before */
+/** @param onDisk the number of log entries on disk before the installation */
 function expectNoOldHistory(batch: readonly WriteOperation[], onDisk: number): void {
   const deleted = batch.filter(({ type, cf }) => type === 'delete' && cf === 'raft').length;
   check(
@@ -96,7 +96,7 @@ function expectNoOldHistory(batch: readonly WriteOperation[], onDisk: number): v
   );
 }
 
-/** A solution may delete a few records that do not exist. */
+/** The number of extra deletions that are tolerated: a solution may delete a few records that do not exist. */
 const DELETIONS_MORE = 20;
 
 function expectData(tree: MemTree, expected: readonly string[], what: string): void {
@@ -121,7 +121,7 @@ function expectRecords(tree: MemTree, peer: Peer, { index, term }: SnapshotField
     'the truncated entry': `${index}@${term}`,
     'the last entry in RaftLocalState': `${index}@${term}`,
     'the entries': 'none',
-    // The hard state before: the ready with the snapshot has the new one.
+    // This is still the old hard state. The new one comes with the ready that contains the snapshot.
     'term and vote in RaftLocalState': '3 and 2',
     'the region': printRegion(NEW_REGION),
   };

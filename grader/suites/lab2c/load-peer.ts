@@ -10,8 +10,8 @@ import { MemEngine } from '#kit/engines/mem-engine';
 import type { Transport } from '#kit/transport';
 
 /**
- * Loads the store's peer of region 1 from its disk, as a store does that starts. It sends to `transport`.
- * @param engine the solution gets it: the view of an engine, not the engine
+ * Loads the peer of region 1 from its disk, as a starting store does. The peer sends its messages to `transport`.
+ * @param engine is passed to the solution, so it must be a restricted view and not the test's own engine
  */
 export async function loadPeer(code: ModuleScope, engine: Engine, transport: Transport = NO_TRANSPORT): Promise<Peer> {
   const { loadPeers } = code.load<{ loadPeers(engine: Engine): Promise<LoadedPeer[]> }>(

@@ -28,9 +28,9 @@ export class PendingProposals {
     };
     const first = peer.applyState.appliedIndex + 1;
     const earlier = Array.from({ length: Math.max(0, index - 2 - first) }, (_, i) => first + i);
-    // The first one is lost, and has a higher index than later ones, because this peer's log was truncated after it.
-    // The snapshot may include the next three, also the one of an earlier term: only its last entry is known to have
-    // `term`.
+    // The first proposal is lost. Its index is higher than those of later ones, because this peer's log was truncated
+    // after it was proposed. The snapshot may include the next three, even the one of an earlier term: only the
+    // snapshot's last entry is known to have `term`.
     this.pending = [
       pending(index + 2, term - 1),
       pending(index - 2, term - 1),
@@ -66,7 +66,10 @@ export class PendingProposals {
   }
 }
 
-/** The snapshot's last entry has an earlier term, so the command is not in it: a refusal is true as well. */
+/**
+ * The snapshot's last entry has an earlier term than the command, so the snapshot cannot include it. A definite
+ * rejection is therefore correct, too.
+ */
 function expectLost({ callback }: Pending, what: string): void {
   callback.expectNotDone(`${what}, and its last entry has an earlier term`);
   const found = callback.describe();

@@ -80,7 +80,7 @@ async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
   check(others.length === 0, PROPERTY, () => `${what}. Expected no entries in the readies, found ${others.join(' ')}.`);
 }
 
-/** Entries that arrived just before the snapshot, and were not handed out yet. */
+/** A snapshot replaces entries that arrived just before it and have not appeared in a ready yet. */
 async function replacesUnpersistedEntries(context: ScenarioContext): Promise<void> {
   const node = await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([1, 1, 1]) });
   node.node.step(
@@ -89,7 +89,7 @@ async function replacesUnpersistedEntries(context: ScenarioContext): Promise<voi
   await replacesTheLog(node, 'A follower with entries 4 and 5 that are not persisted yet');
 }
 
-/** The vote belongs to the term, not to the log: a second vote in the term could elect a second leader. */
+/** A snapshot must not clear the node's vote: a second vote in the same term could elect a second leader. */
 async function keepsVote(context: ScenarioContext): Promise<void> {
   const storage = storageWith([1, 1, 1], { term: 4, vote: 2 });
   const node = await SnapshotNode.start(context, { property: PROPERTY, storage });
@@ -123,7 +123,7 @@ async function restored(context: ScenarioContext): Promise<SnapshotNode> {
   return node;
 }
 
-/** The next entries follow the snapshot's entry. */
+/** Checks that the log now ends at the snapshot's last entry, so that the next append follows it. */
 function endsWithTheSnapshot(node: SnapshotNode): void {
   const what = 'Entries 21@4 22@4 arrived after a snapshot as of 20@3';
   const append = appendMessage(
@@ -175,7 +175,7 @@ async function resetsElectionTimeout(context: ScenarioContext): Promise<void> {
   node.expectStatus({ role: 'follower', leader: 2 }, `A candidate received a snapshot of its term ${term} from node 2`);
   for (let piece = 1; piece <= 6; piece++) {
     for (let tick = 1; tick < ELECTION_TICKS; tick++) node.node.tick();
-    // Every second one is a duplicate, without anything new.
+    // Every second snapshot is a duplicate of the previous one.
     node.snapshot(term, { index: 20 + Math.ceil(piece / 2), term: 1 });
   }
   node.expectStatus(

@@ -13,7 +13,7 @@ import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
 const PROPERTY = 'sending snapshots';
 
-/** The leader has discarded the entries up to the first and applied those up to the second. One more is committed. */
+/** The leader has compacted its log up to `DISCARDED` and applied it up to `APPLIED`. One more entry is committed. */
 const DISCARDED = 10;
 const APPLIED = 11;
 

@@ -26,8 +26,8 @@ function compactingTest(name: string, definition: Definition, longestFaultMs?: n
 }
 
 /**
- * A store keeps at most twice the limit of applied entries. Entries that are not applied must not be discarded, so they
- * do not count.
+ * The invariant that a store keeps at most twice the limit of applied entries. Unapplied entries cannot be compacted,
+ * so they do not count.
  */
 class LogSize implements RaftInvariant {
   constructor(private readonly limit: number) {}

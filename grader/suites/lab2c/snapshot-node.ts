@@ -30,7 +30,7 @@ export class SnapshotNode extends ScriptedNode {
     return this.settle((ready) => this.node.advance(ready), event);
   }
 
-  /** Index and term of all entries that are kept, and of the one before them: `11@2 12@2 after 10@2`. */
+  /** Formats the index and term of each entry in the log, and of the last compacted entry: `11@2 12@2 after 10@2`. */
   log(): string {
     const { lastIndex } = this.status;
     const known = Array.from({ length: lastIndex + 1 }, (_, index) => ({ index, term: this.node.termAt(index) }));

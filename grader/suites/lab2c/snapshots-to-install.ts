@@ -8,7 +8,7 @@ import { repeated } from '#grader/scenarios/raft/fake-messages';
 import { NEW_DATA, REGION, snapshotBytes, storeDisk } from './store-disk';
 import { type SnapshotFields, snapshotMessage } from './compacted-log';
 
-/** The log of the region before: it has entries 7 to 12, and those up to 9 are applied. */
+/** The region's log before the installation: entries 7 to 12, applied up to 9. */
 const OLD_LOG = {
   terms: [1, 1, 1, 1, 2, 2, 2, 2, 2, 2, 3, 3],
   applyState: { appliedIndex: 9, truncatedIndex: 6, truncatedTerm: 2 },
@@ -19,7 +19,7 @@ export function diskBefore(): WriteOperation[] {
   return storeDisk(OLD_LOG);
 }
 
-/** The same with a long log: it has entries 1,301 to 2,500, more than a solution may delete at once. */
+/** A disk whose log has entries 1,301 to 2,500: enough to exceed a solution's likely limit for deletions. */
 export function diskWithLongLog(): WriteOperation[] {
   const terms = [...repeated(2, 2_499), 3];
   return storeDisk({
@@ -29,7 +29,7 @@ export function diskWithLongLog(): WriteOperation[] {
   });
 }
 
-/** A snapshot after the whole long log. */
+/** A snapshot whose index is beyond the end of the long log. */
 export const SNAPSHOT_AFTER_LONG_LOG: SnapshotFields = { index: 2_600, term: 4 };
 
 /** One snapshot is after the whole log, the other replaces the end of the log. */

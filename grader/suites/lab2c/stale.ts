@@ -76,7 +76,10 @@ async function fastForwards(context: ScenarioContext): Promise<void> {
   await keepsLaterEntries(context);
 }
 
-/** Entries after the snapshot's entry must stay: they may need this node's copy for a majority. */
+/**
+ * If the log already has the snapshot's last entry, the later entries must stay: the leader may count them towards a
+ * majority.
+ */
 async function keepsLaterEntries(context: ScenarioContext): Promise<void> {
   const storage = compactedLog(10, 10);
   storage.setHardState({ term: 3, vote: 0, commit: 10 });
@@ -162,7 +165,7 @@ async function overtaken(context: ScenarioContext): Promise<void> {
   node.expectResponse(readies, 25, what);
 }
 
-/** The entries up to 12 are committed, and none of the log was applied yet. */
+/** A snapshot arrives while the entries up to 12 are committed but not applied yet. */
 async function hasCommittedEntries(context: ScenarioContext): Promise<void> {
   for (const index of [11, 12]) {
     const node = await SnapshotNode.start(context, { property: PROPERTY, storage: compactedLog(10, 10) });

@@ -31,8 +31,8 @@ function putLog(id: number, { terms, applyState, commit }: LogOnDisk): WriteOper
   const hardState = { term: terms.at(-1)!, vote: 2, commit };
   const raftState = putRaftState(id, { hardState, lastIndex: terms.length, lastTerm: terms.at(-1)! });
   const first = truncatedIndex + 1;
-  // Without data: a solution that applies one by mistake is to fail because of that, and not because it cannot decode
-  // it.
+  // The entries have no data. A solution that wrongly applies one should fail for that reason, not with a decoding
+  // error.
   const entries = terms.slice(truncatedIndex).map((term, i) => putEntry(id, makeEntry(term, first + i)));
   return [raftState, putApplyState(id, applyState), ...entries];
 }
@@ -85,12 +85,12 @@ const OUTSIDE_DATA = DATA_COLUMN_FAMILIES.flatMap((cf) =>
 export const NEW_DATA: readonly SnapshotEntry[] = [
   entry('default', 'c', 'new'),
   entry('default', 'd', 'old'),
-  // Before, this key was in another column family.
+  // In the old data, this key is in another column family.
   entry('default', 'e', 'new'),
   entry('default', 'h', ''),
   entry('lock', 'k', 'new'),
   entry('write', 'c', 'new'),
-  // Before, this key had the same value in another column family.
+  // In the old data, this key has the same value in another column family.
   entry('write', 'g', 'old'),
 ];
 
