@@ -6,11 +6,11 @@ import type { LocalState } from '#harness/exploration/local-histories';
 import { type NodeView, termOf } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
 
-/** After each input, a node of an exploration has persisted all that it has. */
+/** In an exploration, a node persists its whole state after each input, so every entry is durable. */
 const ALL_DURABLE = { has: () => true };
 
 /**
- * Checks the invariants of the group for two nodes of it: each violation is between two nodes.
+ * Checks the group's invariants on a pair of nodes. Pairs are enough, because each violation involves two nodes.
  * @throws RunFailed
  */
 export function checkPair(one: LocalState, other: LocalState): void {
@@ -24,9 +24,9 @@ export function checkPair(one: LocalState, other: LocalState): void {
 }
 
 /**
- * A leader may commit only what a majority has now (`CommittedByMajority`). If it has also applied a change of the
- * voters, it is not visible which voters have committed what: the other invariants find two majorities without a common
- * node.
+ * Checks that a leader commits only entries that a majority has (`CommittedByMajority`). The check is skipped if the
+ * same input also applied a membership change, because it is then unknown which voters counted for which entry. The
+ * other invariants still detect two disjoint majorities.
  * @param others the group before the input that changed `before` to `after`
  * @throws RunFailed
  */
@@ -42,7 +42,7 @@ export function checkCommit(
   property.check({ before, after, ...unchanged });
 }
 
-/** Checks a whole node, as if it had changed from nothing to `after` at once. */
+/** Checks a node's whole state, as if it had changed from an empty state to `after` in one step. */
 function checkWhole(property: RaftInvariant, after: NodeView): void {
   property.check({ before: undefined, after, firstChanged: after.start + 1, isSameIncarnation: false });
 }

@@ -25,7 +25,7 @@ export function stepsOf(path: readonly LocalState[], messages: MessageTable): Pa
   }));
 }
 
-/** One line per step, for people. */
+/** Prints a path with one line per step. */
 export function printPath(path: readonly PathStep[]): string {
   return path.map((step, i) => `  ${i + 1}. ${printStep(step)}`).join('\n');
 }

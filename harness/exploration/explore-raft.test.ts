@@ -25,8 +25,8 @@ function explore(bounds: Partial<RaftBounds>, { led = false, Node = RaftNode } =
 
 test('the number of states equals a count by hand', async () => {
   expect(await explore({ inputs: 9 })).toMatchObject({ states: 1, complete: true });
-  // One of three starts an election. Of its two requests none, one or both were delivered, as the bound of inputs
-  // permits.
+  // One of three nodes starts an election. The bound on inputs decides whether none, one or both of its vote requests
+  // are delivered.
   expect(await explore({ inputs: 1, campaigns: 1 })).toMatchObject({ states: 1 + 3 });
   expect(await explore({ inputs: 2, campaigns: 1 })).toMatchObject({ states: 1 + 3 * 3 });
   expect(await explore({ inputs: 3, campaigns: 1 })).toMatchObject({ states: 1 + 3 * (1 + 2 + 1 + 2) });

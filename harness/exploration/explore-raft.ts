@@ -8,28 +8,28 @@ import { RunFailed } from '#harness/scenario/verdict';
 
 /** The limits of an exploration. Deliveries are bounded only by `inputs`; a message that is never delivered is lost. */
 export interface RaftBounds {
-  /** Inputs of all kinds, over all nodes. */
+  /** The maximum total number of inputs, over all nodes. */
   readonly inputs: number;
   readonly campaigns: number;
   readonly proposals: number;
-  /** Proposals of `GroupCode.changes`. Default: 0. */
+  /** The maximum number of membership changes (`GroupCode.changes`) that are proposed. Default: 0. */
   readonly changes?: number;
   readonly heartbeats: number;
   readonly restarts: number;
-  /** Deliveries of a message beyond the number of times that it was sent. */
+  /** The maximum number of duplicate deliveries. */
   readonly duplicates: number;
   /** The exploration stops after this number of states. */
   readonly states: number;
 }
 
 export interface RaftExploration {
-  /** Distinct states of the group. */
+  /** The number of distinct states of the group. */
   readonly states: number;
-  /** Distinct states of single nodes. */
+  /** The number of distinct states of single nodes. */
   readonly localStates: number;
   /** Whether all states within the other bounds were explored. */
   readonly complete: boolean;
-  /** States with a leader; states in which a node has a committed entry. */
+  /** Coverage: the number of states with a leader, and of states in which a node has a committed entry. */
   readonly led: number;
   readonly committed: number;
   /** The first property that was violated, and a shortest path to it. */
@@ -72,9 +72,9 @@ class RaftSearch {
   private readonly messages = new MessageTable();
   private readonly bounds: RaftBounds;
   private readonly states = new GroupStates();
-  /** By the id of a local state: the later ones that it was compared with. */
+  /** The pairs of local states that were already checked: for each id, the ids of later states. */
   private readonly compared: (Set<number> | undefined)[] = [];
-  /** The local states that lead to the first state. */
+  /** The local states that lead to the initial state of the search. */
   private readonly prefix: LocalState[] = [];
   private failure: RaftExploration['failure'];
   /** The first violation that was found, even if the solution has caught it. */
@@ -92,7 +92,7 @@ class RaftSearch {
     this.add([one!.id, two!.id, three!.id], -1);
   }
 
-  /** Elects the first node: delivers no more messages than it needs. */
+  /** Makes the first node leader, by delivering only the messages that its election needs. */
   private elected(first: readonly LocalState[]): readonly LocalState[] {
     const group = [...first];
     const take = (i: number, input: Input): void =>
@@ -196,13 +196,16 @@ class RaftSearch {
       if (!RunFailed.is(error)) throw error;
     }
     if (this.error === undefined) return;
-    // If the node itself has violated a property, there is no state after the input. The path ends with the one before
-    // it.
+    // If the node violated an invariant while handling the input, it has no next state. The last step then repeats the
+    // previous state.
     const last = next ?? { ...group[i]!, parent: group[i], input, justSent: [] };
     this.failure = { error: this.error, path: stepsOf([...this.pathTo(this.done), last], this.messages) };
   }
 
-  /** Two local states occur together in many states of the group; they are compared once. */
+  /**
+   * Checks the invariants on two local states. The same pair occurs in many states of the group, but is checked only
+   * once.
+   */
   private compare(one: LocalState, other: LocalState): void {
     const later = (this.compared[Math.min(one.id, other.id)] ??= new Set());
     const { size } = later;

@@ -5,13 +5,15 @@ const NODES = 3;
 const FIRST_CAPACITY = 2 ** 12;
 
 /**
- * The states of a group that an exploration has found, in order, each with the state before it. It has hundreds of
- * thousands, so they are numbers in arrays: an object and a key for each would cost more than to look at it.
+ * The group states that an exploration has found, in order, each with its predecessor. There are hundreds of thousands,
+ * so they are stored in typed arrays: an object and a key per state would cost more than checking the state.
  */
 export class GroupStates {
   private ids = new Int32Array(NODES * FIRST_CAPACITY);
   private before = new Int32Array(FIRST_CAPACITY);
-  /** A hash table with open addressing: positions of states plus 1; 0 is free. At most half of it is in use. */
+  /**
+   * A hash table with open addressing, at most half full. A slot holds the index of a state plus 1, or 0 if it is free.
+   */
   private table = new Int32Array(2 * FIRST_CAPACITY);
   size = 0;
 
@@ -37,7 +39,7 @@ export class GroupStates {
     this.table[this.placeOf(ids)] = ++this.size;
   }
 
-  /** The place of a state in the table, or the free place where it belongs. */
+  /** The slot of a state in the table, or the free slot where it belongs. */
   private placeOf([one, two, three]: GroupState): number {
     const mask = this.table.length - 1;
     const mixed = Math.imul(Math.imul(Math.imul(one, 0x9e3779b1) ^ two, 0x85ebca6b) ^ three, 0xc2b2ae35);

@@ -8,39 +8,39 @@ import { type NodeChange, type NodeView, termOf, viewNode } from '#harness/check
 /** How often each message was sent or received, by its number. */
 export type Counts = ReadonlyMap<number, number>;
 
-/** The term of an entry that a node knew to be committed, and the term in which it knew. */
+/** A committed entry as one node saw it: the entry's term, and the node's term when it learned of the commit. */
 export interface CommittedEntry {
   readonly term: number;
   readonly inTerm: number;
 }
 
-/** One node after one history of inputs. */
+/** The state of one node after a sequence of inputs. */
 export interface LocalState {
   readonly id: number;
   readonly node: number;
   readonly parent: LocalState | undefined;
   readonly input: Input | undefined;
   readonly view: NodeView;
-  /** Entry 1 and those after it. */
+  /** The entries that the node knows to be committed, from index 1 on. */
   readonly committed: readonly CommittedEntry[];
-  /** The terms in which it was leader. */
+  /** The terms in which the node was leader. */
   readonly led: readonly number[];
-  /** The messages that it sent because of the last input. */
+  /** The messages that the node sent in response to the last input. */
   readonly justSent: readonly number[];
   readonly sent: Counts;
   readonly received: Counts;
-  /** The number of its inputs of each kind. */
+  /** The number of inputs of each kind that the node has received. */
   readonly inputs: Readonly<Record<Input['kind'], number>>;
-  /** By the number of the delivered message, or the kind of another input. */
+  /** The successor states, keyed by the number of the delivered message, or by the kind of any other input. */
   readonly children: Map<number | Input['kind'], LocalState>;
 }
 
 const NO_INPUTS = { deliver: 0, campaign: 0, propose: 0, change: 0, heartbeat: 0, restart: 0 } as const;
 
 /**
- * The states that single nodes can be in. A node is a function of its inputs, so each history is run once, in however
- * many states of the group it occurs (dynamic interface reduction; Guo et al., SOSP 2011). The solution's objects are
- * not kept: each history is run again from its beginning.
+ * Computes and caches the states of single nodes. A node is a function of its inputs, so each sequence of inputs runs
+ * once, even if it occurs in many states of the group (dynamic interface reduction; Guo et al., SOSP 2011). The
+ * solution's objects are not kept: each sequence is replayed from its beginning.
  */
 export class LocalHistories {
   private readonly all: LocalState[] = [];

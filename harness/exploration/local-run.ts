@@ -9,36 +9,36 @@ import type { MessageTable } from '#harness/exploration/message-table';
 /** An input of a node. `message` is a number in the table of messages. */
 export type Input =
   | { readonly kind: 'deliver'; readonly message: number }
-  /** Its election timeout expires: one input, instead of one per tick. */
+  /** The node's election timeout expires. This is one input, instead of one per tick. */
   | { readonly kind: 'campaign' }
   | { readonly kind: 'propose' }
   /** A leader proposes the next one of `GroupCode.changes`. */
   | { readonly kind: 'change' }
   /** A leader's heartbeat is due. */
   | { readonly kind: 'heartbeat' }
-  /** It crashes, and restarts from its disk. */
+  /** The node crashes, and restarts from its disk. */
   | { readonly kind: 'restart' };
 
 export interface GroupCode {
   readonly members: readonly number[];
-  /** Each node's own instance of the code. */
+  /** Returns a separate instance of the solution's code for each node. */
   readonly code: (node: number) => RaftNodeClass;
   readonly replicates: boolean;
-  /** Default: no part after lab2a is used. */
+  /** The configuration of each node. By default, it uses no feature of a part after lab2a. */
   readonly config?: (node: number) => Partial<RaftConfig>;
   /**
-   * The changes of members that each leader proposes, in this order. With them, the nodes apply what is committed.
-   * Default: none.
+   * The membership changes that each leader proposes, in this order. If there are any, the nodes also apply committed
+   * entries. Default: none.
    */
   readonly changes?: readonly ConfChangeV2[];
 }
 
-/** Never expires: elections begin by `campaign`. */
+/** An election timeout that never expires. Elections begin only with the `campaign` input. */
 const ELECTION_TICKS = 1_000_000;
 
 /**
- * One node that processes a list of inputs. Its state is durable after each of them. A class of its own, since an
- * exploration takes no snapshots of nodes: it runs each history of inputs again, so this must cost next to nothing.
+ * Runs one node on a sequence of inputs, and persists its state after each. An exploration cannot copy nodes and
+ * replays every sequence, so this host is kept minimal for speed.
  */
 export class LocalRun {
   incarnations = 0;
@@ -63,7 +63,10 @@ export class LocalRun {
     return new RaftDriver(code(this.id), config, this.disk);
   }
 
-  /** @returns the messages that it sends */
+  /**
+   * Gives the node one input.
+   * @returns the messages that the node sends
+   */
   take(input: Input): readonly Message[] {
     this.perform(input);
     if (this.group.changes !== undefined) return this.driver.settle().flatMap(({ messages }) => messages);
@@ -89,7 +92,7 @@ export class LocalRun {
     }
   }
 
-  /** A refused change has no effect: the next one has its turn. */
+  /** Proposes the next membership change. If the node refuses it, the change is skipped. */
   private proposeChange(): void {
     const change = this.group.changes![this.changes++ % this.group.changes!.length]!;
     try {

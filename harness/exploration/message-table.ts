@@ -17,7 +17,7 @@ export class MessageTable {
     return number;
   }
 
-  /** A new copy, as a receiver gets it. */
+  /** Returns a fresh copy of a message, for delivery to a receiver. */
   copy(number: number): Message {
     return copyOf(this.messages[number]!);
   }

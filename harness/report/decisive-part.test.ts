@@ -19,7 +19,7 @@ const event = (at: number, actor: string, kind: TraceEvent['kind'], data: TraceD
 const end = (at: number): TraceEvent => event(at, 'world', 'stuck', { property: 'liveness', message: 'No end' });
 const kindsOf = (events: readonly TraceEvent[]): string[] => events.map(({ kind }) => kind);
 
-/** Two stores that elect a leader, and then messages without end, all at the same time. */
+/** A trace in which two stores elect a leader, and then exchange a flood of messages at one instant. */
 function storm(messages: number): TraceEvent[] {
   return [
     event(0, 'store 1', 'start'),

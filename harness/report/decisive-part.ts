@@ -2,30 +2,32 @@ import type { ClientOperation } from '#harness/scenario/verdict';
 import { type TraceData, type TraceEvent, omission } from '#harness/trace/trace';
 
 /**
- * A run with more events, or with more characters in them, is not shown completely: its page would have many megabytes.
+ * The limits for the events of a report, by count and by characters. A longer run is truncated, or its page would have
+ * many megabytes.
  */
 const EVENTS_MAX = 10_000;
 const CHARACTERS_MAX = 1_500_000;
 
-/** If a part before the end is decisive, too, each of the two has this share. */
+/** If a report shows an earlier section as well as the end of the run, each gets this share of the budget. */
 const SHARE = 1 / 2;
 
 /** The number of events that are shown before the first decisive one. */
 const EVENTS_BEFORE = 100;
 
-/** A flood: so many events in so many virtual microseconds. */
+/** The threshold for a flood: `events` events within `micros` virtual microseconds. */
 const FLOOD = { events: 1_000, micros: 1_000 };
 
-/** Indexes of events: from the first one to the one before `to`. */
+/** A range of event indexes, from `from` (inclusive) to `to` (exclusive). */
 interface Range {
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * The events of a run that explain its failure: all if they are few, else the last ones, and those around the first
- * illegal operation or the beginning of the flood of events in which the run ends. An event of kind `omitted` replaces
- * each part that is left out, after the events to which the next part refers.
+ * Selects the events that explain a run's failure. A short run is kept whole. Of a long run, it keeps the last events,
+ * and those around the first illegal operation or around the start of a final flood.
+ *
+ * Each gap is replaced by an `omitted` event, preceded by the events of the gap that later events refer to.
  */
 export function decisivePart(
   events: readonly TraceEvent[],
@@ -49,7 +51,7 @@ export function omittedEvents(events: readonly { readonly kind: string; readonly
 
 type Budget = Record<'events' | 'characters', number>;
 
-/** The first of the last events that the budget covers; at least the last event. */
+/** The start index of the longest suffix of events that fits into the budget. The suffix has at least one event. */
 function startOf(sizes: readonly number[], { events, characters }: Budget): number {
   let [start, left] = [sizes.length - 1, characters - sizes.at(-1)!];
   while (start > 0 && sizes.length - start < events && (left -= sizes[start - 1]!) >= 0) start--;
@@ -62,7 +64,7 @@ function endOf(sizes: readonly number[], from: number, { events, characters }: B
   return end;
 }
 
-/** In characters, without the names of the fields. */
+/** The size of an event's data in characters, without the names of the fields. */
 function sizeOf({ data }: TraceEvent): number {
   let size = 0;
   for (const name in data) {
@@ -80,7 +82,7 @@ function firstIllegal(events: readonly TraceEvent[], illegal: readonly ClientOpe
   return first < 0 ? undefined : first;
 }
 
-/** Where the flood begins in which the run ends; `undefined` if it does not end in one. */
+/** If the run ends in a flood of events, the index at which the flood begins; otherwise `undefined`. */
 function floodStart(events: readonly TraceEvent[]): number | undefined {
   let start = events.length - FLOOD.events;
   const isFlood = (from: number): boolean =>
@@ -99,8 +101,8 @@ function withoutGaps(events: readonly TraceEvent[], ranges: readonly Range[]): T
 }
 
 /**
- * The events of a gap that are still true after it, or to which the events after it refer, and the number of the
- * others.
+ * Summarizes an omitted gap. It keeps the events whose state is still current or that later events refer to, and counts
+ * the others.
  */
 function summaryOf(gap: readonly TraceEvent[], next: readonly TraceEvent[]): TraceEvent[] {
   const referred = new Set(next.filter(({ kind }) => ENDS.has(kind)).map(subjectOf));
@@ -112,7 +114,7 @@ const CONDITIONS: ReadonlySet<string> = new Set(['start', 'crash', 'pause', 'res
 const BEGINNINGS: ReadonlySet<string> = new Set(['send', 'invoke']);
 const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
 
-/** What an event is about. A later event about the same thing replaces it. */
+/** A key for the thing that an event describes. A later event with the same key supersedes it. */
 function subjectOf({ actor, kind, data }: TraceEvent): string {
   if (CONDITIONS.has(kind)) return `${actor} condition`;
   if (kind === 'status' || kind === 'region') return `${actor} ${kind} ${String(data['region'])}`;
@@ -135,7 +137,10 @@ function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): T
     .reverse();
 }
 
-/** An event of kind `state` has only the fields that changed. */
+/**
+ * Reduces a `state` event to the fields that `isNew` accepts. Such an event has only the fields that changed, so an
+ * older one may still be partly current.
+ */
 function newFields(event: TraceEvent, isNew: (name: string) => boolean): TraceEvent[] {
   const { region } = event.data;
   const fields = Object.entries(event.data).filter(

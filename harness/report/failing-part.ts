@@ -2,20 +2,19 @@ import type { TraceEvent } from '#harness/trace/trace';
 
 /** The part of a run that failed. */
 export interface FailingPart {
-  /** With the names of the subjects as actors. */
+  /** The events, in which the actors are renamed to the names of their subjects. */
   readonly events: readonly TraceEvent[];
   /**
-   * Whether the subjects act only when the test calls them. Then time says little, and the order of the events
-   * everything.
+   * Whether the subjects act only when the test calls them. Then only the order of the events matters, not their time.
    */
   readonly isScripted: boolean;
-  /** The number of subjects that were left out, because the part of the test with them passed. */
+  /** The number of subjects that are omitted, because they belong to parts of the test that passed. */
   readonly leftOut: number;
-  /** The names of the subjects, by the actors of the trace. */
+  /** The names of the subjects, keyed by their actors in the trace. */
   readonly names: ReadonlyMap<string, string>;
 }
 
-/** A subject of the test (`NoteData.subject`), and when it was made. */
+/** A subject of the test (`NoteData.subject`), and when it was created. */
 interface Subject {
   readonly actor: string;
   readonly name: string;
@@ -24,8 +23,9 @@ interface Subject {
 }
 
 /**
- * A test may make several groups of nodes, stores or peers one after the other. Only those that did something after the
- * last one was made are shown. Events of other actors are shown from then on when the first of these subjects was made.
+ * Extracts the failing part of a test that creates several groups of nodes, stores or peers one after the other. It
+ * keeps the subjects that were active after the last subject was created. Events of other actors are kept from the
+ * creation of the first such subject on.
  */
 export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>
@@ -41,7 +41,7 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   );
   const present = new Set(kept.map(({ actor }) => actor));
   const shared = subjects.filter(({ kind, actor }) => kind === 'shared' && present.has(actor));
-  // A message may be sent to a member of the same group that did nothing.
+  // Idle subjects need names, too, because a message may be addressed to one of them.
   const silent = own.filter((subject) => !shown.includes(subject)).reverse();
   const names = namesOf([...shown, ...shared, ...silent]);
   const leftOut = silent.filter(({ madeAt }) => madeAt < start).length;
@@ -65,17 +65,17 @@ function shownSubjects(trace: readonly TraceEvent[], subjects: readonly Subject[
       return active.has(subject.actor) && (subject.kind !== 'store' || isCalled);
     return group.includes(subject);
   });
-  // If nothing happened after the last subject was made, the failure is about it.
+  // If nothing happened after the last subject was created, the failure concerns that subject.
   return shown.length > 0 ? shown : [last];
 }
 
-/** The last subjects that were made directly one after the other: the stores of one cluster. */
+/** The last group of subjects that were created consecutively, such as the stores of one cluster. */
 function madeTogether(subjects: readonly Subject[]): readonly Subject[] {
   const start = subjects.findLastIndex(({ madeAt }, i) => i === 0 || subjects[i - 1]!.madeAt !== madeAt - 1);
   return subjects.slice(start);
 }
 
-/** The names by actor. Equal names get numbers. */
+/** The subjects' names, keyed by actor. Duplicate names are numbered. */
 function namesOf(subjects: readonly Subject[]): ReadonlyMap<string, string> {
   const names = new Map<string, string>();
   const uses = new Map<string, number>();

@@ -1,7 +1,7 @@
 import { omittedEvents } from '#harness/report/decisive-part';
 import type { FailureReport } from '#harness/report/report-data';
 
-/** Says that a report shows only the decisive part of its run. Empty if it shows all events. */
+/** A sentence that tells the reader that events were omitted from the report. Empty if the report shows all events. */
 export function omission({ events }: Pick<FailureReport, 'events'>): readonly string[] {
   const omitted = omittedEvents(events);
   if (omitted === 0) return [];

@@ -23,15 +23,13 @@ export interface FailureReport {
   readonly docs: string;
   /** The command that reproduces the failure. */
   readonly replay: string;
-  /** The command in which a person decides what happens next. Missing for a test that only calls functions. */
+  /** The command that opens the run in the debugger. Missing for a test that only calls functions. */
   readonly debug?: string | undefined;
   /** Whether `typekv next` has hints for the test. Default: true. */
   readonly hasHints?: boolean;
-  /**
-   * The unit of the axis that suits the run: virtual time, or one step of the run after the other. The page can switch.
-   */
+  /** The initial axis of the diagram: virtual time or steps. The reader can switch on the page. */
   readonly axis: ReportAxis;
-  /** The number of nodes and peers of the test that are not shown, because the part of the test with them passed. */
+  /** The number of nodes and peers that are not shown, because they belong to parts of the test that passed. */
   readonly leftOut: number;
   /** The actors in the picture, in the order of the lanes: `client 1`, …, `store 1`, …, `scheduler`. */
   readonly actors: readonly string[];

@@ -3,7 +3,10 @@ import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 import type { TraceData, TraceEvent } from '#harness/trace/trace';
 
-/** The kinds of actors by their lanes, from the top. `region` is a fake peer; of a file, a test calls the functions. */
+/**
+ * The order of the lanes by kind of actor, from the top. A `region` is a fake peer, and a `file` is a module whose
+ * functions the test calls.
+ */
 const LANE_ORDER = ['client', 'file', 'region', 'node', 'peer', 'other', 'store', 'scheduler'];
 
 /** The events of a trace as plain JSON: bytes as printable text, and no undefined values. */
@@ -29,8 +32,8 @@ export function actorsOf(events: readonly ReportEvent[]): string[] {
 }
 
 /**
- * The events without those of actors that only exist: in a scripted test, the members of a group of which the test uses
- * only some.
+ * Removes the events of actors that were created but never used. A scripted test often uses only some members of a
+ * group.
  */
 export function withoutIdle(events: readonly ReportEvent[]): ReportEvent[] {
   const busy = new Set(events.filter(({ kind }) => !PASSIVE.has(kind)).map(({ actor }) => actor));
@@ -43,7 +46,7 @@ function laneRank(actor: string): number {
   if (actor === SIMULATION_ACTOR) return -1;
   const [kind = ''] = actor.split(' ');
   const rank = LANE_ORDER.indexOf(kind.endsWith('.ts') ? 'file' : kind);
-  // A test gives its objects any names.
+  // A test can give its subjects any name, so the kind may be unknown.
   return rank >= 0 ? rank : LANE_ORDER.indexOf('other');
 }
 

@@ -4,7 +4,10 @@ import { actorName } from '#harness/simulation/address';
 
 const MICROSECONDS_PER_MILLISECOND = 1000;
 
-/** A fault of the plan as a band of the picture. @param names of the actors that the report calls something else */
+/**
+ * Converts a fault of the plan to a band in the picture.
+ * @param names the display names of the actors that the report renames
+ */
 export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = new Map()): ReportFault {
   const definition = definitionOf(fault.kind);
   const { fromMs, toMs } = definition.time(fault);

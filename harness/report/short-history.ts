@@ -1,7 +1,7 @@
-/** Characters: several thousand operations. */
+/** The maximum length of a history in characters: several thousand operations. */
 const LENGTH_MAX = 300_000;
 
-/** The last lines of a history that is too long to be read. The first line says how many are left out. */
+/** Truncates a long history to its last lines. The first line of the result says how many were omitted. */
 export function shortHistory(history: string): string {
   if (history.length <= LENGTH_MAX) return history;
   const start = history.indexOf('\n', history.length - LENGTH_MAX) + 1;

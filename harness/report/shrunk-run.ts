@@ -1,6 +1,8 @@
 import type { FailureReport } from '#harness/report/report-data';
 
-/** Explains why the command of a report has another seed than its heading. Empty if it has not. */
+/**
+ * A sentence that explains why a report's command has a different seed than its heading. Empty if the seeds are equal.
+ */
 export function shrunkRun({ seed, shownSeed }: Pick<FailureReport, 'seed' | 'shownSeed'>): readonly string[] {
   return seed === shownSeed
     ? []

@@ -11,7 +11,7 @@ import { printFinalStates } from '#harness/report/text/final-states';
 import { printTable } from '#harness/report/text/table';
 import { visibleText } from '#kit/visible-text';
 
-/** In characters. */
+/** The default width of the table, in characters. */
 const DEFAULT_WIDTH = 160;
 
 /**
@@ -49,7 +49,7 @@ function head(report: FailureReport): string {
   ].join('\n');
 }
 
-/** How the regions changed, if they did. */
+/** The section that lists the changes of the regions; empty if there were none. */
 function regions({ events }: FailureReport): string[] {
   const lines = regionTimeline(events).map(
     (moment) => `  ${(moment.at / 1000).toFixed(3).padStart(10)} ms  ${describeMoment(moment)}`,
@@ -62,7 +62,7 @@ function printFault({ label, fromMicros, toMicros }: ReportFault): string {
   return `  ${fromMicros / 1000} ms to ${until}: ${label}`;
 }
 
-/** Only the part of the test that failed is shown, and of a long run only the decisive events. */
+/** A note on what the report omits: the parts of the test that passed, and the less relevant events of a long run. */
 function leftOut(report: FailureReport): string {
   const { leftOut: count } = report;
   const part =

@@ -4,7 +4,7 @@ import type { SequentialModel } from '#harness/checkers/linearizability/model';
 import type { History } from '#harness/scenario/history';
 import { unknown, violation } from '#harness/scenario/verdict';
 
-/** The checker's first budget, in its steps: about one second. */
+/** The checker's initial step budget, which takes about one second. */
 const STEPS = 1_000_000;
 
 /**

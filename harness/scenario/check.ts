@@ -8,7 +8,7 @@ export function check(condition: boolean, property: Property, message: () => str
   if (!condition) throw violation(property, message());
 }
 
-/** Throws unless the two have the same bytes. `undefined` is printed as "nothing". */
+/** Throws a violation unless the actual and the expected bytes are equal. `undefined` is printed as "nothing". */
 export function checkBytes(
   actual: Uint8Array | undefined,
   expected: Uint8Array | undefined,
@@ -23,7 +23,7 @@ export function printValue(value: Uint8Array | undefined): string {
   return value === undefined ? 'nothing' : printBytes(value);
 }
 
-/** Returns the result of `attempt`. If it refuses, with a `TypeKVError`, that is a violation. */
+/** Returns the result of `attempt`. If it throws a `TypeKVError`, that is a violation of `property`. */
 export function checkAccepted<Result>(property: Property, what: string, attempt: () => Result): Result {
   try {
     return attempt();

@@ -1,6 +1,6 @@
 /** The source of the stores' code. */
 export interface CodeSource {
-  /** Fresh instances of all modules of one store. They share nothing with any other store or run. */
+  /** Creates fresh instances of all modules for one store. They share nothing with any other store or run. */
   instance(watcher: CodeWatcher): ModuleScope;
   /** Whether the code has the part in this folder, such as `lab5b`. Default: it has every part. */
   hasPart?(folder: string): boolean;
@@ -11,7 +11,7 @@ export interface ModuleScope {
   load<Exports>(name: string): Exports;
 }
 
-/** Receives the output of a solution's code, and its calls that are refused. */
+/** Receives the console output of a solution's code, and reports of its forbidden calls. */
 export interface CodeWatcher {
   /** The code used something that would make a run irreproducible. `message` names the replacement. */
   forbidden(message: string): void;

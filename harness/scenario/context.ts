@@ -15,30 +15,30 @@ import { SimulatedNode, type NodeInterfaces } from '#harness/simulation/simulate
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
 /**
- * Operations by their name, `client.operation`, and when each of them begins at the earliest: in virtual microseconds.
- * Without a time an operation would begin earlier when one before it is left out, and no longer meet the same faults.
+ * Maps each operation's name (`client.operation`) to its earliest start time in virtual microseconds. The times are for
+ * shrinking: without them, removing one operation would move the later ones away from the faults that they met.
  */
 export type Timetable = Readonly<Record<string, number>>;
 
 /**
- * Operations from this number on are not in the order of their client: what happens to the client, or after its last
- * operation. Shrinking can leave them out, too.
+ * Operation numbers from this value on denote a client's extra actions, such as its crash or a final check, which are
+ * outside its normal sequence. Shrinking can remove them, too.
  */
 export const BESIDE_OPERATIONS = 1_000_000;
 
-/** How a run differs from what its seed gives: for shrinking and for replays. */
+/** Overrides for what a run would derive from its seed. Shrinking and replays use them. */
 export interface RunVariation {
-  /** These faults instead of the seed's random faults. */
+  /** Replaces the seed's random faults. */
   readonly faults?: FaultPlan;
   /** The operations that clients execute. All others are left out. Default: all. */
   readonly operations?: Timetable;
-  /** Only this part of a scenario with parts: 1 for the first. Default: all. */
+  /** Runs only this part of a scenario with parts, counted from 1. Default: all. */
   readonly part?: number;
   /** The maximum number of stores. */
   readonly stores?: number;
-  /** Every message and every disk takes its minimal time. */
+  /** Whether all network and disk latencies are minimal. */
   readonly minimalLatency?: boolean;
-  /** What a person has decided in the debugger. */
+  /** The decisions that a user made in the debugger. */
   readonly decisions?: readonly DecisionAt[];
 }
 
@@ -52,7 +52,7 @@ export interface ContextOptions {
   /** See `CodeSource.hasPart`. Default: the code has every part. */
   readonly hasPart?: (folder: string) => boolean;
   readonly variation: RunVariation;
-  /** The schedule of the simulation, if a person decides. */
+  /** The event schedule that follows a user's decisions, if the run is in the debugger. */
   readonly decided?: DecidedEvents | undefined;
 }
 
@@ -69,20 +69,24 @@ export type OpenFault = WithoutWindow<Extract<Fault, { kind: 'cut' | 'partition'
 type WithoutWindow<WindowFault> = WindowFault extends Window ? Omit<WindowFault, keyof Window> : never;
 
 /**
- * The interface between a scenario and its run: it creates stores and clients, injects faults, and reports coverage.
+ * The interface between a scenario and its run. The scenario uses it to create stores and clients, inject faults, and
+ * report coverage.
  */
 export class ScenarioContext implements OperationFilter {
   readonly simulation: Simulation;
   readonly network: SimulatedNetwork;
   /** The coverage points of this run; see `cover`. */
   readonly covered = new Set<string>();
-  /** Printed with a failure: the history, the state of a store. The last function that was set counts. */
+  /**
+   * Returns a text to print with a failure, such as the history or the state of a store. A scenario may replace this
+   * function.
+   */
   describe: () => string = () => '';
-  /** Printed if a run is stuck: one line per store. */
+  /** Returns the text to print if the run is stuck: one line per store. */
   describeProgress: () => string = () => '';
   /** The stores, the SQL nodes and the scheduler, by address. */
   readonly nodes = new Map<Address, SimulatedNode<unknown>>();
-  /** What a person has decided; `undefined` if nobody decides. */
+  /** Applies the decisions of the debugger's user; `undefined` outside the debugger. */
   readonly decisions: NodeDecisions | undefined;
   private readonly active = new ActiveFaults();
   private readonly driver: FaultDriver;
@@ -113,14 +117,14 @@ export class ScenarioContext implements OperationFilter {
     return this.randomPlan;
   }
 
-  /** The faults that belong to the scenario. */
+  /** The faults that the scenario injects in every run. */
   get scriptedFaults(): FaultPlan {
     return this.scriptedPlan;
   }
 
   /**
-   * Runs a part of the scenario that does not depend on the parts before it. A shrunk run has only the part that
-   * failed. A part of a part belongs to it.
+   * Runs a part of the scenario that does not depend on earlier parts, so that a shrunk run can consist of the failing
+   * part alone. A nested call does not start a new part.
    */
   async part(run: (context: ScenarioContext) => Promise<void> | void): Promise<void> {
     if (this.isInPart) return run(this);
@@ -131,12 +135,15 @@ export class ScenarioContext implements OperationFilter {
     this.isInPart = false;
   }
 
-  /** The number of the part that was begun last; 0 without parts. */
+  /** The number of the most recently started part; 0 if the scenario has no parts. */
   get lastPart(): number {
     return this.parts;
   }
 
-  /** Whether the solution has the part in this folder, such as `lab5b`. For scenarios with optional parts. */
+  /**
+   * Whether the solution includes the lab part in this folder, such as `lab5b`. Scenarios use it for optional lab
+   * parts.
+   */
   hasPart(folder: string): boolean {
     return this.options.hasPart?.(folder) ?? true;
   }
@@ -146,13 +153,13 @@ export class ScenarioContext implements OperationFilter {
     this.covered.add(point);
   }
 
-  /** A new store, not started. `boot` is called for each incarnation with that incarnation's own modules. */
+  /** Creates a store without starting it. `boot` is called for each incarnation with that incarnation's own modules. */
   store<Service>(boot: (interfaces: NodeInterfaces, code: ModuleScope) => Promise<Service>): SimulatedNode<Service> {
     return this.node(++this.stores, 'a store', boot);
   }
 
   /**
-   * The scheduler, not started; at most one in a run. Faults are drawn for it if it is one of the nodes of
+   * Creates the scheduler without starting it. A run has at most one. It suffers random faults only if it is passed to
    * `injectFaults`.
    */
   scheduler<Service>(
@@ -161,7 +168,7 @@ export class ScenarioContext implements OperationFilter {
     return this.node(SCHEDULER, 'the scheduler', boot);
   }
 
-  /** A new SQL node, not started. It uses the stores as a client does, and crashes like a store. */
+  /** Creates a SQL node without starting it. It uses the stores as a client does, and can crash like a store. */
   sqlNode<Service>(boot: (interfaces: NodeInterfaces, code: ModuleScope) => Promise<Service>): SimulatedNode<Service> {
     return this.node(sqlNodeAddress(++this.sqlNodes), 'a SQL node', boot);
   }
@@ -194,7 +201,7 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * New instances of all modules, for clients. A client that uses them runs the code under test, also if that is a
+   * Fresh instances of all modules, for clients. With them, a client runs the code under test, even if that is a
    * mutant.
    */
   clientCode(): ModuleScope {
@@ -219,16 +226,16 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Whether this is a shrunk run without the operation. Unlike `shouldRun`, it does not say that the operation begins
-   * now.
+   * Whether shrinking has removed the operation from this run. Unlike `shouldRun`, this does not record the operation
+   * as started.
    */
   leavesOut(clientId: number, operation: number): boolean {
     return this.planned !== undefined && this.planned[`${clientId}.${operation}`] === undefined;
   }
 
   /**
-   * Whether the run may have an operation of the client with a number in [`from`, `to`). False only in a shrunk run:
-   * then the client can stop.
+   * Whether the client has any operation left with a number in [`from`, `to`). If not, the client can stop. This
+   * happens only in a shrunk run.
    */
   mayRun(clientId: number, from: number, to = Infinity): boolean {
     if (this.planned === undefined) return true;
@@ -243,13 +250,13 @@ export class ScenarioContext implements OperationFilter {
     return this.planned?.[`${clientId}.${operation}`] ?? 0;
   }
 
-  /** Waits until an operation that should run may begin. `undefined`: it may begin now. */
+  /** Waits until the operation's earliest start time. Returns `undefined` if it may start now. */
   untilDue(clientId: number, operation: number): Promise<void> | undefined {
     const wait = this.dueAt(clientId, operation) - this.simulation.now;
     return wait <= 0 ? undefined : this.simulation.sleep(wait / MICROSECONDS_PER_MILLISECOND);
   }
 
-  /** The operations that were executed, and when each began; in this order. */
+  /** The operations that were executed, with their start times, in the order in which they started. */
   get operations(): Timetable {
     return Object.fromEntries(this.begun);
   }

@@ -7,14 +7,16 @@ import type { CallResult } from '#cluster/client/store-connection';
 /** Decides which operations a run executes. A shrunk run leaves some of them out. */
 export interface OperationFilter {
   shouldRun(clientId: number, operation: number): boolean;
-  /** Waits until the operation may begin. `undefined`: now. */
+  /** Waits until the operation's earliest start time. Returns `undefined` if it may start now. */
   untilDue?(clientId: number, operation: number): Promise<void> | undefined;
 }
 
 /**
- * Records what clients observed, for a checker. Times are positions: each call and each return takes the next one. The
- * history also asks the filter, so a scenario that records its operations is shrunk without further code. This is sound
- * because a history expects nothing from an operation that was not executed.
+ * Records the operations that clients observed, for a checker. Times are logical: each call and each return gets the
+ * next number.
+ *
+ * The history skips the operations that the filter rejects, so a scenario that uses it can be shrunk without further
+ * code. This is sound because a checker expects nothing of an operation that was not executed.
  */
 export class History<Input, Output> {
   private readonly recorded: Operation<Input, Output>[] = [];
@@ -64,7 +66,7 @@ export class History<Input, Output> {
     this.names.set(operation, name);
   }
 
-  /** The name in the trace of an operation of this history. */
+  /** The client and the number by which the trace identifies an operation of this history. */
   nameOf(operation: Operation<Input, Output>): ClientOperation | undefined {
     return this.names.get(operation);
   }

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 
-/** A promise as `inspect` prints it; the first form is that of frozen intrinsics. */
+/** Matches a promise as `inspect` prints it. The first form appears if the built-ins are frozen. */
 const PROMISE = /(?:Object \[Promise\]|Promise) \{[^{}]*\}/g;
 
 /** Prints an object of a solution, which may contain anything. No code of the object runs. */

@@ -1,6 +1,6 @@
 /**
- * The properties that a run of a graded test can violate. A name consists of words of the pages: a failure shows it,
- * and `grader/catalogue/property-anchors` links it to the section that explains it.
+ * The properties that a run of a graded test can violate. The names use the terms of the lab pages. A failure shows the
+ * name, and `grader/catalogue/property-anchors` links it to the section that explains it.
  */
 export type GradedProperty =
   // Properties that clients observe.
@@ -10,7 +10,7 @@ export type GradedProperty =
   | 'elected leader'
   | 'partitioned leader'
   | 'requests'
-  // lab1
+  // The standalone store (lab1).
   | 'atomicity'
   | 'binary data'
   | 'buffers'
@@ -97,7 +97,7 @@ export type GradedProperty =
   | 'removed leader'
   | 'removed members'
   | 'timeout now'
-  // Regions that change.
+  // Splits and moves of regions.
   | 'changing peers'
   | 'data of removed peers'
   | 'early right half'
@@ -115,7 +115,7 @@ export type GradedProperty =
   | 'splitting'
   | 'stale commands'
   | 'transfer command'
-  // Elections that do not disturb.
+  // Pre-vote and the quorum check.
   | 'answers to pre-votes'
   | 'asking before an election'
   | 'ignored vote requests'
@@ -124,7 +124,7 @@ export type GradedProperty =
   | 'rounds of pre-votes'
   | 'transfers with PreVote'
   | 'undisturbed leader'
-  // Reads without the log.
+  // Reads that bypass the log: ReadIndex and leases.
   | 'answers to reads'
   | 'clock drift'
   | 'confirmed reads'
@@ -136,7 +136,7 @@ export type GradedProperty =
   | 'reads of followers'
   | 'reads that write'
   | 'rounds of reads'
-  // Members that do not vote, and joint consensus.
+  // Learners and joint consensus.
   | 'changes of configurations'
   | 'common majorities'
   | 'fault tolerance'

@@ -20,24 +20,27 @@ export interface RunOptions {
   readonly code: CodeSource;
   /** Keep the events of the run for a report. */
   readonly keepEvents: boolean;
-  /** Called with a function that ends the run after a failure outside of it: an unhandled rejection. */
+  /**
+   * Called at the start with a function that fails the run. The caller uses it for errors that surface outside the run,
+   * such as unhandled rejections.
+   */
   readonly onStart?: (fail: (error: unknown) => void) => void;
   /** See `SimulationOptions.beats`. */
   readonly beats?: Int32Array;
   readonly variation?: RunVariation;
-  /** Instead of the seed's choices: an exploration. */
+  /** Replaces the choices that the seed would give, for an exploration. */
   readonly choices?: Choices;
   /** See `SimulationOptions.afterEvent`. */
   readonly afterEvent?: () => boolean;
   /** See `SimulationOptions.pace`. */
   readonly pace?: SimulationOptions['pace'];
-  /** For a person who watches the run: called before its first event. */
+  /** Called before the first event, so that a live view or the debugger can attach to the run. */
   readonly watch?: (context: ScenarioContext, decided: DecidedEvents) => void;
 }
 
 export interface RunResult {
   readonly seed: number;
-  /** `undefined`: the run passed. */
+  /** Why the run failed; `undefined` if it passed. */
   readonly failure: Failure | undefined;
   readonly events: number;
   readonly virtualMs: number;
@@ -46,12 +49,12 @@ export interface RunResult {
   readonly covered: readonly string[];
   /** The random faults. Shrinking removes some of them. */
   readonly faults: readonly Fault[];
-  /** The faults that belong to the scenario. */
+  /** The faults that the scenario injects in every run. */
   readonly scriptedFaults: readonly Fault[];
   /** The scenario's description of its state; empty if the run passed. */
   readonly description: string;
   readonly trace: readonly TraceEvent[];
-  /** The operations that clients executed, and when each began; in this order. */
+  /** The operations that clients executed, with their start times, in the order in which they started. */
   readonly operations: Timetable;
   /** The number of stores. */
   readonly stores: number;
@@ -67,20 +70,20 @@ export interface RunResult {
    * kept.
    */
   readonly earlyAnswer: EarlyAnswer | undefined;
-  /** The part that was begun last: the one that failed. 0 for a scenario without parts. */
+  /** The number of the last part that started, which is the failing one. 0 for a scenario without parts. */
   readonly part: number;
 }
 
 /** A fast local network, in virtual microseconds. */
 const DEFAULT_NETWORK: NetworkOptions = { latencyMin: 50, latencyMax: 500 };
 
-/** The maximum output in one run, in characters. More is a crash of kind `output`. */
+/** The maximum output of one run, in characters. More output fails the run with a crash of kind `output`. */
 const MAX_OUTPUT = 1_000_000;
 
-/** Enough to see that a loop repeats its calls. */
+/** The number of recent interface calls to report: enough to see that a loop repeats them. */
 const LAST_CALLS = 20;
 
-/** A run with more events is `stuck`. */
+/** The scenario's event limit. A run that exceeds it ends with the verdict `stuck`. */
 export function maxEventsOf({ maxEvents = 200_000 }: Pick<Scenario, 'maxEvents'>): number {
   return maxEvents;
 }
@@ -156,7 +159,8 @@ function instanceOf(code: CodeSource, simulation: Simulation, actor: string): Mo
 }
 
 /**
- * A stub that was called explains the failure, whatever the test noticed first: its error may have reached nobody yet.
+ * Runs `run`, and returns its failure. If a stub was called, that is reported instead of whatever the test noticed
+ * first, because the stub's error may not have surfaced yet.
  */
 async function failureOf(run: () => Promise<void>): Promise<Failure | undefined> {
   let stub: NotImplemented | undefined;

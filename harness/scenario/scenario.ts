@@ -4,7 +4,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 
 /** A program that runs in the simulation: it starts stores, acts as their clients, and checks properties. */
 export interface Scenario {
-  /** Its name. Every choice is a function of it. */
+  /** The scenario's name. All random choices depend on it, as well as on the seed. */
   readonly id: string;
   /** The kinds of random faults. Each seed draws from them. */
   readonly faults: readonly FaultKind[];

@@ -2,8 +2,7 @@ import type { Simulation } from '#harness/simulation/simulation';
 import type { StoreStatus, TraceValue } from '#harness/trace/vocabulary';
 
 /**
- * Records the internal state of an actor for people, whenever a part of it has changed. Costs nothing if events are not
- * kept.
+ * Records an actor's internal state in the trace whenever it changes, for reports. Does nothing if events are not kept.
  */
 export class StateNotes {
   private readonly shown = new Map<string, TraceValue>();
@@ -13,7 +12,10 @@ export class StateNotes {
     private readonly actor: string,
   ) {}
 
-  /** @param describe the complete state */
+  /**
+   * Records the fields that have changed.
+   * @param describe returns the complete state
+   */
   show(describe: () => StoreStatus): void {
     if (!this.simulation.trace.keepsEvents) return;
     const { region, ...fields } = describe();
@@ -25,7 +27,7 @@ export class StateNotes {
     }));
   }
 
-  /** A field that never had a value is not new when it is empty. */
+  /** Whether a field has changed. An empty value of a field that was never set is no change. */
   private isNew(name: string, value: TraceValue): boolean {
     if ((this.shown.get(name) ?? '') === (value ?? '')) return false;
     this.shown.set(name, value);

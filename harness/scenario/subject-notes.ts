@@ -4,12 +4,12 @@ import type { Simulation } from '#harness/simulation/simulation';
 import type { StoreStatus } from '#harness/trace/vocabulary';
 
 /**
- * Records for people how a scripted test uses one of its objects: the calls, their effects, and the state after them.
+ * Records for reports how a scripted test uses one of its objects: the calls, their effects, and the state after them.
  */
 export class SubjectNotes {
   private readonly states: StateNotes;
 
-  /** @param name its name in the messages of the test */
+  /** @param name the object's name in the test's messages */
   constructor(
     readonly simulation: Simulation,
     readonly actor: string,
@@ -27,12 +27,15 @@ export class SubjectNotes {
     this.simulation.note(this.actor, 'result', () => ({ what: what() }));
   }
 
-  /** Records what has changed since the last time. */
+  /** Records the fields of the state that have changed since the last call. */
   show(describe: () => StoreStatus): void {
     this.states.show(describe);
   }
 
-  /** `target`, whose calls are recorded. @param describe its state, recorded now and after each call */
+  /**
+   * Wraps `target` so that its calls are recorded.
+   * @param describe returns the target's state, which is recorded now and after each call
+   */
   traced<Target extends object>(
     target: Target,
     texts: MethodTexts<Target>,

@@ -1,9 +1,6 @@
 import type { Simulation } from '#harness/simulation/simulation';
 
-/**
- * The texts of a method in a report: what was called with which arguments, and what it returned. An empty result is
- * left out.
- */
+/** How a report prints a method's call with its arguments, and its result. An empty result is omitted. */
 export interface CallTexts<Method> {
   readonly call: Method extends (...args: infer Arguments) => unknown ? (...args: Arguments) => string : never;
   readonly result?: Method extends (...args: never) => infer Result ? (result: Awaited<Result>) => string : never;
@@ -19,13 +16,13 @@ export interface CallNotes {
   readonly actor: string;
   /** Is called after each call. */
   readonly afterCall?: () => void;
-  /** The calls are requests to a store: they must not be answered before their writes have completed. */
+  /** Whether the calls are requests to a store, which must not be answered before their writes have completed. */
   readonly areRequests?: boolean;
 }
 
 /**
- * `target` with the same methods. Calls of those with `texts` are recorded for people, with their results. If events
- * are not kept, it is `target` itself.
+ * Wraps `target` so that the calls of the methods in `texts` are recorded for reports, with their results. If events
+ * are not kept, returns `target` itself.
  */
 export function tracedCalls<Target extends object>(
   target: Target,
@@ -50,7 +47,7 @@ export function tracedCalls<Target extends object>(
   });
 }
 
-/** Notices an answer that comes too early, as if a client had sent the request. */
+/** Treats a call like a client's request, so that an answer before the completion of its write is detected. */
 function watched(
   { simulation, actor }: CallNotes,
   text: AnyCall,
@@ -108,13 +105,16 @@ function recordCall(notes: CallNotes, text: AnyCall, args: unknown[], call: (...
   }
 }
 
-/** The code of a `TypeKVError` says more than its name: `NotLeader: …`. */
+/** Prints an error. A `TypeKVError` is shown with its code instead of its name: `NotLeader: …`. */
 function printError(error: unknown): string {
   const { name, code, message } = error as { name?: unknown; code?: unknown; message?: unknown };
   return name === 'TypeKVError' ? `${String(code)}: ${String(message)}` : String(error);
 }
 
-/** Printing can throw, because a solution may return any value. */
+/**
+ * Returns the result of `print`, or `otherwise` if it throws. Printing can throw because a solution may return any
+ * value.
+ */
 function textOr(otherwise: string, print: () => string): string {
   try {
     return print();

@@ -20,7 +20,7 @@ export interface Failure {
   readonly property: string;
   /** Describes the failure for the student, with values, keys and times. May have several lines. */
   readonly message: string;
-  /** The client calls that violate it, if they are known. */
+  /** The client calls that violate the property, if they are known. */
   readonly operations?: readonly ClientOperation[];
   /** The transactions that violate snapshot isolation. */
   readonly anomaly?: Anomaly;
@@ -32,11 +32,11 @@ export interface ClientOperation {
   readonly operation: number;
 }
 
-/** A message is for people, but a solution can throw and answer texts of any length. Characters. */
+/** The maximum number of characters that a message quotes. A solution can throw or return texts of any length. */
 const MAX_QUOTED = 10_000;
 const MAX_MESSAGE = 2 * MAX_QUOTED;
 
-/** At most `length` characters of a text, and the number of all of them. Default: as much as a message quotes. */
+/** Truncates a text to `length` characters, and appends its full length if it was longer. */
 export function shorten(text: string, length: number = MAX_QUOTED): string {
   return text.length <= length ? text : `${text.slice(0, length)}… (${text.length} characters)`;
 }
@@ -59,14 +59,17 @@ export class RunFailed extends Error {
     listener?.(this);
   }
 
-  /** Unlike `instanceof`, this calls nothing of a solution, which may have thrown a proxy. */
+  /**
+   * Whether `thrown` is a `RunFailed`. Unlike `instanceof`, this runs no code of a solution, which may have thrown a
+   * proxy.
+   */
   static is(thrown: unknown): thrown is RunFailed {
     return typeof thrown === 'object' && thrown !== null && #made in thrown && thrown.#made;
   }
 
   /**
-   * Calls `hear` with each failure when it is made, until the returned function is called. A failure that is thrown
-   * inside of a call from a solution passes through the solution, which may catch it.
+   * Calls `hear` whenever a failure is created, until the returned function is called. This is needed because a failure
+   * that is thrown inside a call from the solution may be caught by the solution.
    */
   static onMade(hear: Listener): () => void {
     const before = listener;
@@ -75,7 +78,8 @@ export class RunFailed extends Error {
   }
 
   /**
-   * The first failure that is made during `run`, even if the solution catches it. It does not end the simulation's run.
+   * Returns the first failure that is created during `run`, even if the solution catches it. The failure does not end
+   * the simulation's run.
    */
   static during(run: () => void): RunFailed | undefined {
     let first: RunFailed | undefined;

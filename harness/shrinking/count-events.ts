@@ -4,26 +4,25 @@ import { type EventKind, SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
 const COUNTED: ReadonlySet<string> = new Set<EventKind>(['invoke', 'return', 'crash', 'status']);
 
-/** The call and its answer. */
+/** An exchange has two events: the call and its answer. */
 const EXCHANGE_LENGTH = 2;
 
 /**
- * How much a reader of the run has to follow: faults, client calls and answers, crashes, and changes of a store's
- * public status. Ticks, disk completions and messages that change nothing do not count. So a new applied index does not
- * count: it follows from the commit index when the disk is ready. A call that is repeated until its answer differs
- * counts once.
+ * Measures how long a run is to read. It counts faults, client calls and answers, crashes, and changes of a store's
+ * public status. It does not count ticks, disk completions, messages that change nothing, or a new applied index, which
+ * follows from the commit index. A call that is retried until its answer differs counts once.
  */
 export function countEvents(run: Pick<RunResult, 'faults' | 'scriptedFaults' | 'trace'>): number {
   const counted = withoutApplied(run.trace).filter(
     ({ kind, actor }) => COUNTED.has(kind) && actor !== SIMULATION_ACTOR,
   );
   const repeated = counted.filter((event, i) => isRepeated(event, counted[i - EXCHANGE_LENGTH]));
-  // A crash that is a fault of the plan is in both lists.
+  // A planned crash appears both as a fault and as a trace event, and must count only once.
   const planned = [...run.scriptedFaults, ...run.faults].filter(({ kind }) => kind !== 'crash');
   return counted.length - repeated.length + planned.length;
 }
 
-/** Without the statuses in which only the applied index is new. */
+/** Removes the status events in which only the applied index has changed. */
 function withoutApplied(trace: readonly TraceEvent[]): TraceEvent[] {
   const last = new Map<string, string>();
   return trace.filter(({ kind, actor, data }) => {
@@ -36,7 +35,7 @@ function withoutApplied(trace: readonly TraceEvent[]): TraceEvent[] {
   });
 }
 
-/** Whether the event of a client is the same as in the exchange before, to which nothing else has happened since. */
+/** Whether a client's event repeats its previous exchange, with no other event in between. */
 function isRepeated({ kind, actor, data }: TraceEvent, before: TraceEvent | undefined): boolean {
   if (before === undefined || kind !== before.kind || actor !== before.actor) return false;
   if (kind === 'invoke') return data['to'] === before.data['to'] && data['what'] === before.data['what'];

@@ -5,7 +5,7 @@ import { violation } from '#harness/scenario/verdict';
 
 import { type Shrunk, shrink } from './shrink';
 
-/** Violates its property at the first operation that a client makes. */
+/** A scenario that violates its property at the first client operation. */
 const failsAtOnce: Scenario = {
   id: 'fails at once',
   faults: [],
@@ -23,10 +23,7 @@ test('a shrunk run does not execute operations that the failing run did not reac
   expect(shrunk.run.operations).toEqual({ '1.1': 0 });
 });
 
-/**
- * Three clients with many operations, each of which takes longer than the next one should wait. It fails if both needed
- * ones run.
- */
+/** A scenario with three clients and many slow operations. It fails if both the operations `first` and `second` run. */
 function failsIfBoth(first: string, second: string, atMs: number): Scenario {
   return {
     id: 'fails if both operations run',
@@ -79,7 +76,7 @@ test('the same failure is shrunk to the same run again', async () => {
   ]);
 });
 
-/** Four parts; the third fails. Each part has an operation, and a part of its own. */
+/** A scenario with four parts, of which the third fails. Each part has one operation and one nested part. */
 function failsInPart(begun: number[]): Scenario {
   return {
     id: 'fails in its third part',
@@ -104,7 +101,7 @@ test('of a scenario with parts, only the part that failed is left', async () => 
   expect([variation.part, run.part]).toEqual([3, 3]);
 });
 
-/** A client with 50 operations. It fails if it crashes in operation 40. */
+/** A scenario with one client and 50 operations. It fails if the client crashes in operation 40. */
 const failsInCrash: Scenario = {
   id: 'fails in a crash',
   faults: [],

@@ -14,11 +14,11 @@ export interface ShrinkOptions {
   /** The run that failed, with its events. */
   readonly run: RunResult;
   /**
-   * The budget: the maximum number of events of the simulation over all runs that are tried. It is not a time, so that
-   * the shrunk run is the same on every machine. 0: do not shrink.
+   * The shrinking budget: the maximum total number of simulation events in all candidate runs. It counts events instead
+   * of time, so that the shrunk run is the same on every machine. 0 disables shrinking.
    */
   readonly maxEvents: number;
-  /** How the failed run was varied. */
+  /** The variation with which the failed run was started. */
   readonly variation?: RunVariation;
   /** See `RunOptions`. */
   readonly onStart?: RunOptions['onStart'];
@@ -29,16 +29,18 @@ export interface ShrinkOptions {
 export interface Shrunk {
   readonly seed: number;
   readonly variation: RunVariation;
-  /** Its events are kept. */
+  /** The shrunk run, with its events. */
   readonly run: RunResult;
-  /** See `countEvents`. */
+  /** The size of the shrunk run; see `countEvents`. */
   readonly events: number;
   readonly runsTried: number;
   /** The part of the budget that was used. */
   readonly eventsTried: number;
 }
 
-/** The cost of a run in addition to its events, in events: it loads the code of the solution for each store. */
+/**
+ * The fixed cost of a run, charged to the budget in events. It stands for loading the solution's code for each store.
+ */
 const RUN_COST = 200;
 
 /** The maximum number of rounds over all kinds of candidates. Usually two are enough. */
@@ -62,16 +64,16 @@ const SMALL_SHARE = 1 / 3;
 /** The number of seeds that are tried for a candidate with another latency, other faults, stores or clients. */
 const SEEDS_PER_CANDIDATE = 2;
 
-/** The first passes remove only large pieces. Each is the whole divided by this number. */
+/** The first passes remove only large pieces: the list is divided into this many pieces. */
 const PIECES_OF_FIRST_PASS = 8;
 
 /**
  * Searches for a smaller run that violates the same property: fewer faults, fewer stores, fewer operations, minimal
  * latency.
  *
- * It first looks for a small run among a few seeds, because most bugs need little. Then it leaves out of the best run
- * what it does not need. Every choice has an identity of its own, so removing something leaves all other choices
- * unchanged, and most candidates fail in the same way.
+ * The search first tries small runs with a few seeds, because most bugs need only a few operations. Then it removes
+ * unnecessary faults and operations from the best run. Every random choice has its own identity, so a removal leaves
+ * all other choices unchanged, and most candidates fail in the same way.
  */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(options);
@@ -86,10 +88,13 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   return search.result();
 }
 
-/** How many runs without end the budget must cover, so that a smaller one is worth the search. */
+/** A run that hit its event limit is shrunk only if the budget covers at least this many such runs. */
 const ENDLESS_RUNS_MIN = 4;
 
-/** Of a run that reached its limit of events, every smaller run that fails in the same way reaches it, too. */
+/**
+ * Whether shrinking is too expensive. If a run failed by hitting its event limit, every candidate that fails in the
+ * same way costs that many events, too.
+ */
 function isTooLong({ run, scenario, maxEvents }: ShrinkOptions): boolean {
   return (
     run.failure?.verdict === 'stuck' && run.events > maxEventsOf(scenario) && run.events * ENDLESS_RUNS_MIN > maxEvents
@@ -112,15 +117,17 @@ class Search {
     return faults.length + namesOf(operations).length + stores + (this.variation.minimalLatency === true ? 0 : 1);
   }
 
-  /** The parts before the one that failed have passed. */
+  /**
+   * Tries to skip the parts of the scenario before the failing part. They have passed, so they are probably irrelevant.
+   */
   async leaveOutParts(): Promise<void> {
     const { part } = this.best;
     if (part > 1) await this.tries({ part });
   }
 
   /**
-   * Tries runs with few clients and operations, without faults or with those that the seed draws. At first only the
-   * operations themselves.
+   * Tries runs with few clients and operations, either without faults or with the faults that the seed draws. The first
+   * attempts omit the clients' other actions.
    */
   async findSmall(): Promise<void> {
     const { operations } = this.options.run;
@@ -152,7 +159,7 @@ class Search {
     return false;
   }
 
-  /** The larger reductions come first: they make the runs cheaper that follow. */
+  /** Tries each kind of reduction once. Larger reductions come first, because they make the following runs cheaper. */
   async round(): Promise<void> {
     await this.tries({ minimalLatency: true });
     await this.leaveOutClients();
@@ -167,7 +174,7 @@ class Search {
     await minimize(clientsOf(operations), (clients) => this.tries({ operations: ofClients(operations, clients) }));
   }
 
-  /** @param pieces the smallest piece that is left out is this part of the whole; default: one operation */
+  /** @param pieces the smallest piece to remove is 1/`pieces` of all operations; default: one operation */
   private async leaveOutOperations(pieces?: number): Promise<void> {
     const { operations } = this.best;
     const names = namesOf(operations);
@@ -189,7 +196,7 @@ class Search {
     return false;
   }
 
-  /** Whether this run violates the property. If so, it is the best run from now on. */
+  /** Runs a candidate, and returns whether it violates the property. If so, the candidate becomes the best run. */
   private async tryRun(seed: number, variation: RunVariation): Promise<boolean> {
     const left = this.options.maxEvents - this.spent - RUN_COST;
     if (left <= 0) return false;
@@ -205,7 +212,7 @@ class Search {
     return true;
   }
 
-  /** A run with more than `maxEvents` events is not smaller: it ends there, without a verdict. */
+  /** Runs a candidate. A run that exceeds `maxEvents` is no improvement, so it is stopped without a verdict. */
   private run(
     seed: number,
     variation: RunVariation,

@@ -16,12 +16,12 @@ export function ofClients(operations: Timetable, clients: readonly number[]): Ti
   );
 }
 
-/** These operations, at their times. */
+/** The timetable reduced to the named operations, which keep their start times. */
 export function only(operations: Timetable, names: readonly string[]): Timetable {
   return Object.fromEntries(names.map((name) => [name, operations[name]!]));
 }
 
-/** The first `count` operations of each of the first clients, each as soon as its client reaches it. */
+/** A timetable with the first `count` operations of each of the first clients, without fixed start times. */
 export function firstOperations(
   operations: Timetable,
   { clients, operations: count }: { clients: number; operations: number },
@@ -32,7 +32,7 @@ export function firstOperations(
   );
 }
 
-/** The actions of the first clients that are no operations: see `BESIDE_OPERATIONS`. */
+/** The actions of the first `clients` clients other than operations; see `BESIDE_OPERATIONS`. */
 export function besideOperations(operations: Timetable, clients: number): Timetable {
   const ids = firstClients(operations, clients);
   const names = namesOf(operations).filter(
@@ -45,7 +45,7 @@ function firstClients(operations: Timetable, count: number): number[] {
   return [...clientsOf(operations)].sort((left, right) => left - right).slice(0, count);
 }
 
-/** The same operations, each as soon as its client reaches it: for another seed, in which the times mean nothing. */
+/** The same operations without fixed start times. The times of one seed are meaningless for another seed. */
 export function untimed(operations: Timetable): Timetable {
   return Object.fromEntries(namesOf(operations).map((name) => [name, 0]));
 }

@@ -6,7 +6,7 @@ export type Address = number;
 
 export const SCHEDULER: Address = 0;
 
-/** Store ids are lower. */
+/** The address of the first SQL node. All store ids are below it. */
 const FIRST_SQL_NODE = 900;
 const FIRST_CLIENT = 1000;
 
@@ -25,8 +25,8 @@ export function isClient(address: Address): boolean {
 const names = new Map<Address, string>();
 
 /**
- * The name in the trace: `store 1`, `SQL node 1`, `client 2`, `scheduler`. Each event needs it, so each name is made
- * once.
+ * The name of an address in the trace: `store 1`, `SQL node 1`, `client 2`, `scheduler`. Names are cached, because
+ * every event needs one.
  */
 export function actorName(address: Address): string {
   let name = names.get(address);

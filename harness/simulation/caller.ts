@@ -1,14 +1,14 @@
 import { textOf } from '#harness/simulation/failure-from';
 
-/** The number of functions of the stack that are named. */
+/** The maximum number of stack frames in the description of a caller. */
 const NAMED_MAX = 2;
 
-/** The harness, and what a test puts between the solution and the simulation. */
+/** Matches the paths of the harness and the grader, whose stack frames are skipped. */
 const OURS = /[\\/](harness|grader)[\\/]/;
 
 /**
- * Who called the interface, for people: `applyRead (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the
- * stack does not say.
+ * Describes the code that called the current interface method: `applyRead (apply.ts:33), called by applyCommitted
+ * (apply.ts:20)`. Empty if the stack has no such frame.
  */
 export function callerOfInterface(): string {
   const frames = textOf(new Error('to see the stack')).split('\n').slice(1);
@@ -25,8 +25,8 @@ function nameOf(frame: string): string {
 }
 
 /**
- * The innermost line of a part on the stack: `{ line: 'labs/lab2a/replicate.ts:40' }`. Empty if given code acts by
- * itself.
+ * The innermost line of the solution on the current stack: `{ line: 'labs/lab2a/replicate.ts:40' }`. Empty if the stack
+ * has only given code.
  */
 export function lineOfSolution(): { readonly line?: string } {
   const [line] = /(?:labs|reference)\/lab\w+\/[^\s():]+\.ts:\d+/.exec(textOf(new Error('to see the stack'))) ?? [];

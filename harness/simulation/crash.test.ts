@@ -6,7 +6,7 @@ import { runStores } from './testing/run-stores';
 
 interface Step {
   readonly life: number;
-  /** How many events the world had run. */
+  /** The number of events that the simulation had run at this step. */
   readonly event: number;
 }
 

@@ -1,4 +1,4 @@
-/** Goal: a request that is answered before its own write has completed is named, and no other one. */
+/** Goal: a request is reported if, and only if, it is answered before its own write has completed. */
 import type { ScenarioContext } from '#harness/scenario/context';
 import { violation } from '#harness/scenario/verdict';
 import { bytesOf } from '#kit/bytes';

@@ -3,7 +3,7 @@ import type { NodeCall } from '#harness/simulation/node-call';
 
 /** A request that was answered while a write that it had started was still in progress: an `await` is missing. */
 export interface EarlyAnswer {
-  /** `put "a"="1"` */
+  /** The description of the request: `put "a"="1"`. */
   readonly request: string;
   /** The stack of the write, with one frame per line, innermost first. */
   readonly stack: string;
@@ -16,14 +16,20 @@ interface WriteInProgress {
   readonly site: Error;
 }
 
-/** Finds early answers in a run whose events are kept. Only writes that certainly belong to one request count. */
+/**
+ * Detects requests that are answered before their write completes. It works only in runs that keep their events, and
+ * considers only writes that certainly belong to one request.
+ */
 export class EarlyAnswers {
-  /** The requests that each store handles now. */
+  /** The requests in progress, by store. */
   private readonly requests = new Map<string, Set<Request>>();
   private readonly writes = new Set<WriteInProgress>();
   private last: WriteInProgress | undefined;
 
-  /** A store begins to handle a request. The returned function is called when it ends, with whether it was answered. */
+  /**
+   * Records that a store starts to handle a request. Call the returned function when the request ends, with whether it
+   * was answered.
+   */
   handle(store: string, request: Request): (answered: boolean) => void {
     const handled = this.requests.get(store) ?? new Set();
     this.requests.set(store, handled.add(request));
@@ -34,7 +40,7 @@ export class EarlyAnswers {
     };
   }
 
-  /** A store begins to write. The returned function is called when the write is complete. */
+  /** Records that a store starts a write. Call the returned function when the write is complete. */
   write(store: string): () => void {
     const [request, ...others] = this.requests.get(store) ?? [];
     if (request === undefined || others.length > 0) return () => undefined;
@@ -43,7 +49,7 @@ export class EarlyAnswers {
     return () => this.writes.delete(write);
   }
 
-  /** The last one of the run. */
+  /** The last early answer of the run, if there was one. */
   found(): EarlyAnswer | undefined {
     return (
       this.last && { request: this.last.request.name, stack: textOf(this.last.site).split('\n').slice(1).join('\n') }
@@ -51,7 +57,9 @@ export class EarlyAnswers {
   }
 }
 
-/** A store also writes on its own, while it handles a request. */
+/**
+ * Whether the request's handler started the write. A store may also write in the background while it handles a request.
+ */
 function isMadeBy({ method }: Request, site: Error): boolean {
   return textOf(site)
     .split('\n')

@@ -1,18 +1,19 @@
 import type { Address } from '#harness/simulation/address';
 
 /**
- * What an event is about, for a person who chooses the next one. Missing for steps of the test itself, which happen in
- * time.
+ * Describes an event for the debugger, where the user chooses the next event. The test's own steps have no subject and
+ * cannot be chosen.
  */
 export type EventSubject = MessagesInFlight | LocalEvent;
 
 export interface LocalEvent {
   /**
-   * `arrival`: something that waited while the store was paused or slow. `request`: a client can send it at any time.
+   * `arrival` is an event that was held back while the store was paused or slow. `request` is a client's request, which
+   * can be sent at any time.
    */
   readonly kind: 'timer' | 'disk' | 'arrival' | 'request';
   readonly actor: string;
-  /** One line for people. */
+  /** Returns a one-line description of the event. */
   readonly about?: () => string;
 }
 
@@ -33,7 +34,7 @@ export interface ScheduledEvent {
   readonly at: number;
   /** The order of events at the same time: first scheduled, first run. */
   readonly order: number;
-  /** Undefined once it has run or was cancelled. */
+  /** The event's action; `undefined` once the event has run or was cancelled. */
   run: (() => void) | undefined;
   readonly subject: EventSubject | undefined;
 }

@@ -1,14 +1,17 @@
 import { type RunFailed, crash, shorten } from '#harness/scenario/verdict';
 import type { TypeKVError } from '#kit/errors';
 
-/** The errors that say more than that something was thrown, and the property under which each is reported. */
+/** The names of errors with a specific meaning, and the property under which each is reported. */
 const KNOWN: Readonly<Record<string, string>> = {
   NotImplemented: 'not implemented',
   ForbiddenCall: 'forbidden call',
   SolutionError: 'does not load',
 };
 
-/** The failure of a run in which the solution threw `error`, or rejected with it: a crash. `error` may be any value. */
+/**
+ * Converts a value that the solution threw, or rejected with, into the failure of the run (a crash). `error` may be any
+ * value.
+ */
 export function failureFrom(error: unknown): RunFailed {
   if (!isError(error)) return crash('exception', `A value that is not an Error was thrown: ${textOf(error)}`);
   const { name, message, stack } = fieldsOf(error);
@@ -18,14 +21,17 @@ export function failureFrom(error: unknown): RunFailed {
   return crash(name === 'AssertionError' ? 'assertion' : 'exception', stack);
 }
 
-/** An error with a code is part of a contract. The mistake is not what it says, but that it came this far. */
+/**
+ * Describes an uncaught error. An error with a code is a normal part of an interface, so the mistake is that the
+ * solution did not catch it.
+ */
 function uncaught(error: Error, message: string, stack: string): string {
   const code = attempt(() => shorten(String((error as Partial<TypeKVError>).code))) ?? '';
   const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
   return [`The error "${code}: ${message}" was thrown, and nothing caught it.`, ...frames].join('\n');
 }
 
-/** A text for anything that can be thrown, of bounded length. Never throws. */
+/** Converts any thrown value to a text of bounded length. Never throws. */
 export function textOf(thrown: unknown): string {
   return isError(thrown)
     ? fieldsOf(thrown).stack
@@ -33,7 +39,8 @@ export function textOf(thrown: unknown): string {
 }
 
 /**
- * The name of an error; `undefined` for what is no error. Never throws, and does not read the stack, which takes long.
+ * The name of an error; `undefined` if the value is not an error. Never throws, and does not read the stack, which is
+ * slow.
  */
 export function errorName(thrown: unknown): string | undefined {
   return isError(thrown) ? (fieldOf(thrown, 'name') ?? 'Error') : undefined;
@@ -48,13 +55,13 @@ function fieldsOf(error: Error): { name: string; message: string; stack: string 
   return { name, message, stack: fieldOf(error, 'stack') ?? `${name}: ${message}` };
 }
 
-/** A solution may have replaced any field, also by a getter that throws. */
+/** Reads a field of an error defensively: a solution may have replaced the field, even with a getter that throws. */
 function fieldOf(error: Error, name: 'name' | 'message' | 'stack'): string | undefined {
   const value = attempt(() => error[name]);
   return typeof value === 'string' ? shorten(withoutCompiledNames(value)) : undefined;
 }
 
-/** Compiled code calls an imported function as `(0, _rawapi.rawScan)`. */
+/** Removes compiler artifacts from a message: compiled code calls an imported function as `(0, _rawapi.rawScan)`. */
 function withoutCompiledNames(text: string): string {
   return text.replace(
     /\(0 , _\w+\.(\w+)\) is not a function/g,

@@ -3,8 +3,8 @@ import type { Fault } from '#harness/simulation/faults/kinds';
 import { runStores } from './testing/run-stores';
 
 /**
- * Store 1 sends a number every 100 microseconds, which takes as long; gives the numbers in the order in which store 2
- * takes them.
+ * Store 1 sends a number to store 2 every 100 microseconds, with a latency of 100 microseconds. Returns the numbers in
+ * the order in which store 2 receives them.
  */
 async function numbersTaken(faults: readonly Fault[], count: number): Promise<number[]> {
   const taken: number[] = [];

@@ -4,10 +4,10 @@ import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
 /** The operations of a store that its incarnations use. */
 export interface IncarnationHost {
-  /** `store 1`, as the trace names it. */
+  /** The store's name in the trace: `store 1`. */
   readonly actor: string;
   crash(): void;
-  /** How much later everything that wakes the store arrives now, in milliseconds. */
+  /** The current extra delay of the store's messages, timers and disk completions, in milliseconds. */
   delayMs(): number;
 }
 
@@ -47,9 +47,7 @@ export class Incarnation {
     return !this.dead;
   }
 
-  /**
-   * The store crashes in the middle of its `count`-th interface call from now: that call is made, and never answered.
-   */
+  /** Makes the store crash during its `count`-th interface call from now. That call is made, but never answered. */
   crashAfterCalls(count: number): void {
     this.crashAtCall = this.calls + count;
   }
@@ -116,12 +114,12 @@ export class Incarnation {
     });
   }
 
-  /** An operation of the disk, for a person who chooses the next event. */
+  /** Creates the subject that describes a disk operation in the debugger. */
   operation(about: () => string): EventSubject {
     return this.simulation.describesEvents ? { kind: 'disk', actor: this.actor, about } : this.operations;
   }
 
-  /** Something arrives from outside. A slow store receives it late, but in the order of arrival. */
+  /** Delivers an external event, such as a message. A slow store receives events late, but in the order of arrival. */
   deliver(run: () => void): void {
     const { now } = this.simulation;
     const at = Math.max(now + this.slowness(), this.deliveredUntil);
@@ -136,7 +134,8 @@ export class Incarnation {
   }
 
   /**
-   * Runs the store's code now. Never after a crash; later if the store is paused or has not caught up since a pause.
+   * Runs the store's code now, or later if the store is paused or still has a backlog from a pause. Does nothing after
+   * a crash.
    */
   private wake(run: () => void): void {
     if (!this.alive) return;
@@ -161,10 +160,7 @@ export class Incarnation {
     this.waiting ??= [];
   }
 
-  /**
-   * Everything that waited is delivered now, each as an event of its own, in order, and before everything that arrives
-   * later.
-   */
+  /** Ends a pause. The backlog is delivered in order, one event per item, before anything that arrives later. */
   resume(): void {
     this.paused = false;
     this.scheduleNextWaiting();
@@ -195,7 +191,7 @@ export class Incarnation {
   }
 }
 
-/** The answer to a call after a crash. */
+/** A promise that never settles: the result of any call after a crash. */
 function never<T>(): Promise<T> {
   return new Promise(() => undefined);
 }

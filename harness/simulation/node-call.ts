@@ -1,11 +1,11 @@
 import type { CallResult } from '#cluster/client/store-connection';
 import type { Address } from '#harness/simulation/address';
 
-/** A request to a node: a method of its service, and what it is called with. Plain data; the receiver gets a copy. */
+/** A request to a node: a method of its service, and the argument. It is plain data, and the receiver gets a copy. */
 export interface NodeCall {
-  /** The caller's number of this call. */
+  /** The sequence number that the caller has assigned to this call. */
   readonly number: number;
-  /** For the trace: `put x=1`. */
+  /** The description of the call in the trace: `put x=1`. */
   readonly name: string;
   readonly method: string;
   readonly request: unknown;
@@ -39,7 +39,7 @@ export type ResponseOf<Service, Method extends keyof Service> = Service[Method] 
 /** The environment of a caller: numbers for its calls, its end of the network, and a clock. */
 export interface CallerHost {
   /**
-   * The number of the next call. Never the same number twice, also after a restart: an old answer may still be in
+   * The number of the next call. Numbers are never reused, even after a restart, because an old answer may still be in
    * flight.
    */
   nextNumber(): number;
@@ -55,7 +55,7 @@ export class OpenCalls {
   constructor(private readonly host: CallerHost) {}
 
   /**
-   * Sends a request. Never rejects for what happens on the network.
+   * Sends a request. Network failures never reject the promise.
    * @param name names the request in the trace
    * @param timeoutMs after this time the outcome is unknown; Infinity: the caller waits forever
    */
@@ -83,7 +83,7 @@ export class OpenCalls {
     return outcome === 'answered' ? { kind: 'answered', response } : { kind: outcome };
   }
 
-  /** An answer has arrived. One that is late or comes twice has no effect. */
+  /** Handles an answer. Late and duplicate answers are ignored. */
   receive(answer: NodeAnswer): void {
     this.open.get(answer.call)?.(answer);
   }

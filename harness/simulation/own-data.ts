@@ -10,13 +10,13 @@ const typedArrayLength = Object.getOwnPropertyDescriptor(
   'length',
 )!.get!;
 
-/** More operations than any batch has. */
+/** The maximum number of operations in a write batch. Legitimate batches stay below it. */
 const MAX_OPERATIONS = 1_000_000;
 
-/** A copy of real bytes, of this class itself. A proxy of bytes is refused. */
+/** Copies bytes into a plain `Uint8Array`. Throws if they are not a real byte array, for example a proxy. */
 export function ownBytes(bytes: unknown): Uint8Array {
   try {
-    // A proxy has no length of its own, and a subclass cannot replace this one.
+    // Use the built-in `length` getter: it rejects a proxy, and a subclass cannot override it.
     const copy = new Uint8Array(typedArrayLength.call(bytes) as number);
     copy.set(bytes as Uint8Array);
     return copy;

@@ -4,13 +4,12 @@ import { TypeKVError, errorText } from '#kit/errors';
 
 /** A call of an interface that failed with a `TypeKVError`. */
 export interface RefusedCall {
-  /** `UnknownColumnFamily: there is no column family "x"` */
+  /** The error as text: `UnknownColumnFamily: there is no column family "x"`. */
   readonly error: string;
   /** The stack of the call, with one frame per line, innermost first. */
   readonly stack: string;
   /**
-   * No other call was made after it, and its error did not reach the caller: the solution may have hidden the cause of
-   * a wrong result.
+   * Whether the solution may have swallowed the error: this was the last call, and its error did not reach the test.
    */
   readonly isHidden: boolean;
 }
@@ -18,34 +17,37 @@ export interface RefusedCall {
 /** The errors that a test has received and expected. */
 const expected = new WeakSet<object>();
 
-/** A test has received an error that it expected. Such a refusal explains nothing that happens later. */
+/** Marks an error as expected by the test, so that it is not reported as a possible cause of a later failure. */
 export function expectedRefusal(error: object): void {
   expected.add(error);
 }
 
-/** Only the last calls can explain the end of a run. */
+/** The number of recent calls to remember. Older calls are unlikely to explain why a run ended. */
 const CALLS_MAX = 500;
 
 interface Call {
   readonly answer: Promise<unknown> | undefined;
-  /** Instead of an answer: what the call threw. */
+  /** The exception, if the call threw instead of returning a promise. */
   readonly thrown: unknown;
-  /** Made with the call. An answer often fails in a later event, whose stack does not contain the caller. */
+  /**
+   * Captures the stack at the time of the call. A promise often rejects in a later event, whose stack does not contain
+   * the caller.
+   */
   readonly site: Error;
   /** The number of events before the call. */
   readonly eventsBefore: number;
 }
 
 /**
- * The last interface calls of a run whose events are kept. Their answers are read after the run: a handler that is
- * added earlier would hide that the solution does not handle an error.
+ * Remembers the last interface calls, in runs that keep their events. The calls' promises are inspected only after the
+ * run, because attaching a handler earlier would mask the solution's unhandled rejections.
  */
 export class RecentCalls {
   private readonly calls: Call[] = [];
 
   constructor(private readonly trace: Trace) {}
 
-  /** Called inside of the call, so that the stack names the caller. */
+  /** Records a call. Must be called during the call, so that the stack contains the caller. */
   add(answer: Promise<unknown> | undefined, thrown?: unknown): void {
     this.calls.push({ answer, thrown, site: new Error(), eventsBefore: this.trace.recorded });
     if (this.calls.length > CALLS_MAX) this.calls.shift();
@@ -56,7 +58,7 @@ export class RecentCalls {
     return this.calls.slice(-count).reverse().map(stackOf);
   }
 
-  /** The calls that failed, the last one first. Only after the run. */
+  /** The calls that failed, most recent first. Call this only after the run. */
   async refused(): Promise<RefusedCall[]> {
     const last = this.calls.at(-1);
     const calls = await Promise.all([...this.calls].reverse().map(refusedCall));
@@ -67,7 +69,10 @@ export class RecentCalls {
     });
   }
 
-  /** Whether an answer or an exception has the code of the error. The rest of its text may be shortened. */
+  /**
+   * Whether a later answer or exception contains the error's code. Only the code is compared, because the text may be
+   * truncated.
+   */
   private isAnswered(error: string, eventsBefore: number): boolean {
     const code = error.slice(0, error.indexOf(': ') + 1);
     const later = this.trace.since(eventsBefore);
@@ -92,13 +97,13 @@ function stackOf({ site }: Pick<Call, 'site'>): string {
   return textOf(site).split('\n').slice(1).join('\n');
 }
 
-/** `undefined` if the promise was fulfilled, or is still pending. */
+/** The reason for which `answer` was rejected; `undefined` if it was fulfilled or is still pending. */
 function rejectionOf(answer: Promise<unknown>): Promise<unknown> {
   const rejected = answer.then(
     () => undefined,
     (reason: unknown) => reason,
   );
-  // Later than the answer of a settled promise, by some microtasks.
+  // This promise resolves after a few microtasks, so an `answer` that is already settled wins the race.
   const pending = Promise.resolve().then(() => Promise.resolve(undefined));
   return Promise.race([rejected, pending]);
 }

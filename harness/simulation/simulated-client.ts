@@ -15,7 +15,7 @@ import type { SimulatedNetwork } from './network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
-/** An operation for people. It is no part of the hash. */
+/** The description of an operation in reports. It is not part of the trace hash. */
 export interface ToldOperation {
   readonly what?: () => string;
   readonly result?: () => string;
@@ -64,9 +64,9 @@ export class SimulatedClient {
   }
 
   /**
-   * An operation that takes any number of requests: one operation in the trace, `name`.
-   * @param at the node that it is for, if it is for one node
-   * @param told what people see instead of the name and the result
+   * Runs an operation that may send any number of requests. The trace records it as one operation, `name`.
+   * @param at the target node, if the operation has only one
+   * @param told the description that reports show instead of the name and the result
    */
   async operation<Response>(
     name: string,
@@ -87,7 +87,7 @@ export class SimulatedClient {
     return outcome;
   }
 
-  /** One request of an operation. */
+  /** Sends one request as part of an operation. */
   ask<Service, Method extends MethodOf<Service>>(
     node: SimulatedNode<Service>,
     name: string,

@@ -1,6 +1,6 @@
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
-/** A store's clock, with an offset and a drift. Outlives the store's crashes. */
+/** A store's clock, with an offset and a drift. It survives the store's crashes. */
 export class SimulatedClock {
   private offsetMs = 0;
   /** Milliseconds of this clock per virtual millisecond. */
@@ -9,14 +9,17 @@ export class SimulatedClock {
 
   constructor(private readonly simulation: Simulation) {}
 
-  /** A clock that was already read continues from the time it showed. It never goes backwards, and does not jump. */
+  /**
+   * Sets the offset and the drift. A clock that was already read continues from its current time, so it never jumps or
+   * goes backwards.
+   */
   set(offsetMs: number, driftPpm: number): void {
     const shown = this.now();
     this.rate = 1 + driftPpm / 1e6;
     this.offsetMs = this.wasRead ? shown - this.virtualMs() * this.rate : offsetMs;
   }
 
-  /** Milliseconds, for the store. */
+  /** The time that the store sees, in milliseconds. */
   read(): number {
     this.wasRead = true;
     return this.now();
@@ -30,7 +33,7 @@ export class SimulatedClock {
     return this.simulation.now / MICROSECONDS_PER_MILLISECOND;
   }
 
-  /** Virtual microseconds, an integer, that pass while this clock counts `milliseconds`. */
+  /** Converts a duration on this clock to whole virtual microseconds. */
   microseconds(milliseconds: number): number {
     return Math.max(0, Math.round((milliseconds * MICROSECONDS_PER_MILLISECOND) / this.rate));
   }

@@ -17,10 +17,10 @@ import { SimulatedMessages, type StoreMessages } from './network/store-messages'
 import { nameRequest, printResponse } from '#harness/trace/print-request';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
-/** The choices of a second disk have this identity plus the address of the node. */
+/** Added to a node's address to identify the random choices of its second disk. */
 const SECOND_DISKS = 1_000_000;
 
-/** Calls a method of another node's service. Never rejects for what happens on the network. */
+/** Calls a method of another node's service. Network failures never reject the promise. */
 export type CallNode = (
   to: Address,
   method: string,
@@ -38,11 +38,11 @@ export interface NodeInterfaces {
   readonly messages: StoreMessages;
   readonly call: CallNode;
   /**
-   * For a host that manages its durable data itself: counts one interface call that it has just made, such as a write
-   * to its own storage. False: the node crashed in the middle of that call, so nothing that follows may have an effect.
+   * Counts a call that the node's host code has just made to storage of its own, so that a crash can hit that call.
+   * Returns false if the node crashed during the call; the caller must then stop.
    */
   step(): boolean;
-  /** For such a host: false after the node has crashed. */
+  /** Returns false after the node has crashed. For host code that has storage of its own. */
   isAlive(): boolean;
 }
 
@@ -58,20 +58,20 @@ export interface NodeOptions<Service> {
   /** A store's id, or `SCHEDULER`. */
   readonly address: Address;
   readonly boot: Boot<Service>;
-  /** The node's condition now. */
+  /** Returns the node's current condition under the active faults. */
   readonly condition: () => Readonly<StoreCondition>;
   readonly onCrash?: (outcome: CrashOutcome) => void;
 }
 
 /**
- * A store or the scheduler in the simulation: a disk and a clock that survive crashes, and one incarnation after
- * another on top of them.
+ * A simulated store or scheduler. Its disk and clock survive crashes; each start creates a new incarnation that uses
+ * them.
  */
 export class SimulatedNode<Service> {
   readonly actor: string;
   readonly disk: SimulatedDisk;
   readonly clock: SimulatedClock;
-  /** The durable data of a host that manages them itself. For a person who looks at a store that is down. */
+  /** The durable data of host code that has storage of its own. The debugger shows it while the store is down. */
   ownData: object | undefined;
   private readonly timing: DiskTiming;
   private second: { readonly disk: SimulatedDisk; readonly timing: DiskTiming } | undefined;
@@ -111,7 +111,7 @@ export class SimulatedNode<Service> {
     this.crashListeners.push(listener);
   }
 
-  /** Its address: a store's id. */
+  /** The node's address. For a store, this is the store id. */
   get id(): Address {
     return this.options.address;
   }
@@ -121,7 +121,7 @@ export class SimulatedNode<Service> {
     return this.running;
   }
 
-  /** How often it was started. */
+  /** How often the node has been started. */
   get incarnations(): number {
     return this.starts;
   }
@@ -131,8 +131,8 @@ export class SimulatedNode<Service> {
   }
 
   /**
-   * Ends the running incarnation, if any, and starts a new one from the data on disk. Completes when the new one
-   * serves, or never if it crashes before.
+   * Ends the running incarnation, if any, and starts a new one from the data on disk. Resolves when the new incarnation
+   * serves requests, or never if it crashes first.
    */
   async start(): Promise<void> {
     this.incarnation?.die();
@@ -179,8 +179,8 @@ export class SimulatedNode<Service> {
   }
 
   /**
-   * The node loses its power: unsynced data may be lost, and this incarnation's code never runs again.
-   * @param unsynced what happens to them. Default: chance decides
+   * Simulates a power failure: unsynced writes may be lost, and this incarnation's code never runs again.
+   * @param unsynced whether unsynced writes survive. Default: a random choice
    */
   crash(unsynced?: 'lost' | 'kept'): void {
     if (this.incarnation === undefined) return;
@@ -202,7 +202,8 @@ export class SimulatedNode<Service> {
   }
 
   /**
-   * An event from outside for the running service, if there is one. Like a message, it waits while the node is paused.
+   * Delivers an external event to the running service, if there is one. Like a message, the event waits while the node
+   * is paused.
    */
   notify(event: (service: Service) => void): void {
     const { incarnation, running } = this;
@@ -241,7 +242,7 @@ export class SimulatedNode<Service> {
     });
   }
 
-  /** Cancels the crash and the disk error that are still due, and restarts the node if it is down. */
+  /** Cancels any pending crash and disk error, and restarts the node if it is down. */
   heal(): void {
     this.disk.failNextWrite(undefined);
     this.incarnation?.crashAfterCalls(Infinity);

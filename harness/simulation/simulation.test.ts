@@ -12,7 +12,7 @@ test('an invariant is checked after every event, and the first violation ends th
       };
       count();
     });
-    // For one event only: a check that runs less often misses it.
+    // The invariant is violated during one event only, so it must be checked after every event.
     context.simulation.invariant(() => {
       if (counted === 3) throw violation('never three', 'the store counted to 3');
     });

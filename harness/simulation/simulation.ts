@@ -19,24 +19,30 @@ import {
 export interface SimulationOptions {
   readonly choices: Choices;
   readonly trace: Trace;
-  /** A run with more events is `stuck`. */
+  /** A run that exceeds this number of events ends with the verdict `stuck`. */
   readonly maxEvents: number;
-  /** Default: the earliest event is next. */
+  /** Chooses the next event. Default: the earliest one. */
   readonly schedule?: EventSchedule | undefined;
-  /** A run that takes more virtual milliseconds is `stuck`. */
+  /** A run that exceeds this virtual time ends with the verdict `stuck`. */
   readonly maxMilliseconds: number;
   /** Element 0 is incremented with every event. A watchdog in another thread reads it. */
   readonly beats?: Int32Array;
-  /** Called after each event, when all code that it woke waits again. True: the run ends here, without a verdict. */
+  /**
+   * Called after each event, when all the code that it woke is waiting again. Returning true ends the run without a
+   * verdict.
+   */
   readonly afterEvent?: () => boolean;
   /**
-   * For a run that a person watches: called with the time of the next event, which runs when it returns `undefined`.
-   * While the promise that it returns is open, new events may be scheduled.
+   * Slows down a run that is shown live. Called with the time of the next event, which runs as soon as the result is
+   * `undefined`. While a returned promise is pending, new events may be scheduled.
    */
   readonly pace?: ((nextAt: number | undefined) => Promise<void> | undefined) | undefined;
 }
 
-/** The number of events between two turns of the host, which reports unhandled rejections and receives messages. */
+/**
+ * The simulation yields to the real event loop after this many events, so that unhandled rejections are reported and
+ * messages arrive.
+ */
 const EVENTS_PER_HOST_TURN = 512;
 
 export const MICROSECONDS_PER_MILLISECOND = 1000;
@@ -52,14 +58,16 @@ const MAX_WAITING_NAMED = 10;
 export class Simulation {
   readonly choices: Choices;
   readonly trace: Trace;
-  /** Only if events are kept: a run that passes does not pay for the explanation of a failure. */
+  /**
+   * The last interface calls, to explain a failure. Recorded only if events are kept, so that passing runs stay fast.
+   */
   readonly recentCalls: RecentCalls | undefined;
   readonly earlyAnswers: EarlyAnswers | undefined;
-  /** Whether somebody chooses the next event, and needs to know what each of them is about. */
+  /** Whether events need descriptions, because a user chooses the next event in the debugger. */
   readonly describesEvents: boolean;
   /**
-   * Whether the trace names the lines of the solution. To see the stack costs more than an event, so only the steps
-   * that somebody looks at have them.
+   * Whether trace events include the solution's source line. Capturing a stack costs more than an event, so this is
+   * enabled only for the steps that a user inspects.
    */
   namesLines = false;
   private readonly options: SimulationOptions;
@@ -115,22 +123,24 @@ export class Simulation {
     this.trace.add(this.clock, actor, kind, data, more);
   }
 
-  /** The line of the solution that is running, if somebody looks at this step. */
+  /** The line of the solution that is running; empty unless `namesLines` is set. */
   lineOfSolution(): { readonly line?: string } {
     return this.namesLines ? lineOfSolution() : {};
   }
 
-  /** Who called the interface, for people. Empty in the steps of a watched run at which nobody looks. */
+  /**
+   * Describes the code that called the interface. In a live run, it is empty for steps that the user does not inspect.
+   */
   callerOfInterface(): string {
     return this.describesEvents && !this.namesLines ? '' : callerOfInterface();
   }
 
-  /** Adds an event for people. See `Trace.note`. */
+  /** Adds a note, an event that is not hashed. See `Trace.note`. */
   note<Kind extends NoteKind>(actor: string, kind: Kind, data: () => NoteData[Kind]): void {
     this.trace.note(this.clock, actor, kind, data);
   }
 
-  /** Ends the run after this event. The first failure counts. */
+  /** Ends the run after this event. Only the first failure is reported. */
   fail(failure: RunFailed): void {
     this.failure ??= failure;
   }
@@ -155,7 +165,10 @@ export class Simulation {
     this.invariants.push(check);
   }
 
-  /** Something that the run waits for, named in the message of a stuck run. The returned function ends the waiting. */
+  /**
+   * Registers something that the run waits for, so that the message of a stuck run can name it. Call the returned
+   * function when the wait is over.
+   */
   await(describe: () => string): () => void {
     this.waiting.add(describe);
     return () => this.waiting.delete(describe);
@@ -202,7 +215,7 @@ export class Simulation {
     }
   }
 
-  /** Completes when no event is left. Without it, such a run is stuck. */
+  /** Resolves when no event is left. Unless a script waits for this, a run without events is stuck. */
   idle(): Promise<void> {
     return new Promise((resolve) => (this.whenIdle = resolve));
   }
@@ -229,12 +242,12 @@ export class Simulation {
     this.whenIdle = undefined;
   }
 
-  /** Ends the run as stuck. The message names what still waits, and the last events of each store. */
+  /** Ends the run as stuck. The message names the pending waits and the last events of each store. */
   failStuck(why: string): void {
     this.fail(stuck(`${why}${this.describeWaiting()}`));
   }
 
-  /** Messages cause new messages, and the run would not end. */
+  /** Creates the failure for a message flood, in which messages cause new messages without end. */
   flood(): RunFailed {
     return stuck(
       `No end after ${this.taken} events. ` +

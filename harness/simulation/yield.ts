@@ -1,12 +1,12 @@
 /**
- * How the simulation waits for the code that it runs. This is the only place where the simulation uses the host's
- * scheduling. In a browser the two functions would use a MessageChannel.
+ * Lets the simulation wait for the code that it runs. This is the only place where the simulation uses the real event
+ * loop. A browser has its own version, `browser/host/yield.ts`.
  */
 
 /**
- * Completes when the microtask queue is empty. Node runs its next-tick queue only then, at a fifth of the cost of a
- * turn of the event loop. Call it in a microtask, that is, after some `await`: in the callback of a timer or a message
- * Node runs its next-tick queue first.
+ * Resolves when the microtask queue is empty. It uses Node's next-tick queue, which runs only then, and costs a fifth
+ * of a turn of the event loop. Call it from a microtask, that is, after some `await`: in the callback of a timer or a
+ * message, Node runs the next-tick queue first.
  */
 export function microtasksDone(): Promise<void> {
   return new Promise((resolve) => process.nextTick(resolve));

@@ -5,8 +5,8 @@ import type { KeyError } from '#kit/wire/kvrpc';
 const MAX_LENGTH = 80;
 
 /**
- * An answer as one short line for people: bytes as text, of a message only the fields that say something; `null` is
- * what was not found.
+ * Prints an answer as one short line. Bytes appear as text, unset fields of a message are omitted, and `null` means
+ * "not found".
  * @param maxLength in characters
  */
 export function printAnswer(answer: unknown, maxLength = MAX_LENGTH): string {
@@ -22,7 +22,8 @@ function print(value: unknown): string {
 }
 
 /**
- * The error of a transaction; `undefined` for another message. A solution may have made it, so it may lack anything.
+ * Prints a transaction's key error; `undefined` for any other message. The value may come from a solution, so any field
+ * may be missing.
  */
 function printKeyError(value: object): string | undefined {
   if (!('abort' in value || 'locked' in value || 'conflict' in value)) return undefined;
@@ -33,7 +34,7 @@ function printKeyError(value: object): string | undefined {
   }
 }
 
-/** Empty texts, false and nothing are what a field has that was not set. */
+/** Prints the fields of a message that are set. Empty strings, false and missing values count as not set. */
 function printFields(message: object): string {
   const isSet = (value: unknown): boolean =>
     value !== undefined && value !== '' && value !== false && !(value instanceof Uint8Array && value.length === 0);

@@ -2,12 +2,12 @@ import { printBytes } from '#kit/bytes';
 import { type TraceEvent, isVoteResponse } from '#harness/trace/trace';
 import type { TraceValue } from '#harness/trace/vocabulary';
 
-/** The complete event, to see how two events differ: `receive message=7 from=store 2 at 12.3 ms` */
+/** Prints an event with all its fields, for comparing two events: `receive message=7 from=store 2 at 12.3 ms`. */
 export function printBriefly({ at, kind, data }: TraceEvent): string {
   return `${kind}${printData(data)} at ${at / 1000} ms`;
 }
 
-/** For people, without digests: `sent heartbeat #7 to store 2 at 12.3 ms` */
+/** Describes an event in readable form, without digests: `sent heartbeat #7 to store 2 at 12.3 ms`. */
 export function tellBriefly(event: TraceEvent): string {
   return `${tellWhat(event)}${tellAnswer(event)} at ${event.at / 1000} ms`;
 }
@@ -24,7 +24,7 @@ function tellWhat({ kind, data }: TraceEvent): string {
   return `${kind}${printData(rest)}`;
 }
 
-/** ` (rejected)` for the summary `vote response 2→1 term 3: rejected`. */
+/** Extracts the outcome from a message's summary: ` (rejected)` for `vote response 2→1 term 3: rejected`. */
 function tellAnswer(event: TraceEvent): string {
   const answer = isVoteResponse(event) ? /term \d+: (.+)$/.exec(String(event.data['summary']))?.[1] : undefined;
   return answer === undefined ? '' : ` (${answer})`;

@@ -13,7 +13,7 @@ export type TraceData = Readonly<Record<string, TraceValue>>;
 export interface TraceEvent {
   /** Virtual time in microseconds since the start of the run. */
   readonly at: number;
-  /** `store 1`, `client 2`, `world`. */
+  /** The participant at which the event happened: `store 1`, `client 2`, `world`. */
   readonly actor: string;
   readonly kind: EventKind | NoteKind;
   readonly data: TraceData;
@@ -25,8 +25,8 @@ export interface TraceEvent {
 const REMEMBERED = 3;
 
 /**
- * Of a longer run, the middle is not kept: its events would need gigabytes. The first ones show how the run began, and
- * often how a flood of events did.
+ * The maximum number of events to keep. A longer run would need gigabytes, so its middle is dropped. The first events
+ * stay, because they often show how a flood of events began.
  */
 const KEPT_MAX = 300_000;
 const FIRST_KEPT = 100_000;
@@ -48,9 +48,10 @@ export class Trace {
   }
 
   /**
-   * @param data part of the hash, in the order of its fields
-   * @param more further fields, only for people: not part of the hash, and called only if events are kept, or for a
-   *   response to a vote request
+   * Records an event.
+   * @param data fields that are hashed, in their order
+   * @param more returns extra fields for reports, which are not hashed. Called only if events are kept, or for a vote
+   *   response
    */
   add<Kind extends EventKind>(
     at: number,
@@ -70,7 +71,7 @@ export class Trace {
   }
 
   /**
-   * Adds an event only for people: it is no part of the hash.
+   * Records a note: an event that appears in reports but is not hashed.
    * @param data is called only if events are kept
    */
   note<Kind extends NoteKind>(at: number, actor: string, kind: Kind, data: () => NoteData[Kind]): void {
@@ -106,12 +107,12 @@ export class Trace {
     else if (events.push(event) > REMEMBERED) events.shift();
   }
 
-  /** 16 hexadecimal digits over everything so far. */
+  /** The hash of all events so far, as 16 hexadecimal digits. */
   digest(): string {
     return this.hash.digest();
   }
 
-  /** Keeps all events from now on, for somebody who watches the run. The hash stays the same. */
+  /** Keeps all events from now on, for a live view of the run. This does not affect the hash. */
   keepFromNow(): void {
     this.keptMax = Infinity;
     this.kept ??= [];
@@ -126,18 +127,20 @@ export class Trace {
     return this.kept ?? [];
   }
 
-  /** The number of events so far, also of those that are not kept any more. 0 if events are not kept. */
+  /** The number of events so far, including those that have been dropped. 0 if events are not kept. */
   get recorded(): number {
     return this.keptSoFar;
   }
 
-  /** The events after the first `recorded` ones, for a number that is not long ago. */
+  /**
+   * The events after the first `recorded` ones. `recorded` must be recent, because older events may have been dropped.
+   */
   since(recorded: number): readonly TraceEvent[] {
     const events = this.events();
     return events.slice(Math.max(0, events.length - (this.keptSoFar - recorded)));
   }
 
-  /** Removes the events so far, and returns them: for a run without end. */
+  /** Removes and returns the events so far. A run without end uses this to limit its memory. */
   takeEvents(): readonly TraceEvent[] {
     return this.kept?.splice(0) ?? [];
   }
@@ -157,17 +160,17 @@ function withMore(event: TraceEvent, more: (() => object) | undefined): TraceEve
   return more === undefined ? event : { ...event, data: { ...event.data, ...more() } };
 }
 
-/** Whether a response to a vote request or a pre-vote is sent. Only its summary says whether it is a yes or a no. */
+/** Whether the event sends a vote or pre-vote response. Only its summary says whether the vote was granted. */
 export function isVoteResponse({ kind, data: { type } }: TraceEvent): boolean {
   return kind === 'send' && (type === 'vote response' || type === 'pre-vote response');
 }
 
-/** The number of events, with those that were omitted before. */
+/** The number of events, including those that `omitted` events stand for. */
 function countOmitted(events: readonly { readonly kind: string; readonly data: TraceData }[]): number {
   return events.reduce((sum, { kind, data }) => sum + (kind === 'omitted' ? Number(data['events']) : 1), 0);
 }
 
-/** The event that replaces others. */
+/** Creates the `omitted` event that stands for the dropped events. */
 export function omission(events: readonly TraceEvent[], shown = 0): TraceEvent {
   return {
     at: events.at(-1)!.at,

@@ -1,18 +1,17 @@
 import type { TraceEvent } from '#harness/trace/trace';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
 
-/** A message as its sender and its type. */
+/** The sender and the type of a message. */
 export interface Sent {
   readonly from: string;
   readonly type: string;
 }
 
-/** The maximum number of senders and types that are named. */
+/** The maximum number of (sender, type) pairs in a description of traffic. */
 const NAMED_MAX = 6;
 
 /**
- * Which messages were sent, the most frequent ones first: `2000 pre-vote from node 1, 1990 pre-vote response from node
- * 2`.
+ * Summarizes the sent messages, most frequent first: `2000 pre-vote from node 1, 1990 pre-vote response from node 2`.
  */
 export function describeTraffic(messages: readonly Sent[]): string {
   const counts = new Map<string, number>();
@@ -28,15 +27,18 @@ export function describeTraffic(messages: readonly Sent[]): string {
     .join(', ')}${more}`;
 }
 
-/** The last events of a run, by which a flood is recognized: this number, in at most so many virtual microseconds. */
+/** The threshold for a flood: the last `events` events of a run happened within `micros` virtual microseconds. */
 const FLOOD = { events: 5_000, micros: 50_000 };
 
-/** If a run ends in a flood of messages: a sentence, and a line with the messages. Else empty. */
+/**
+ * If the run ends in a flood of messages, returns a sentence that says so and a line that lists the messages. Otherwise
+ * empty.
+ */
 export function describeFlood(events: readonly TraceEvent[]): string {
   const last = events.slice(-FLOOD.events);
   const micros = last.length < FLOOD.events ? Infinity : last.at(-1)!.at - last[0]!.at;
   const count = (isCounted: (kind: string) => boolean): number => last.filter(({ kind }) => isCounted(kind)).length;
-  // A loop in the solution uses the disk. A store that only sends receives nothing.
+  // Rule out an endless loop in the solution: such a loop uses the disk, or sends without receiving anything.
   if (micros > FLOOD.micros || count((kind) => kind === 'receive') <= count((kind) => DISK_KINDS.has(kind))) return '';
   return ` ${FLOOD_SENTENCE}${describeLastMessages(events)}`;
 }
@@ -51,5 +53,5 @@ export function describeLastMessages(events: readonly TraceEvent[]): string {
   return `\n  in the last ${FLOOD.micros / 1000} ms of virtual time: ${describeTraffic(sent)}`;
 }
 
-/** The end of the first line of a failure: code that has no loop can cause it. */
+/** Ends the first line of a failure that a flood caused. It tells the reader that the cause need not be a loop. */
 export const FLOOD_SENTENCE = 'Messages cause new messages without end.';

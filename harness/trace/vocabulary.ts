@@ -3,22 +3,27 @@ export type TraceValue = string | number | boolean | Uint8Array | undefined;
 
 /**
  * The data of each kind of event. `Trace.add` accepts only these kinds and fields, and the reports read them. The order
- * in which a writer gives the fields is part of the trace's hash. Fields that a writer gives as `more` (only for
- * people, not hashed) are optional here.
+ * in which the recording code lists the fields affects the trace hash. Fields that are passed as `more` (for reports
+ * only, not hashed) are optional here.
  *
- * An event about a message or an operation names it by its number. A message's number is unique in a run, an
- * operation's number is unique for its client.
+ * Events refer to messages and operations by number. A message's number is unique in a run; an operation's number is
+ * unique per client.
  */
 export interface EventData {
   /**
-   * The actor sends a message. `summary` is one line for people: `entries 4..6 after 3@2, commit 3`. `digest` hashes
-   * the body. `with`: it shares the network message of this earlier message, so that both arrive or neither. `line`: of
-   * the solution, see `lineOfSolution`.
+   * The actor sends a message.
+   *
+   * - `summary` describes it in one line: `entries 4..6 after 3@2, commit 3`.
+   * - `digest` is the hash of the body.
+   * - `with` is an earlier message in the same batch: both arrive, or neither does.
+   * - `line` is the line of the solution that sent it; see `lineOfSolution`.
    */
   send: { message: number; to: string; type: string; digest?: number; with?: number; summary?: string; line?: string };
   /** The message arrives at the actor. A duplicated message arrives more than once. */
   receive: { message: number; from: string };
-  /** A copy of the message is lost. The actor is the place: the sender or the receiver. */
+  /**
+   * A copy of the message is dropped. The actor is the sender or the receiver, depending on where the loss happened.
+   */
   drop: { message: number; why: string };
   /** A client calls. `what` is `put x=1`; `to` is the store, if the call is for one store. */
   invoke: { operation: number; to?: string | undefined; what: string };
@@ -28,12 +33,12 @@ export interface EventData {
   status: StoreStatus;
   /** A store starts from the data on its disk. */
   start: { incarnation?: number };
-  /** A store loses its power. With the actor `world`: the run ended with the verdict `crash`. */
+  /** A store loses power. If the actor is `world`, the run ended with the verdict `crash`. */
   crash: { lost?: number; survived?: number; inFlightSurvived?: number } & Partial<RunEnd>;
-  /** A store does not run for a while. It loses nothing. */
+  /** A store is suspended for a while. It keeps all its state. */
   pause: Record<never, TraceValue>;
   resume: Record<never, TraceValue>;
-  /** All faults end. By the actor `world`. */
+  /** All faults end. The actor is `world`. */
   heal: Record<never, TraceValue>;
   /**
    * A batch is passed to the disk. `written` says that it is complete. `digest` hashes the batch, `operations`
@@ -41,7 +46,7 @@ export interface EventData {
    */
   write: { number: number; sync: boolean; digest?: number; operations?: string; line?: string };
   written: { number: number };
-  /** `record` is the key with the value that was found, for people. */
+  /** A store reads a key. `record` describes the key and the value that was found, for reports. */
   get: { cf: string; key: Uint8Array | string; found: boolean; record?: string };
   next: { cf: string; key: Uint8Array | string; record?: string };
   timer: { name?: string };
@@ -49,11 +54,14 @@ export interface EventData {
   log: { message: string };
   /** A line that the solution wrote by its console. */
   output: { line: string };
-  /** A scripted test without other events, so that two such tests have different traces. By the actor `world`. */
+  /**
+   * Names a scripted test that has no other events, so that two such tests have different trace hashes. The actor is
+   * `world`.
+   */
   examine: { test: string };
-  /** The end of an exhaustive exploration. By the actor `world`. */
+  /** An exhaustive exploration ends. The actor is `world`. */
   explored: { states: number; complete: boolean };
-  /** How the run ended, by the actor `world`. */
+  /** The run ends because a property is violated. The actor is `world`. */
   violation: RunEnd;
   stuck: RunEnd;
   unknown: RunEnd;
@@ -62,15 +70,17 @@ export interface EventData {
 export type EventKind = keyof EventData;
 
 /**
- * Events only for people, added by `Trace.note`. They are not part of the hash and exist only if events are kept, so a
- * writer may add or change them freely.
+ * Notes: events that only reports use, added by `Trace.note`. They are not hashed and exist only if events are kept, so
+ * you can add or change them freely.
  */
 export interface NoteData {
   /**
-   * A test makes the actor: a node, a fake peer, a store. Its messages call it `name`. A report shows only the subjects
-   * that did something after the last one was made: the parts of the test with the others have passed. `kind` is
-   * missing if the subject acts only when the test calls it; `store`: it runs by itself; `shared`: several subjects use
-   * it, so it is shown, but only from the first of them on.
+   * The test creates the actor: a node, a fake peer or a store. `name` is its name in the test's messages.
+   *
+   * A report shows only the subjects that were active after the last subject was created; earlier subjects belong to
+   * parts of the test that passed. `kind` is missing if the subject acts only when the test calls it. `store` means
+   * that it runs by itself. `shared` means that several subjects use it, so it is shown from the first shown subject
+   * on.
    */
   subject: { name: string; kind?: 'store' | 'shared' };
   /**
@@ -82,10 +92,7 @@ export interface NoteData {
   call: { what: string };
   /** The call returns or throws: `returns 3@2`. */
   result: { what: string };
-  /**
-   * Internal state of the actor, after a change of any part of it. Fields that are missing have their last value; empty
-   * ones are not set.
-   */
+  /** The actor's internal state has changed. Missing fields keep their last value; an empty field means "not set". */
   state: StoreStatus;
   /**
    * A store has written the record of a region. `what`: created, changed or removed. `state`: its keys, epoch and
@@ -94,16 +101,13 @@ export interface NoteData {
   region: { region: number; what: string; state?: string };
   /** A reader of the engine is opened or closed. `by` is the function that did it. */
   reader: { reader: number; opened: boolean; by: string };
-  /**
-   * Of a run that is too long to be shown completely: so many events are left out here. By the actor `world`, only in
-   * reports.
-   */
+  /** Stands for `events` events that a report omits from a long run. The actor is `world`. */
   omitted: { events: number };
 }
 
 export type NoteKind = keyof NoteData;
 
-/** `message` is what happened, for people. */
+/** How a run ended: the violated property, and a readable description of what happened. */
 export type RunEnd = { property: string; message?: string };
 
 /** `unknown`: the operation may or may not have been applied. */
@@ -121,7 +125,7 @@ export interface StoreStatus {
   term?: number;
   commit?: number;
   applied?: number;
-  /** The id of the store that it considers the leader; 0 or missing: none. */
+  /** The id of the store that this peer considers the leader; 0 or missing if it knows none. */
   leader?: number;
   [more: string]: TraceValue;
 }

@@ -1,4 +1,5 @@
 /**
- * A program as one file, and the files that it was made of. Paths are relative to `root`, the folder of `package.json`.
+ * Bundles a program into one file. Returns the code and its input files, relative to `root`, the folder of
+ * `package.json`.
  */
 export function bundleProgram(root: string, source: string): { code: string; inputs: string[] };

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Runs a program as one file with its libraries, from the bytecode of its last run. This takes half of the time in
- * which Node loads two hundred files. It is for commands that do little, and that people run often.
+ * Runs a program as a single bundle, with the bytecode cached from its last run. This takes half as long as loading two
+ * hundred files with Node. It is meant for short commands that are run often.
  */
 const { statSync } = require('node:fs');
 const { createRequire } = require('node:module');
@@ -35,7 +35,7 @@ function bundleProgram(root, source) {
   return { code: outputFiles[0].text, inputs: Object.keys(metafile.inputs) };
 }
 
-/** The code of `bundleProgram`. It is made again only after one of its inputs has changed. */
+/** The cached result of `bundleProgram`. The bundle is rebuilt only if one of its inputs has changed. */
 function currentBundle(root, source) {
   const file = path.join(root, '.cache', 'bundles', encodeURIComponent(source));
   const known = readChecked(file, 0)?.toString() ?? '';
@@ -53,11 +53,15 @@ function stateOf(file) {
   return `${stats?.size} ${stats?.ctimeMs}`;
 }
 
-/** Runs `code` as the module `dist/NAME`. At its end, the bytecode also has the functions that it has called. */
+/**
+ * Runs `code` as the module `dist/NAME`. The bytecode is cached at exit, so that it includes the functions that were
+ * called.
+ */
 function runBundle(root, name, code) {
   const filename = path.join(root, 'dist', name);
   const file = path.join(root, '.cache', 'bundles', `${name}-${process.version}.bytecode`);
-  // V8 compares only the length of the code, and crashes on damaged bytecode.
+  // V8 validates cached bytecode only by the length of the source, and crashes on damaged bytecode. So we add a
+  // checksum.
   const ofCode = crc32(code);
   const cachedData = readChecked(file, ofCode);
   const script = new Script(`(function (require, module, __dirname) {${code}\n})`, { filename, cachedData });
@@ -66,7 +70,10 @@ function runBundle(root, name, code) {
   script.runInThisContext()(createRequire(filename), { exports: {} }, path.dirname(filename));
 }
 
-/** `undefined` if the file is missing or damaged, or if it was written with another `seed`. */
+/**
+ * Reads a cache file and verifies its checksum. `undefined` if the file is missing or damaged, or was written with
+ * another `seed`.
+ */
 function readChecked(file, seed) {
   const bytes = readCacheFile(file);
   const content = bytes.subarray(CHECKSUM_BYTES);

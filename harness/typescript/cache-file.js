@@ -1,9 +1,12 @@
 'use strict';
-/** Files of `.cache/`. Each one only saves time: if it cannot be read or written, the work is done again. */
+/**
+ * Reads and writes the files in `.cache/`. They are only an optimization: if one cannot be read or written, the work is
+ * repeated.
+ */
 const { mkdirSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
 const path = require('node:path');
 
-/** No bytes if the file cannot be read. */
+/** Returns an empty buffer if the file cannot be read. */
 function readCacheFile(file) {
   try {
     return readFileSync(file);
@@ -12,15 +15,15 @@ function readCacheFile(file) {
   }
 }
 
-/** Does nothing in a folder that cannot be written. */
+/** Writes a cache file, or does nothing if the folder is not writable. */
 function writeCacheFile(file, content) {
   try {
     mkdirSync(path.dirname(file), { recursive: true });
-    // Two processes that write one file at the same time would mix their contents.
+    // Write to a temporary file and rename it, so that concurrent processes do not mix their contents.
     writeFileSync(`${file}.${process.pid}`, content);
     renameSync(`${file}.${process.pid}`, file);
   } catch {
-    // The content is used without being kept.
+    // The cache is optional, so a failed write is ignored.
   }
 }
 

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Finds the files of our own imports at once. For each import, Node reads `package.json`, tries every extension, and
- * resolves links: this was a quarter of the time in which a process of a grade starts.
+ * A fast path for resolving our own imports. For each import, Node reads `package.json`, tries every extension, and
+ * resolves links, which takes a quarter of the startup time of a grading process.
  */
 const { existsSync } = require('node:fs');
 const Module = require('node:module');
@@ -9,7 +9,7 @@ const path = require('node:path');
 
 const ROOT = path.join(__dirname, '..', '..');
 
-/** `#kit/` → `…/kit/`, for the folders that do not depend on a condition. */
+/** Maps import prefixes to folders (`#kit/` → `…/kit/`), except for conditional imports. */
 const folders = new Map(
   Object.entries(require('../../package.json').imports)
     .filter(([name, target]) => target === `./${name.slice(1)}.ts`)
@@ -22,7 +22,10 @@ Module._resolveFilename = function (name, importer, ...others) {
   return findOwnFile(name, importer?.filename) ?? resolveFilename.call(this, name, importer, ...others);
 };
 
-/** `undefined` for everything else, and for a missing file: Node has the message. */
+/**
+ * Resolves one of our own imports. Returns `undefined` for other imports and for a missing file, so that Node resolves
+ * it or reports the error.
+ */
 function findOwnFile(name, importer) {
   if (!importer?.startsWith(ROOT + path.sep) || !importer.endsWith('.ts')) return undefined;
   const file = name.startsWith('.') ? path.join(path.dirname(importer), name) : nameInFolder(name);

@@ -16,7 +16,8 @@ module.exports = {
       { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
     ],
   },
-  // TypeKV has TypeScript files. pnpm puts it into node_modules/.pnpm/…/node_modules/typekv/.
+  // The TypeKV package contains TypeScript files, so jest must transform it. pnpm installs it in
+  // node_modules/.pnpm/…/node_modules/typekv/.
   transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   moduleNameMapper: {

@@ -13,7 +13,7 @@ afterAll(() => [folder, cached].forEach((made) => rmSync(made, { recursive: true
 const HAS_COMPILER =
   "Object.keys(require.cache).some((name) => /@swc.core.index|typescript.lib/.test(name)) ? 'compiled' : 'cached'";
 
-/** Runs a program of TypeScript after the hook. */
+/** Runs a TypeScript program with the `register.js` hook. */
 function run(program: string): { stdout: string; stderr: string } {
   writeFileSync(file, program);
   return spawnSync(process.execPath, ['-r', join(__dirname, 'register.js'), file], { encoding: 'utf8' });

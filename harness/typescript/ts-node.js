@@ -13,7 +13,7 @@ const { join, sep } = require('node:path');
 const ROOT = join(__dirname, '..', '..');
 const IS_INSTALLED = ROOT.split(sep).includes('node_modules');
 
-/** Resolves names as the project does, in whose `node_modules/` the package is. */
+/** Resolves imports from the point of view of the project that has installed this package. */
 const project = Module.createRequire(join(ROOT.split(`${sep}node_modules${sep}`)[0], 'package.json'));
 
 function fileOf(name, importer) {

@@ -8,45 +8,41 @@ declare const lockdown: (options: Readonly<Record<string, string>>) => void;
 declare const harden: <Value>(value: Value) => Value;
 
 /**
- * Freezes the intrinsics of this process, by `ses`: a solution can neither keep state on them, which would survive a
- * crash of its store, nor change what the rest of the process gets from them, nor make code from strings. Once, before
- * the first solution loads.
+ * Freezes the JavaScript built-ins of this process with `ses`. A solution then cannot use them to keep state across a
+ * crash, change them for the rest of the process, or evaluate strings as code. Call it once, before the first solution
+ * loads.
  */
 export function lockDown(): void {
   lengthenStacks();
   lockdown({
-    // Stacks and the console of the host stay as Node has them: they are how a failure is explained. Only
-    // `unsafe-debug` lets a source map into the stacks. The `Error` of a solution cannot change them: see
-    // loader/capabilities.
+    // Keep Node's stacks and console, because failure reports need them. Only `unsafe-debug` allows source maps in
+    // stacks. A solution's `Error` cannot change them; see loader/capabilities.
     errorTaming: 'unsafe-debug',
     stackFiltering: 'verbose',
     consoleTaming: 'unsafe',
     domainTaming: 'unsafe',
-    // The worker itself handles what nobody catches.
+    // The worker has its own handlers for uncaught errors.
     errorTrapping: 'none',
     unhandledRejectionTrapping: 'none',
-    // The loader itself compiles the files of a solution; a solution cannot.
+    // The loader needs `eval` to compile a solution's files. A solution has no access to it.
     evalTaming: 'unsafe-eval',
   });
-  // Node's own, which a solution may use.
+  // A solution may use these classes of Node, so they must be frozen, too.
   for (const allowed of [TextEncoder, TextDecoder]) harden(allowed);
-  // `encode` of the wire messages returns instances of its classes, and no module of kit exports them.
+  // Freeze protobuf explicitly: `encode` returns instances of its classes, but no kit module exports them.
   freezeShared(protobuf);
   mapStacks();
 }
 
 /**
- * With Node's ten frames, those of an interface can hide the line of the solution that called it. Not possible after
- * `lockdown`.
+ * Raises the stack trace limit. With Node's default of ten frames, an interface's frames can hide the solution's line.
+ * This must happen before `lockdown`.
  */
 export function lengthenStacks(): void {
   Error.stackTraceLimit = 25;
 }
 
-/**
- * Freezes a module that all stores share, and what can be reached from its exports. Gives it back. Before `lockDown`,
- * it does nothing.
- */
+/** Deeply freezes a module that all stores share, and returns it. Does nothing before `lockDown`. */
 export function freezeShared<Module extends object>(module: Module): Module {
   if (typeof harden !== 'function') return module;
   // A compiled module exports getters. `harden` does not freeze the value that a getter returns.

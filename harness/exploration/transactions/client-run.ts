@@ -26,12 +26,12 @@ export type StoreCall = {
 /** A call that a client waits for: it asks for a timestamp, or sends a request to a store. */
 export type Call = { readonly method: 'timestamp'; readonly digest: '' } | StoreCall;
 
-/** Until the locks of a transaction expire, in milliseconds. */
+/** The time to live of a transaction's locks. */
 export const LOCK_TTL_MS = 3_000;
 
 /**
- * The clock of a client does not advance, so it never gives up. Its pauses take no time: the exploration decides when
- * it continues.
+ * A client's clock does not advance, so the client never times out. Its sleeps take no time, because the exploration
+ * decides when it continues.
  */
 const RUNTIME: TransactionOptions['runtime'] = {
   now: () => 0,
@@ -42,16 +42,18 @@ const RUNTIME: TransactionOptions['runtime'] = {
 
 const decoder = new TextDecoder();
 
-/** More than the keys of any exploration. */
+/** A scan limit above the number of keys in any exploration. */
 const SCAN_LIMIT = 100;
 
-/** The given client of transactions runs a program. Each of its calls waits until `answer`. */
+/**
+ * Runs a program with the given transaction client. Each call of the client waits until the exploration calls `answer`.
+ */
 export class ClientRun {
   readonly calls: Call[] = [];
   startTimestamp: bigint | undefined;
   read: Values = {};
   outcome: CommitOutcome | undefined;
-  /** The error that it threw because of an answer that is not a response. */
+  /** The error that the client threw because an answer was not a valid response. */
   error: Error | undefined;
   private readonly answers = new Map<Call, (response: unknown) => void>();
 
@@ -88,8 +90,8 @@ export class ClientRun {
       lockTtlMs: LOCK_TTL_MS,
       timestamp: () => this.timestamp(),
     });
-    // To see whether a lock has expired, a client needs the time. That is no step of its own: the exploration sets it
-    // in the request.
+    // A client needs the current time to decide whether a lock has expired. This is not a separate step: the
+    // exploration puts the time into the request.
     const resolver = new LockResolver({ ...options, timestamp: () => Promise.resolve(0n) });
     return new ClientTransaction(options, resolver, startTimestamp, RUNTIME.now());
   }

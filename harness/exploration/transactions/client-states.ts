@@ -4,13 +4,13 @@ import { type Call, ClientRun } from './client-run';
 import type { KeysByRegion } from './keys-by-region';
 import type { Program, Values } from './program';
 
-/** A client after some answers. */
+/** The state of a client after a sequence of answers. */
 export interface ClientState {
   readonly id: number;
   readonly startTimestamp: bigint | undefined;
-  /** The values that it has read. */
+  /** The values that the client has read. */
   readonly read: Values;
-  /** The outcome that it knows; `undefined` before the end of its transaction. */
+  /** The outcome that the client knows; `undefined` until its transaction ends. */
   readonly outcome: CommitOutcome | undefined;
   /** The calls that wait for an answer. */
   readonly calls: readonly Call[];
@@ -26,8 +26,8 @@ interface Answer {
 }
 
 /**
- * The states that one client can be in. A client is a function of the answers that it got, so each history of answers
- * is run once, in however many states of the group it occurs.
+ * Computes and caches the states of one client. A client is a function of the answers that it got, so each sequence of
+ * answers runs once, even if it occurs in many states of the group.
  */
 export class ClientStates {
   private count = 0;
@@ -43,7 +43,7 @@ export class ClientStates {
     return this.run(undefined);
   }
 
-  /** @param response equal responses are the same object */
+  /** The client's state after `call` gets `response`. Equal responses must be the same object. */
   async after(before: ClientState, call: Call, response: unknown): Promise<ClientState> {
     const children = before.children.get(call)!;
     let next = children.get(response);
@@ -74,12 +74,12 @@ function historyOf(last: Answer | undefined): Answer[] {
 }
 
 /**
- * A client that meets a lock repeats its request later. Then it is in the state in which it sent the request for the
- * first time: it knows no more than before. Without this, a client that waits would have new states without end.
+ * Detects a retry. A client that meets a lock retries its request later, and knows no more than at the first attempt.
+ * It gets the same state as then, or a waiting client would create new states forever.
  */
 function repeated(last: Answer | undefined, calls: readonly Call[]): ClientState | undefined {
   const requests = digestOf(calls);
-  // Two calls for a timestamp are two different steps of a transaction.
+  // A call for a timestamp is never a retry: two such calls are different steps of a transaction.
   return requests === ''
     ? undefined
     : historyOf(last).find(({ before }) => digestOf(before.calls) === requests)?.before;

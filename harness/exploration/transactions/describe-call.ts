@@ -10,15 +10,15 @@ import type { KeyError, Mutation } from '#kit/wire/kvrpc';
 
 import type { StoreCall } from './client-run';
 
-/** The client whose transaction has a start timestamp: `client 1`. */
+/** Maps a start timestamp to the client that owns the transaction: `client 1`. */
 export type OwnerOf = (startTimestamp: bigint) => string;
 
-/** Timestamps of an exploration differ in their counters. */
+/** Prints only the logical counter, because the timestamps of an exploration differ only there. */
 export function printTimestamp(timestamp: bigint): string {
   return String(decomposeTimestamp(timestamp).logical);
 }
 
-/** `prewrite "x" (primary)`. */
+/** Describes a request: `prewrite "x" (primary)`. */
 export function describeRequest({ method, request, region }: StoreCall, ownerOf: OwnerOf): string {
   switch (method) {
     case 'kvGet':
@@ -53,7 +53,7 @@ function printKeys(keys: readonly Uint8Array[]): string {
   return keys.map((key) => printBytes(key)).join(', ');
 }
 
-/** `locked`, or `refused, "x" has a lock of client 2`. A solution may have returned anything. */
+/** Describes a response: `locked`, or `refused, "x" has a lock of client 2`. A solution may have returned any value. */
 export function describeResponse({ method }: StoreCall, response: unknown, ownerOf: OwnerOf): string {
   try {
     return RESPONSES[method]?.(response as never, ownerOf) ?? printAnswer(response);

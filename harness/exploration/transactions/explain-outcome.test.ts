@@ -21,7 +21,7 @@ function committed(
   return { program, startTimestamp, read, outcome: { kind: 'committed', commitTimestamp } };
 }
 
-/** @param outcome `undefined`: its client crashed */
+/** @param outcome `undefined` if the transaction's client crashed */
 function failed(program: Program, read: Values, outcome?: CommitOutcome): TransactionView {
   return { program, startTimestamp: 1n, read, outcome };
 }

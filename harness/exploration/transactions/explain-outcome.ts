@@ -6,7 +6,7 @@ import type { Program, Values } from './program';
 export interface TransactionView {
   readonly program: Program;
   readonly startTimestamp: bigint | undefined;
-  /** The values that it read before it ended, or before its client crashed. */
+  /** The values that the transaction read before it ended, or before its client crashed. */
   readonly read: Values;
   /** The outcome that the client knows; `undefined` if it crashed before. */
   readonly outcome: CommitOutcome | undefined;
@@ -20,10 +20,10 @@ interface Ended extends TransactionView {
 }
 
 /**
- * Explains what two transactions have read and the values after them, by trying everything: each order of the two, and
- * for a transaction whose client has crashed, both ends.
+ * Searches by brute force for an execution that explains the reads of two transactions and the final values. It tries
+ * both orders, and both commit and abort for a transaction whose client crashed.
  *
- * @returns `undefined` if there is no explanation: the transactions did not have snapshot isolation
+ * @returns `undefined` if there is no explanation, which means that snapshot isolation was violated
  */
 export function explain(
   before: Values,
@@ -59,8 +59,8 @@ function hasEndedBefore({ outcome }: Ended, { startTimestamp }: Ended): boolean 
 }
 
 /**
- * Both have read the first values, and each has written other keys. Snapshot isolation allows it (Berenson et al.,
- * 1995, section 4.2).
+ * Whether the results are write skew: both transactions read the initial values and wrote disjoint keys. Snapshot
+ * isolation allows this (Berenson et al., 1995, section 4.2).
  */
 function isWriteSkew(before: Values, [left, right]: readonly [Ended, Ended], after: Values): boolean {
   if (!left.hasCommitted || !right.hasCommitted || hasEndedBefore(left, right) || hasEndedBefore(right, left))

@@ -17,7 +17,7 @@ export interface ExploreTransactionsOptions {
   readonly keys: readonly (readonly string[])[];
   /** The value of each key before the transactions. */
   readonly before: Values;
-  /** The data of each region with these values. Its timestamps are 1 and 2. */
+  /** The initial data of each region, which contains these values at the timestamps 1 and 2. */
   readonly data: readonly MemTree[];
   readonly disturbances: Disturbances;
   readonly run: RunRequest;
@@ -31,13 +31,16 @@ export interface TransactionExploration {
   readonly states: number;
   /** Whether all states were explored. */
   readonly isComplete: boolean;
-  /** How many states have each explanation, of those in which both clients know how their transactions have ended. */
+  /**
+   * The number of final states per explanation. A state is final if both clients know the outcome of their
+   * transactions.
+   */
   readonly ends: Readonly<Record<Explanation, number>>;
   /** The first violation, and a shortest path to it. */
   readonly failure: (Problem & { readonly path: readonly Step[] }) | undefined;
 }
 
-/** The counter of the first timestamp that a client gets. Earlier ones are in the data. */
+/** The logical counter of the first timestamp that a client gets. The initial data uses the earlier ones. */
 const FIRST_TIMESTAMP = 3;
 
 interface Found {
@@ -47,11 +50,11 @@ interface Found {
 }
 
 /**
- * Explores two transactions: every order in which the steps of their clients can happen. A step is one request to a
- * region, or to the scheduler for a timestamp.
+ * Explores every interleaving of the steps of two transactions. A step is one request to a region, or to the scheduler
+ * for a timestamp.
  *
- * A client that has crashed takes no more steps. Others cannot distinguish it from a slow one, so a crash is no step of
- * its own. In every state, a reader looks at what is left if both clients crash there.
+ * A crashed client looks like a slow one to everybody else, so a crash is not a separate step. Instead, in every state
+ * a final reader checks the data as if both clients had crashed there.
  *
  * A state consists of the answers that the clients got, and of the data on the disks. The search is breadth-first, so a
  * failure has a shortest path.
@@ -88,7 +91,7 @@ class TransactionSearch {
   async run(): Promise<void> {
     const steps = new GroupSteps(this.clients, this.regions, this.options.disturbances);
     await this.add({ state: await this.first(), from: undefined, step: undefined });
-    // The list grows meanwhile.
+    // `found` is the queue of the search: it grows during the loop.
     for (let i = 0; i < this.found.length && !this.isOver; i++) await this.expand(this.found[i]!, steps);
   }
 
@@ -121,7 +124,7 @@ class TransactionSearch {
     else this.failure = { ...problem, path: pathTo(found) };
   }
 
-  /** Checks what the transactions have left if nothing happens any more, except that a reader comes. */
+  /** Checks what a final reader sees if both clients stop in this state. */
   private async checkEnd(found: Found): Promise<void> {
     const reading = await this.reader.read(found.state.regions);
     const results = 'problem' in reading ? reading.problem : this.explain(found.state, reading.values);
@@ -161,7 +164,7 @@ function pathTo(found: Found): Step[] {
   return path.reverse();
 }
 
-/** The clients that have started and not finished. */
+/** A crash step for each client that has started and not finished. */
 function crashesIn({ clients }: GroupState): Step[] {
   return clients.flatMap(({ startTimestamp, calls }, i) =>
     startTimestamp === undefined || calls.length === 0 ? [] : [{ kind: 'crash', actor: `client ${i + 1}` } as const],

@@ -7,17 +7,17 @@ import type { Values } from './program';
 import type { RegionState, RegionStates } from './region-states';
 import type { Step } from './step';
 
-/** All locks have expired by then. */
+/** The timestamp of the final reader, at which all locks have expired. */
 const MUCH_LATER = composeTimestamp({ physicalMs: 3_600_000, logical: 0 });
 
-/** Its steps, and the values of all keys. */
+/** The steps of the final reader, and either the values of all keys or a problem. */
 export type FinalReading = { readonly steps: readonly Step[] } & (
   | { readonly values: Values }
   | { readonly problem: Problem }
 );
 
 /**
- * A third client, which comes much later and reads all keys. So it has to end the transactions whose locks it meets.
+ * A third client that reads all keys much later. It has to resolve the locks that unfinished transactions left behind.
  */
 export class FinalReader {
   private readonly readings = new Map<string, Promise<FinalReading>>();
@@ -59,7 +59,7 @@ export class FinalReader {
   }
 }
 
-/** A reader that is in the same state again makes no progress. */
+/** Detects a livelock: a reader that reaches the same state twice makes no progress. */
 function waitsForever(seen: Set<string>, state: string): Problem | undefined {
   if (!seen.has(state)) return void seen.add(state);
   return {
@@ -68,7 +68,7 @@ function waitsForever(seen: Set<string>, state: string): Problem | undefined {
   };
 }
 
-/** Names a combination of states. */
+/** A map key for a combination of states. */
 export function idsOf(states: readonly { readonly id: number }[]): string {
   return states.map(({ id }) => id).join();
 }

@@ -5,7 +5,7 @@ import type { ClientState, ClientStates } from './client-states';
 import type { RegionState, RegionStates } from './region-states';
 import type { CallStep, Step } from './step';
 
-/** Two clients and the regions. */
+/** A global state of the exploration: the states of the two clients and of the regions. */
 export interface GroupState {
   readonly clients: readonly ClientState[];
   readonly regions: readonly RegionState[];
@@ -13,7 +13,10 @@ export interface GroupState {
   readonly next: number;
   /** Whether the locks of the first transactions have expired. */
   readonly hasExpired: boolean;
-  /** The second copy of a request. `undefined`: there was none; `null`: it has arrived. */
+  /**
+   * The duplicate of a request that is in flight. `undefined` if no request was duplicated; `null` if the duplicate has
+   * arrived.
+   */
   readonly copy: Copy | null | undefined;
 }
 
@@ -28,7 +31,7 @@ export interface Move {
   readonly after: GroupState;
 }
 
-/** More than the timestamps of an exploration. */
+/** An upper bound for the logical counters of an exploration's timestamps. */
 const COUNTER_MAX = 1_000;
 
 export function keyOf({ clients, regions, next, hasExpired, copy }: GroupState): string {
@@ -36,15 +39,15 @@ export function keyOf({ clients, regions, next, hasExpired, copy }: GroupState):
   return [...clients.map(({ id }) => id), ...regions.map(({ id }) => id), next, hasExpired, late].join(' ');
 }
 
-/** How often something can happen in one run, besides the steps of the clients: 0 or 1. */
+/** How often each kind of fault can happen in one run: 0 or 1. */
 export interface Disturbances {
   /** The locks of all transactions that have started expire. */
   readonly expirations: 0 | 1;
-  /** A request that writes arrives again, at any later time. */
+  /** A write request is duplicated, and the copy arrives at any later time. */
   readonly copies: 0 | 1;
 }
 
-/** All steps that are possible in a state. */
+/** Enumerates the steps that are possible in a state. */
 export class GroupSteps {
   constructor(
     private readonly clients: readonly ClientStates[],

@@ -4,7 +4,7 @@ import { contains } from '#kit/store/key-range';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 
-/** The keys of an exploration. Region 1 is on store 1 and has the first keys. */
+/** Assigns the keys of an exploration to regions. Region 1 is on store 1 and has the first keys. */
 export class KeysByRegion {
   private readonly regions: readonly Region[];
 
@@ -24,7 +24,7 @@ export class KeysByRegion {
     return this.keys.flat();
   }
 
-  /** @param key in the key space of the regions */
+  /** @param key an encoded key, as in the bounds of a region */
   regionOf(key: Uint8Array): Region {
     return this.regions.find((region) => contains(rangeOf(region), key))!;
   }

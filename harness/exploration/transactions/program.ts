@@ -3,9 +3,9 @@ export type Values = Readonly<Record<string, string | null>>;
 
 /** A transaction that reads all keys, and then writes some of them. It is a function of what it reads. */
 export interface Program {
-  /** Says what it does: `reads both keys and writes "x"`. */
+  /** Describes the program: `reads both keys and writes "x"`. */
   readonly name: string;
-  /** Whether it reads with scans, instead of one get per key. Default: false. */
+  /** Whether the program reads with scans, instead of one get per key. Default: false. */
   readonly scans?: boolean;
   /** Returns the values to write; `null` deletes a key. */
   readonly writes: (read: Values) => Values;

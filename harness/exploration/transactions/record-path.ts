@@ -13,7 +13,7 @@ export function recordPath(path: readonly Step[], simulation: Simulation): void 
   const sentTwice = path.findIndex((step) => step.kind === 'call' && step.copy === 'first');
   for (const [i, text] of textsOf(path).entries()) {
     const step = path[i]!;
-    // Time has no lane of its own.
+    // A lock expiration has no actor, so it is shown in the first lane.
     const [client = lanes.get(names[0]!)!, region] = actorsOf(step).map((name) => lanes.get(name)!);
     if (step.kind === 'crash') simulation.record(client.actor, 'crash', {});
     else if (step.kind === 'expire' || region === undefined) recordCall(client, text);
@@ -38,7 +38,7 @@ interface SentRequest {
   readonly region: SubjectNotes;
   readonly text: StepText;
   readonly step: CallStep;
-  /** The number of the message. Both copies of a request have the same. */
+  /** The number of the message. A request and its duplicate have the same number. */
   readonly number: number;
 }
 

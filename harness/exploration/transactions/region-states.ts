@@ -15,7 +15,9 @@ interface Answered {
   readonly data: MemTree;
 }
 
-/** A region is what is on its disk: another store can become its leader between any two requests. */
+/**
+ * The state of a region is only its data on disk, because another store can become its leader between any two requests.
+ */
 export interface RegionState {
   readonly id: number;
   readonly data: MemTree;
@@ -23,14 +25,14 @@ export interface RegionState {
 }
 
 export interface RegionAnswer {
-  /** Plain data. Equal responses are the same object. */
+  /** The response as plain data. Equal responses are the same object. */
   readonly response: unknown;
   readonly after: RegionState;
 }
 
 /**
- * The states that regions can be in. Each request is run once per state, in however many states of the group that
- * occurs.
+ * Computes and caches the states of regions. Each request runs once per region state, even if that state occurs in many
+ * global states.
  */
 export class RegionStates {
   private readonly states = new Map<string, RegionState>();

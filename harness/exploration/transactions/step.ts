@@ -6,22 +6,22 @@ import { type OwnerOf, describeRequest, describeResponse, printTimestamp } from 
 /** A step of an exploration. */
 export type Step =
   | CallStep
-  /** So much time passes that the locks of all transactions that have started are expired. */
+  /** Time advances until the locks of all started transactions have expired. */
   | { readonly kind: 'expire' }
-  /** From now on the client does nothing. */
+  /** The client crashes, and takes no more steps. */
   | { readonly kind: 'crash'; readonly actor: string };
 
 export interface CallStep {
   readonly kind: 'call';
-  /** `client 1`. */
+  /** The client that takes the step: `client 1`. */
   readonly actor: string;
   readonly call: Call;
   readonly response: unknown;
-  /** The region after a request. */
+  /** The region's data after the request. */
   readonly data?: MemTree;
   /**
-   * `first`: the request was sent twice, and the second copy is in flight. `second`: that copy arrives, and nobody gets
-   * the response.
+   * Set for a duplicated request. `first`: the original arrives, and the duplicate is still in flight. `second`: the
+   * duplicate arrives, and its response is discarded.
    */
   readonly copy?: 'first' | 'second';
 }
@@ -58,7 +58,9 @@ export function printPath(path: readonly Step[]): string {
   return lines.join('\n');
 }
 
-/** The first timestamp of a client is the start timestamp of its transaction. */
+/**
+ * Maps start timestamps to clients. The first timestamp that a client gets is the start timestamp of its transaction.
+ */
 function ownersIn(path: readonly Step[]): OwnerOf {
   const owners = new Map<unknown, string>();
   for (const step of path)

@@ -44,24 +44,24 @@ export interface AnomalyLayout {
   readonly keys: readonly KeyLane[];
   readonly lanes: readonly TransactionLane[];
   readonly arrows: readonly Arrow[];
-  /** Where the wrong read had its snapshot: it must see the versions on the left. */
+  /** The position of the wrong read's snapshot. The read must see the versions to the left of it. */
   readonly snapshot: { readonly x: number; readonly bottom: number } | undefined;
 }
 
 const MARGIN = 12;
-/** Pixels of a character in the font of the picture, and of a bold one. */
+/** The width in pixels of a regular and of a bold character in the picture's font. */
 const CHARACTER = 6.7;
 const BOLD_CHARACTER = 7.7;
 const LINE = 17;
 const AXIS = 26;
 const KEY_LANE = 40;
-/** From the title of a lane to its bar. */
+/** The distance in pixels from the title of a lane to its bar. */
 const TITLE = 14;
-/** How far an arrow bends, so that two arrows between the same points are apart. */
+/** How far an arrow bends, so that two arrows between the same points do not overlap. */
 const BEND = 44;
 
 /**
- * Lanes for the transactions and keys of an anomaly. All timestamps have the same distance, because only their order
+ * Lays out one lane per transaction and key of an anomaly. Timestamps are evenly spaced, because only their order
  * matters.
  */
 export function layOutAnomaly(anomaly: Anomaly, width: number): AnomalyLayout {
@@ -141,15 +141,15 @@ class Layout {
     return { ...this.text(text, x, y, operation.isWrong), isWrong: operation.isWrong };
   }
 
-  /** Begins at `x` if it fits there, else further left. */
+  /** Places a text at `x`, or further left if it would not fit. */
   private text(text: string, x: number, y: number, isBold = false): PlacedText {
     const last = this.width - MARGIN - text.length * (isBold ? BOLD_CHARACTER : CHARACTER);
     return { x: Math.round(Math.max(MARGIN, Math.min(x, last))), y: Math.round(y), text, isWrong: false };
   }
 
   /**
-   * From the point that must be first to the one that must be later. So an arrow to the left contradicts the
-   * timestamps.
+   * Draws an arrow from the point that must come first to the one that must come later. An arrow that points left
+   * contradicts the timestamps.
    */
   private arrow(
     dependency: AnomalyDependency,
@@ -172,7 +172,7 @@ class Layout {
   }
 }
 
-/** The label of an arrow is in the gap below this lane. */
+/** The lane below which the label of a dependency's arrow is placed. */
 function gapOf({ from, to }: AnomalyDependency): number {
   return Math.min(from, to);
 }

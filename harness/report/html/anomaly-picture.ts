@@ -11,7 +11,7 @@ import {
   layOutAnomaly,
 } from './anomaly-layout';
 
-/** In pixels: for a laptop, and for a phone. The style sheet shows one of them. */
+/** The picture's widths in pixels, for a laptop and for a phone. The style sheet shows one of them. */
 const WIDTHS = { wide: 1080, narrow: 372 } as const;
 
 /** The transactions of an anomaly as a picture, for wide and for narrow screens. */

@@ -8,11 +8,12 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Besides control characters, what XML 1.0 forbids (section 2.2): single surrogates, U+FFFE and U+FFFF. */
+/** The characters that XML 1.0 forbids (section 2.2) besides control characters: lone surrogates, U+FFFE and U+FFFF. */
 const FORBIDDEN = /\p{Surrogate}|[\ufffe\uffff]/gu;
 
 /**
- * `text` for the content of an element or a quoted attribute, in HTML and in XML. Forbidden characters become U+FFFD.
+ * Escapes `text` for the content of an element or a quoted attribute, in HTML and in XML. Forbidden characters become
+ * U+FFFD.
  */
 export function escapeMarkup(text: string): string {
   return visibleText(text)
@@ -21,8 +22,8 @@ export function escapeMarkup(text: string): string {
 }
 
 /**
- * JSON for the content of a script element. An HTML parser searches for `</script` and `<!--` there, also in strings,
- * so every `<` is escaped. The two separators are line ends in JavaScript before ES2019.
+ * Serializes JSON for a script element. An HTML parser looks for `</script` and `<!--` even in strings, so every `<` is
+ * escaped. U+2028 and U+2029 are escaped because they end a line in JavaScript before ES2019.
  */
 export function jsonForScript(value: unknown): string {
   return JSON.stringify(value).replace(
@@ -32,8 +33,8 @@ export function jsonForScript(value: unknown): string {
 }
 
 /**
- * JavaScript for the content of a script element. The two sequences occur only in strings and expressions, where the
- * change has no effect.
+ * Escapes `</script` and `<!--` in JavaScript for a script element. They occur only in strings and regular expressions,
+ * where escaping does not change the meaning.
  */
 export function codeForScript(code: string): string {
   return code.replace(/<\/(?=script)/gi, '<\\/').replace(/<!--/g, '<\\!--');

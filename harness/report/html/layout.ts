@@ -9,10 +9,10 @@ export interface Lane {
   readonly kind: 'client' | 'store';
   readonly top: number;
   readonly height: number;
-  /** The band shows its timeline or its operations. Messages start and end at it. */
+  /** The top of the band that shows the actor's timeline or operations. Message arrows start and end at the band. */
   readonly bandTop: number;
   readonly bandBottom: number;
-  /** Pixels of one row of the band: a peer of a store, or an operation of a client. */
+  /** The height of one row of the band. A row shows a peer of a store, or an operation of a client. */
   readonly rowHeight: number;
 }
 
@@ -26,9 +26,9 @@ export interface Wall {
 export interface Layout {
   readonly lanes: readonly Lane[];
   readonly byActor: ReadonlyMap<string, Lane>;
-  /** For each fault its row below the time axis, so that no fault covers another. */
+  /** The row of each fault below the time axis, chosen so that faults do not overlap. */
   readonly faultRows: readonly number[];
-  /** The walls of the partitions. Messages do not pass them. */
+  /** The lines that mark network partitions. */
   readonly walls: readonly Wall[];
   readonly faultsTop: number;
   readonly lanesTop: number;
@@ -49,7 +49,10 @@ const STORE_MARGIN = 36;
 const PEER_BAND = 17;
 const BOTTOM_MARGIN = 6;
 
-/** Lanes for `actors` that fill `available` pixels. They are higher if they would otherwise be too low to read. */
+/**
+ * Lays out lanes for `actors` that fill a height of `available` pixels. The lanes exceed it if they would otherwise be
+ * too small to read.
+ */
 export function layOut(run: RunModel, actors: readonly string[], available: number): Layout {
   const faultRows = rowsFor(
     run.report.faults.map((fault) => ({ from: fault.fromMicros, to: fault.toMicros ?? Infinity })),
@@ -90,7 +93,8 @@ function bandOf(run: RunModel, actor: string): Band {
 }
 
 /**
- * The minimum heights; the rest of `available` is divided among the stores, because most messages are between stores.
+ * Gives each lane its minimum height, and divides the rest of `available` among the stores, because most messages are
+ * between stores.
  */
 function laneHeights(bands: readonly Band[], available: number): number[] {
   const minHeights = bands.map(
@@ -112,7 +116,7 @@ function operationRows(operations: readonly ObservedOperation[], actor: string):
   return 1 + Math.max(0, ...operationRowsOf(operations.filter((operation) => operation.actor === actor)));
 }
 
-/** For each operation its row in the client's lane: concurrent operations have different rows. */
+/** Assigns each operation a row in its client's lane, so that concurrent operations have different rows. */
 export function operationRowsOf(operations: readonly ObservedOperation[]): number[] {
   const rows = new Array<number>(operations.length).fill(0);
   for (const actor of new Set(operations.map((operation) => operation.actor))) {
@@ -123,7 +127,7 @@ export function operationRowsOf(operations: readonly ObservedOperation[]): numbe
   return rows;
 }
 
-/** For each span, in the order of their starts, the lowest row that is free at its start. */
+/** Assigns each span, in the order of their starts, the lowest row that is free at its start. */
 function rowsFor(spans: readonly { from: number; to: number }[]): number[] {
   const order = spans.map((_, i) => i).sort((left, right) => spans[left]!.from - spans[right]!.from);
   const rows = new Array<number>(spans.length).fill(0);

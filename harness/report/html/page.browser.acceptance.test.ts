@@ -19,11 +19,10 @@ import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 import { BUNDLE_OPTIONS, renderReport } from './page';
 
 describeInBrowser('the report page', () => {
-  // A browser on a busy machine is slow.
   let folder: string;
   let browser: BrowserContext;
   let bundle: string;
-  /** Console output, errors and requests of a page: none is expected. */
+  /** Collects the page's console output, errors and network requests. It must stay empty. */
   let complaints: string[];
 
   beforeAll(async () => {
@@ -144,7 +143,7 @@ describeInBrowser('the report page', () => {
     const lineOfClient1 = box.y + 90;
     await press(page, 'End');
     const tip = page.locator('#tooltip');
-    // The illegal operation is the only bar of client 1 in the first view. It is searched from the right.
+    // The illegal operation is the only bar of client 1 in the first view. Search for it from the right.
     let x = box.x + box.width - 5;
     for (; x > box.x + 100; x -= 5) {
       await page.mouse.move(x, lineOfClient1);

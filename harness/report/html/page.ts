@@ -25,8 +25,8 @@ export function renderReport(report: FailureReport, bundle: string): string {
 }
 
 /**
- * What the page shows, and the data that its script reads.
- * @param site the address of the course's pages, if the report can link to them
+ * The markup of the page's body, including the data that its script reads.
+ * @param site the URL of the course's pages, if the report can link to them
  */
 export function reportBody(report: FailureReport, data = jsonForScript(report), site?: string): string {
   return `${header(report, site)}

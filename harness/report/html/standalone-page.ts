@@ -4,15 +4,15 @@ import { RunningHash } from '#harness/trace/hash';
 export interface StandalonePage {
   readonly title: string;
   readonly style: string;
-  /** Markup. Texts of other people in it are escaped. */
+  /** The HTML of the body. Untrusted text in it must already be escaped. */
   readonly body: string;
-  /** Everything in the body that other people have written. */
+  /** All untrusted text in the body. The nonce is derived from it. */
   readonly foreign: string;
   /** The bundled script of the page. */
   readonly script?: string | undefined;
   /**
-   * Whether the page starts workers that compile code. They have its policy, so that this code cannot open a connection
-   * either. Default: false.
+   * Whether the page starts workers that compile code. They inherit its content security policy, so that code cannot
+   * open a connection either. Default: false.
    */
   readonly compilesCode?: boolean;
 }
@@ -40,7 +40,10 @@ ${script === undefined ? '' : `<script nonce="${nonce}">${codeForScript(script)}
 `;
 }
 
-/** Only scripts and styles with this nonce run. It is a hash of the text, so that the text cannot contain it. */
+/**
+ * The nonce that scripts and styles need in order to run. It is a hash of the untrusted text, so that text cannot
+ * contain it.
+ */
 function nonceOf(foreign: string): string {
   const hash = new RunningHash();
   hash.addText(foreign);

@@ -36,7 +36,7 @@ export const COLORS = `
 @media (prefers-color-scheme: dark) { :root:not([data-theme='light']) { color-scheme: dark; ${DARK} } }
 :root[data-theme='dark'] { color-scheme: dark; ${DARK} }`;
 
-/** The style sheet of the page. The pictures use the colours of the same variables. */
+/** The style sheet of the page. The pictures use the same colour variables. */
 export const STYLE = `${COLORS}
 * { box-sizing: border-box; }
 html, body { height: 100%; }

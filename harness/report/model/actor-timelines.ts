@@ -9,7 +9,7 @@ export interface ActorTimeline {
   readonly actor: string;
   /** Undefined if the statuses name no region. */
   readonly region: number | undefined;
-  /** Without gaps, from the start of the run to its end. */
+  /** The spans, which cover the whole run without gaps. */
   readonly spans: readonly TimelineSpan[];
 }
 
@@ -17,11 +17,11 @@ export interface ActorTimeline {
 export interface TimelineSpan {
   readonly condition: Condition;
   /**
-   * The last value of each field of the actor's status and internal state; for a store that is down, before that.
-   * Empty: none yet.
+   * The latest value of each field of the actor's status and internal state. A store that is down keeps its last
+   * values. Empty until the first status.
    */
   readonly status: StoreStatus;
-  /** The index of the event at which it begins; -1 for the first span of the run. */
+  /** The index of the event at which the span begins; -1 for the first span of the run. */
   readonly fromIndex: number;
   readonly from: number;
   readonly to: number;
@@ -90,7 +90,7 @@ function statusOf(event: ReportEvent): StoreStatus | undefined {
   return dataOf(event, 'status') ?? dataOf(event, 'state') ?? readerOf(event);
 }
 
-/** An open reader is a field of the state until it is closed. */
+/** Represents an open snapshot or iterator as a field of the actor's state, until it is closed. */
 function readerOf(event: ReportEvent): StoreStatus | undefined {
   const data = dataOf(event, 'reader');
   if (data?.reader === undefined) return undefined;
@@ -105,8 +105,8 @@ export function peerExists({ region }: Pick<ActorTimeline, 'region'>, { status }
 }
 
 /**
- * The fields that each `status` or `state` event changes, keyed by its index, with its region if it has one. A changed
- * role or term includes both.
+ * The fields that each `status` or `state` event changes, keyed by the event's index, plus its region if it has one. If
+ * the role or the term changes, both are included.
  */
 export function statusChanges(
   events: readonly ReportEvent[],

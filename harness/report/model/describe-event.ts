@@ -60,7 +60,7 @@ function describeOther(event: ReportEvent): string {
     case 'output':
       return `console: ${data['line']}`;
     case 'write':
-      // Not "synced": it is not on the disk yet.
+      // The write has only started, so the text must not say "synced".
       return (
         `write ${data['number']} begins, ${data['sync'] === true ? 'with' : 'without'} sync: ` + `${data['operations']}`
       );
@@ -92,7 +92,7 @@ function describeAttempt({ to, type = '', summary = '' }: Partial<NoteData['atte
   return `tries to send to ${to}: ${type}${detail === '' ? '' : `, ${detail}`}`;
 }
 
-/** The state when the run ended also names the caller of the function. */
+/** Describes the opening or closing of a reader in one line. */
 function describeReader({ reader, opened, by = '' }: Partial<NoteData['reader']>): string {
   const [caller = ''] = by.split(', called by ');
   return `reader ${reader} is ${opened === true ? 'opened' : 'closed'}${caller === '' ? '' : ` by ${caller}`}`;
@@ -103,7 +103,7 @@ function describeEnd({ kind, data }: ReportEvent): string {
   return `${kind}: ${property}${message === undefined ? '' : `. ${message}`}`;
 }
 
-/** The numbers are of batches that were not synced. */
+/** Describes a crash, with the numbers of unsynced batches that were lost and that survived. */
 function describeCrash({ lost = 0, survived = 0, inFlightSurvived = 0 }: Partial<EventData['crash']>): string {
   const batches = (count: number): string => quantity(count, 'unsynced write');
   const effects = [
@@ -122,7 +122,7 @@ function describeFields({ region, ...fields }: StoreStatus): string {
   return region === undefined ? text : `region ${region}: ${text}`;
 }
 
-/** A value of several words is separated from its name. */
+/** Prints a field's name and value, with a separator if the value has several words. */
 export function describeField(name: string, value: TraceValue): string {
   const text = String(value);
   return text.includes(' ') ? `${name}: ${text}` : `${name} ${text === '' ? 'none' : text}`;

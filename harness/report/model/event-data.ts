@@ -27,12 +27,15 @@ export function isSimulation(actor: string): boolean {
   return actor === SIMULATION_ACTOR;
 }
 
-/** The title of a report's history: without clients, it is the test's own description of its state. */
+/**
+ * The title of a report's history section. In a run without clients, that section holds the test's own description of
+ * its state.
+ */
 export function historyTitle({ actors }: { readonly actors: readonly string[] }): string {
   return actors.some(isClientActor) ? 'Client history' : 'Test state';
 }
 
-/** The name of an actor for people: traces call the simulation `world`. */
+/** The display name of an actor. It differs only for the simulation itself, which traces call `world`. */
 export function actorLabel(actor: string): string {
   return isSimulation(actor) ? 'simulation' : actor;
 }

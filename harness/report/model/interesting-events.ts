@@ -4,8 +4,8 @@ import type { ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
 
 /**
- * In a run of at most this many events, disk events and internal state are shown from the beginning: they are often the
- * whole diagnosis.
+ * A run with at most this many events shows disk events and internal state by default, because they often explain the
+ * failure.
  */
 export const FEW_EVENTS = 250;
 
@@ -13,13 +13,18 @@ export const FEW_EVENTS = 250;
 export type Routine = 'disk' | 'timer' | 'heartbeat' | 'state' | 'refused';
 
 /**
- * For each event of a run, its routine kind, or undefined: disk work, timers, changes of internal state, and heartbeats
- * after which the receiver's public status did not change. A lost heartbeat is routine too, because the report already
- * shows the fault that caused the loss. So are the events of a request that was refused because the store was down.
+ * Classifies each event of a run as a kind of routine event, or `undefined` if it is interesting. These events are
+ * routine:
+ *
+ * - disk operations, timers and changes of internal state;
+ * - heartbeats that did not change the receiver's public status;
+ * - lost heartbeats, because the report already shows the fault that caused the loss;
+ * - the events of a request that was refused because the store was down.
  */
 export function routineEvents(run: RunModel): (Routine | undefined)[] {
   const { events } = run.report;
-  // In a run with calls of the test, which reader a call uses is often the diagnosis.
+  // If the test calls the solution directly, show the readers: the snapshot that a call uses often explains the
+  // failure.
   const showsReaders = events.some(({ kind }) => kind === 'call');
   const refused = eventsOfRefused(run);
   const changesStatus = statusChangingEvents(events);
@@ -72,15 +77,15 @@ function statusChangingEvents(events: readonly ReportEvent[]): ReadonlySet<numbe
   return found;
 }
 
-/**
- * The number of events, without routine ones, in the first view: about as many as are readable on a laptop's screen.
- */
+/** The number of non-routine events in the initial view: about as many as are readable on a laptop's screen. */
 const EVENTS_IN_VIEW = 90;
 
-/** The first view includes the illegal operations, unless it would then contain this many times as many events. */
+/**
+ * The initial view is extended to include the illegal operations, but only up to this factor in the number of events.
+ */
 const STRETCH_MAX = 4;
 
-/** The last part of a run, which shows the failure, in virtual microseconds. */
+/** The time window of the initial view, in virtual microseconds: the end of the run, which shows the failure. */
 export function interestingWindow(
   run: RunModel,
   routine: readonly (Routine | undefined)[],

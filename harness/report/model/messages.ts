@@ -13,9 +13,9 @@ export interface SentMessage {
   readonly family: string;
   readonly answer: boolean;
   readonly summary: string;
-  /** The number of the first message in its network message: its own if it left alone. */
+  /** The number of the first message in the same batch, or the message's own number if it was sent individually. */
   readonly batch: number;
-  /** The index of its `send`. */
+  /** The index of the message's `send` event. */
   readonly sentIndex: number;
   readonly sentAt: number;
 }
@@ -23,7 +23,7 @@ export interface SentMessage {
 /** The transmission of one copy of a message: a line of the picture. */
 export interface Transmission {
   readonly message: SentMessage;
-  /** `in flight`: the run ended first. */
+  /** How the transmission ended. `in flight` means that the run ended first. */
   readonly end: 'received' | 'dropped' | 'in flight';
   /** The index of the `receive` or `drop`; undefined for `in flight`. */
   readonly endIndex: number | undefined;
@@ -81,7 +81,7 @@ function sentBy(event: ReportEvent, sentIndex: number): SentMessage | undefined 
   };
 }
 
-/** The other messages in the network message of this one. */
+/** The other messages that were sent in the same batch as this one. */
 export function sentTogether(
   messages: ReadonlyMap<number, SentMessage>,
   { number, batch }: SentMessage,
@@ -89,7 +89,9 @@ export function sentTogether(
   return [...messages.values()].filter((other) => other.batch === batch && other.number !== number);
 }
 
-/** A summary may begin with the message's type and its ends, which the report shows already. */
+/**
+ * Removes the message's type, sender and receiver from the start of a summary, because the report already shows them.
+ */
 export function withoutType(type: string, summary: string): string {
   return summary.startsWith(`${type} `) ? summary.slice(type.length + 1).replace(/^\d+→\d+ /, '') : summary;
 }
@@ -111,7 +113,7 @@ function inFlight(message: SentMessage, endAt: number): Transmission {
   return { message, end: 'in flight', endIndex: undefined, endAt, endActor: message.to, why: '' };
 }
 
-/** The reason of a drop, for people. In a trace, `cut` means a partition in both directions or in one. */
+/** A readable reason for a dropped message. In a trace, `cut` means a symmetric or an asymmetric partition. */
 export function dropReason(why: string): string {
   if (why === 'loss') return 'lost';
   return why === 'cut' ? 'partition' : why;
@@ -130,13 +132,13 @@ export function messageGroups(messages: ReadonlyMap<number, SentMessage>): strin
   return [...new Set([...messages.values()].map(messageGroup))];
 }
 
-/** In characters. */
+/** The maximum length of a message's label, in characters. */
 const LABEL_MAX = 36;
 
-/** A message in a few words. Of a call, what it asks; of an answer, what it says: all calls have the same type. */
+/** A short label for a message. All calls have the same type, so calls and answers are labelled by their content. */
 export function shortLabel({ type, summary }: Pick<SentMessage, 'type' | 'summary'>): string {
   if (summary === '' || (type !== 'request' && type !== 'response')) return type;
-  // An answer begins with the name of its call.
+  // The summary of an answer begins with the name of its call, which is removed here.
   const said = type === 'request' ? summary : summary.replace(/^(?:[^",:]|"[^"]*")*: /, '');
   return said.length <= LABEL_MAX ? said : `${said.slice(0, LABEL_MAX - 1)}…`;
 }

@@ -9,12 +9,12 @@ export interface ObservedOperation {
   readonly what: string;
   readonly invokedIndex: number;
   readonly invokedAt: number;
-  /** Undefined: in flight when the run ended. */
+  /** The index of the `return` event; `undefined` if the operation was in flight when the run ended. */
   readonly returnedIndex: number | undefined;
   readonly returnedAt: number;
   readonly outcome: CallEnd | 'open';
   readonly result: string;
-  /** No order of the operations explains its result. */
+  /** Whether the checker found that no order of the operations explains this result. */
   readonly illegal: boolean;
 }
 

@@ -1,19 +1,19 @@
 import { dataOf } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
 
-/** A state of a region, and the stores on which it was; or a new leader; or the removal of a peer. */
+/** One entry in the timeline of the regions: a new state of a region, a new leader, or the removal of a peer. */
 export interface RegionMoment {
-  /** Virtual microseconds: when the first store had it. */
+  /** When the first store recorded the change, in virtual microseconds. */
   readonly at: number;
   readonly region: number;
   readonly what: string;
-  /** The stores, in the order in which they had it. */
+  /** The stores that recorded the change, in the order in which they did. */
   readonly stores: readonly string[];
 }
 
 /**
- * How the regions of a run changed, in the order in which it happened: which keys each has, its epoch, its peers and
- * its leaders. Empty for a run whose regions cannot change.
+ * The changes of the regions in a run, in chronological order: key ranges, epochs, peers and leaders. Empty for a run
+ * whose regions cannot change.
  */
 export function regionTimeline(events: readonly ReportEvent[]): RegionMoment[] {
   const moments: (RegionMoment & { stores: string[] })[] = [];

@@ -13,7 +13,7 @@ export interface PeerState {
 /** The state of an actor after an event. */
 export type ActorState = { readonly actor: string } & (
   | { readonly kind: 'store'; readonly peers: readonly PeerState[] }
-  /** `last`: the last operation that it invoked, which may have returned. */
+  /** A client's state. `last` is the last operation that it invoked, which may have returned. */
   | {
       readonly kind: 'client';
       readonly open: readonly ObservedOperation[];

@@ -2,15 +2,12 @@ import type { FailureReport, ReportFault } from '#harness/report/report-data';
 import { lowerBound } from '#harness/report/model/interval-index';
 import { stepsOf } from '#harness/report/model/steps';
 
-/**
- * The length of one step on the axis. The axis of time has microseconds, so that one step is displayed like one
- * millisecond.
- */
+/** The length of one step on the axis. The axis is in microseconds, so one step is displayed like one millisecond. */
 export const STEP_LENGTH = 1000;
 
 /**
- * The report with one step after the other, all with the same distance: idle time takes no space, and events at the
- * same time are beside each other. Everything that has a time gets the position of its step instead.
+ * Converts a report from the time axis to the step axis: each time is replaced by the position of its step. Steps are
+ * evenly spaced, so idle time takes no space and simultaneous events do not overlap.
  */
 export function onStepAxis(report: FailureReport): FailureReport {
   const steps = stepsOf(report.events);

@@ -3,8 +3,8 @@ import { END_KINDS } from '#harness/trace/vocabulary';
 import type { ReportEvent } from '#harness/report/report-data';
 
 /**
- * The kinds of events that have no cause in the event before them. The next events of the same actor at the same time
- * are their consequences.
+ * The kinds of events that start a new step, because the previous event did not cause them. The following events of the
+ * same actor at the same time are their consequences.
  */
 const CAUSES: ReadonlySet<string> = new Set([
   ...['call', 'receive', 'invoke', 'return', 'crash', 'start', 'pause', 'resume', 'timer', 'written'],

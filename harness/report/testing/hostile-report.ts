@@ -3,8 +3,8 @@ import type { FailureReport } from '#harness/report/report-data';
 import { sampleAnomaly } from './sample-anomaly';
 
 /**
- * Runs in a page if it is interpreted as HTML: an attribute, the end of a script, a comment, a line end of old
- * JavaScript.
+ * An injection payload that runs if a page treats it as HTML. It closes an attribute and a script, opens a comment, and
+ * has a line separator that old JavaScript treats as a line end.
  */
 const HOSTILE = `"'></script><img src=x onerror="window.hacked = true"><!--\u2028&amp;`;
 

@@ -18,8 +18,8 @@ const SMALL: SampleOptions = { stores: 5, clients: 3, calmMs: 600, callEveryMs: 
 const LOSS_PERCENT = 2;
 
 /**
- * An artificial run for tests and for a look at the page: elections, a crash, a partition, and finally a partitioned
- * leader that answers a read from its local state. It does not come from a solution, and is always the same.
+ * A fixed, artificial run for tests and for previewing the page. It has elections, a crash, a partition, and finally a
+ * partitioned leader that answers a read from its local state.
  */
 export function sampleReport(options: SampleOptions = SMALL): FailureReport {
   const simulation = new SampleSimulation(7, LOSS_PERCENT);

@@ -12,7 +12,7 @@ export interface SampleMessage {
   readonly summary: string;
 }
 
-/** A time in which no message passes between the actors of `side` and the others. In microseconds. */
+/** A time window, in microseconds, in which no message passes between the actors of `side` and the others. */
 export interface SamplePartition {
   readonly side: readonly string[];
   readonly from: number;
@@ -30,7 +30,7 @@ export class SampleSimulation {
   private scheduled = 0;
   private messages = 0;
 
-  /** @param lossPercent of the messages between stores */
+  /** @param lossPercent the percentage of messages between stores that are lost */
   constructor(
     seed: number,
     private readonly lossPercent: number,
@@ -50,7 +50,7 @@ export class SampleSimulation {
     this.at(this.now + delay, run);
   }
 
-  /** A number of microseconds, from `min` to `max`. */
+  /** Draws a latency from `min` to `max` microseconds. */
   latency(min: number, max: number): number {
     return chooseBetween(this.choices, LATENCY, 0, this.scheduled, min, max);
   }

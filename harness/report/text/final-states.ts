@@ -4,8 +4,8 @@ import type { RunModel } from '#harness/report/model/run-model';
 import { splitState, statesAt } from '#harness/report/model/state-at';
 
 /**
- * The state of each store and node when the run ended: its status in one line, its internal state below it. A section,
- * if there is any.
+ * The section with the final state of each store and node: its status in one line, and its internal state below. Empty
+ * if there are no states.
  */
 export function printFinalStates(run: RunModel): string[] {
   const lines = statesAt(run, run.report.events.length - 1).flatMap((state) =>

@@ -1,9 +1,9 @@
 import type { Cell, Row } from './row';
 
-/** The maximum number of rows that repeat together. */
+/** The maximum length, in rows, of a repeated sequence that is detected. */
 const PERIOD_MAX = 24;
 
-/** A repetition is folded from this many copies on. */
+/** The minimum number of copies for a repetition to be folded. */
 const COPIES_MIN = 3;
 
 /** Keeps the first of several equal sequences of rows, and replaces the others by one row that counts them. */
@@ -19,7 +19,10 @@ export function foldRepetitions(rows: readonly Row[]): Row[] {
   return result;
 }
 
-/** The repetition that begins with the row `start` and covers most rows. One copy if there is none. */
+/**
+ * Finds the repetition that starts at row `start` and covers the most rows. If nothing repeats, the result has one
+ * copy.
+ */
 function repetitionAt(keys: readonly string[], start: number): { period: number; copies: number } {
   let best = { period: 1, copies: 1 };
   for (let period = 1; period <= PERIOD_MAX && start + period * COPIES_MIN <= keys.length; period++) {
@@ -35,7 +38,10 @@ function copiesOf(keys: readonly string[], start: number, period: number): numbe
   return Math.floor((end - start) / period);
 }
 
-/** @param rows the first two copies */
+/**
+ * Creates the row that stands for the folded copies.
+ * @param rows the first two copies
+ */
 function repeated(rows: readonly Row[], times: number): Row {
   const period = rows.length / 2;
   const isEqual = rows.slice(0, period).every((row, i) => withoutNumbers(row) === withoutNumbers(rows[i + period]!));
@@ -45,12 +51,15 @@ function repeated(rows: readonly Row[], times: number): Row {
   return { ...next, folded: true, cells: actors.map((actor) => ({ actor, text: `… ${what}, ${times} more times` })) };
 }
 
-/** The same for rows that repeat: what an iterator finds is left out. */
+/**
+ * The key by which rows are compared. It ignores the results of iterators, so that the steps of a scan count as
+ * repetitions.
+ */
 function keyOf(row: Row): string {
   return withoutNumbers(row).replace(/^(.*) iterates: (?!.*no more$).*/gm, '$1 iterates');
 }
 
-/** Numbers that only count messages, writes, folded events and ticks are left out. */
+/** The text of a row without the counters of messages, writes, folded events and ticks. */
 function withoutNumbers({ cells }: Row): string {
   return cells.map(cellKey).join('\n');
 }

@@ -1,7 +1,7 @@
 /** One row of the table: a step of the run, or a summary of several steps. */
 export interface Row {
   readonly at: number;
-  /** Counted from 1; see `stepsOf`. */
+  /** The number of the row's step, counted from 1; see `stepsOf`. */
   readonly step: number;
   /** The row represents all routine events from `at` to the next row. */
   readonly folded: boolean;

@@ -7,13 +7,16 @@ import type { ReportEvent, ReportFault } from '#harness/report/report-data';
 import { foldRepetitions } from './fold-repetitions';
 import type { Cell, Row } from './row';
 
-/** The last events before the end are shown completely, and those before and during an illegal operation. */
+/**
+ * Events are never folded near the failure: the last `NEAR_END` events of the run, the `BEFORE_OPERATION` events before
+ * an illegal operation, and those during it.
+ */
 const NEAR_END = 80;
 const BEFORE_OPERATION = 20;
 
 /**
- * One row per step of the run. Routine events far from the end are folded into one row with their numbers, repetitions
- * into one line.
+ * Builds one row per step of the run. Routine events far from the end are folded into a row that counts them, and so
+ * are repetitions.
  */
 export function rowsOf(run: RunModel): Row[] {
   const rows: Row[] = [];
@@ -36,10 +39,10 @@ export function rowsOf(run: RunModel): Row[] {
     }
     unfold();
     const cell = { actor: event.actor, text: describeEvent(run, index) };
-    // A status that did not change.
+    // Skip a status event that changes nothing.
     if (cell.text === '') return;
     const last = rows.at(-1);
-    // Not a copy: a step can have many events.
+    // Append in place instead of copying, because a step can have many events.
     if (last?.step === place.step && !last.folded) (last.cells as Cell[]).push(cell);
     else rows.push({ ...place, folded: false, cells: [cell] });
   });
@@ -48,8 +51,8 @@ export function rowsOf(run: RunModel): Row[] {
 }
 
 /**
- * For each event: its kind of routine if the event is hidden. A heartbeat is shown if its step has another event that
- * is shown.
+ * For each event, its routine kind if it is hidden, otherwise `undefined`. A heartbeat is shown if another event of its
+ * step is shown.
  */
 function shownRoutine(run: RunModel): (Routine | undefined)[] {
   const { length } = run.report.events;
@@ -76,8 +79,8 @@ function shownRoutine(run: RunModel): (Routine | undefined)[] {
 }
 
 /**
- * Whether a disk event concerns locks, records and values of transactions. The log of Raft has the same writes before,
- * so it is not shown.
+ * Whether a disk event concerns the locks, records and values of transactions. Writes to the Raft log do not count,
+ * because they repeat the same data.
  */
 function isAboutTransactions({ kind, data }: ReportEvent): boolean {
   if (kind === 'write')

@@ -5,7 +5,7 @@ import type { Row } from './row';
 import { faultRows, rowsOf } from './rows';
 import { wrapCell } from './wrap';
 
-/** Characters of the time: `123456.789 `, in milliseconds. */
+/** The width of the time column in characters. It fits `123456.789 `, in milliseconds. */
 const TIME_WIDTH = 11;
 
 /** The maximum number of lines of one event. */
@@ -20,10 +20,12 @@ export function printTable(run: RunModel, width: number): string {
   return [titles(run.report.axis === 'step' ? 'step' : 'time/ms', columns), ...lines].join('\n');
 }
 
-/** The text on the left of a row. */
+/** Returns the text for the left margin of a row: its time or its step. */
 type Place = (row: Row) => string;
 
-/** At the same time, a fault comes before its consequences. The rows of the run keep their order. */
+/**
+ * Merges the rows of faults into the rows of the run, which keep their order. At equal times, the fault comes first.
+ */
 function withFaults(rows: readonly Row[], faults: readonly Row[]): Row[] {
   const left = [...faults].sort((one, other) => one.at - other.at);
   const merged = rows.flatMap((row) => {
@@ -44,7 +46,7 @@ function titles(place: string, columns: readonly Column[]): string {
   )}`;
 }
 
-/** The events of actors without a column go across the whole width. */
+/** Prints one row. Events of actors that have no column span the whole width. */
 function printRow(
   row: Row,
   { columns, width, place }: { columns: readonly Column[]; width: number; place: Place },
@@ -83,18 +85,18 @@ function join(time: string, cells: readonly string[]): string {
 interface Column {
   readonly title: string;
   readonly actors: readonly string[];
-  /** In characters. */
+  /** The width of the column in characters. */
   readonly width: number;
 }
 
-/** Narrower columns are hard to read: then all clients share one column. */
+/** If columns would be narrower than this, all clients share one column. */
 const COMFORTABLE_WIDTH = 22;
 
 const WIDTH_MIN = 12;
 
 /**
- * One column per actor, or one column for all clients if the text is too narrow. `width`: of all columns, with gaps of
- * 1.
+ * One column per actor, or one shared column for all clients if space is short. `width` is the total width, including a
+ * gap of one character between columns.
  */
 function columnsFor(actors: readonly string[], width: number): Column[] {
   const clients = actors.filter(isClientActor);

@@ -25,7 +25,7 @@ export function wrapCell(text: string, width: number, maxLines: number): string[
   return [...broken, last.length > width ? `${last.slice(0, width - 1)}…` : last];
 }
 
-/** @param endOf the end of the first line of a text; negative: it cannot be broken */
+/** @param endOf returns the index at which to break a text; negative if it cannot be broken */
 function lines(
   text: string,
   width: number,

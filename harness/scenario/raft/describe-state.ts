@@ -9,10 +9,11 @@ import { describeIndexes } from '#harness/scenario/raft/describe-ready';
 const ENTRIES_SHOWN = 6;
 
 /**
- * The state that decides what a node does next, as fields of a `state` event: its log, its stable index, the votes of a
- * candidate, the entry up to which a change of members waits, the answers to its pre-votes, its reads without the log,
- * its lease, the configuration if some members do not vote, and of a leader the transfer in progress and what it knows
- * of each member. Fields that do not apply are empty. Never throws: the solution wrote this state.
+ * Describes a Raft node's internal state as the fields of a `state` event. They cover the log, the stable index, votes
+ * and pre-votes, the pending membership change, pending reads, the lease, and the configuration if some members do not
+ * vote. For a leader, they also cover a leader transfer and the progress of each member.
+ *
+ * Fields that do not apply are empty. Never throws, although the solution may have left the state invalid.
  * @param nameOf the name of a member in the fields
  */
 export function describeState(
@@ -58,15 +59,15 @@ export function describeState(
   }
 }
 
-/** `round "17", yes from 1, 3`: only while the answers count. */
+/** Describes the pre-vote round in progress, if there is one: `round "17", yes from 1, 3`. */
 function describePreVotes({ role, leader, preVoteRound, preVotes }: Readonly<RaftState>): string {
   if (role !== 'follower' || leader !== 0 || preVotes.size === 0) return '';
   return `round "${preVoteRound}", yes from ${[...preVotes].join(', ')}`;
 }
 
 /**
- * `wait: "b"; round "3" for "a", index 7, answered by 1; at index 5: "c"`: the reads that wait, are being confirmed,
- * and have an index.
+ * Describes the reads that are queued, are being confirmed, or have their read index: `wait: "b"; round "3" for "a",
+ * index 7, answered by 1; at index 5: "c"`.
  */
 function describeReads({ waiting, confirming, round, index, answered, confirmed }: Reads): string {
   const names = (reads: readonly { readonly context: Uint8Array }[]): string =>
@@ -82,8 +83,8 @@ function describeReads({ waiting, confirming, round, index, answered, confirmed 
 }
 
 /**
- * `latest round began at 1000.0 ms, lease ends at 1073.6 ms`, of a follower `promised at 2000.0 ms`. The times are
- * those of the node's own clock.
+ * Describes a leader's lease (`latest round began at 1000.0 ms, lease ends at 1073.6
+ * ms`) or a follower's promise (`promised at 2000.0 ms`). The times are on the node's own clock.
  */
 function describeLease({ role, reads }: Readonly<RaftState>): string {
   const at = (ms: number): string => `at ${ms.toFixed(1)} ms`;
@@ -94,14 +95,14 @@ function describeLease({ role, reads }: Readonly<RaftState>): string {
     : `latest round began ${at(reads.roundBeganAt)}, lease ends ${at(reads.leaseEndsAt)}`;
 }
 
-/** `1@1 2@1`, and what was discarded before them. */
+/** Describes a log by index and term (`1@1 2@1`), and the compacted prefix before these entries. */
 export function describeLog({ entries, snapshotIndex, snapshotTerm }: LogState): string {
   const hidden = entries.length - ENTRIES_SHOWN;
   const shown = `${hidden > 0 ? '… ' : ''}${describeIndexes(hidden > 0 ? entries.slice(hidden) : entries)}`;
   return snapshotIndex === 0 ? shown : `${shown}, after ${snapshotIndex}@${snapshotTerm}`;
 }
 
-/** `match 3, next 5, in flight 4`. */
+/** Describes a member's replication progress: `match 3, next 5, in flight 4`. */
 function describeProgress(progress: Progress | undefined): string {
   if (progress === undefined) return 'no progress';
   const { match, next, probing, inflight, active } = progress;
@@ -114,8 +115,8 @@ function describeProgress(progress: Progress | undefined): string {
 }
 
 /**
- * `6 of 13 ticks`: the ticks since the timer was reset, and when it expires. For the election timer, of a leader for
- * the quorum check.
+ * Describes the election timer as elapsed and total ticks: `6 of 13 ticks`. On a leader, this timer triggers the quorum
+ * check.
  */
 export function describeTimer({ electionElapsed, electionTimeout }: Readonly<RaftState>): string {
   return `${electionElapsed} of ${electionTimeout} ticks`;

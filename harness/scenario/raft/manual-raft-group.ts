@@ -5,10 +5,10 @@ import { RaftGroup, type RaftMember } from '#harness/scenario/raft/raft-group';
 import type { Message } from '#kit/wire/raft';
 
 export interface MessageInFlight {
-  /** It is the n-th that was sent in the group. */
+  /** The sequence number of the message among all that the group has sent. */
   readonly number: number;
   readonly message: Message;
-  /** Its content when it was sent. */
+  /** Remembers the message's content at the time of sending, to check that the sender does not change it later. */
   readonly handedOut: MessagesUnchanged;
 }
 
@@ -17,9 +17,9 @@ export interface MessageInFlight {
  * subclass says how the output of a node is handled.
  */
 export abstract class ManualRaftGroup<Member extends RaftMember> extends RaftGroup<Member> {
-  /** Oldest first. */
+  /** The messages in flight, oldest first. */
   inFlight: MessageInFlight[] = [];
-  /** All messages that were ever put in flight, as they were then. */
+  /** All messages that were ever sent, with their content at the time of sending. */
   readonly sent: Message[] = [];
 
   /** Runs an action of a node, and handles the output of the node. */
@@ -39,7 +39,7 @@ export abstract class ManualRaftGroup<Member extends RaftMember> extends RaftGro
     return added;
   }
 
-  /** Takes messages out of the network: all, or the chosen ones. @returns them, oldest first */
+  /** Removes the chosen messages (default: all) from the network, and returns them, oldest first. */
   takeInFlight(isChosen: (message: Message) => boolean = () => true): readonly Message[] {
     const taken = this.inFlight.filter(({ message }) => isChosen(message));
     this.inFlight = this.inFlight.filter(({ message }) => !isChosen(message));

@@ -6,16 +6,22 @@ import type { ConfState, Entry, HardState, Snapshot } from '#kit/wire/raft';
 /** The part of a ready that must be persisted, apart from a snapshot. */
 export type Unpersisted = Pick<Ready, 'hardState' | 'entries'>;
 
-/** The disk of a node: what a restart begins with, and a state machine that remembers what was applied to it. */
+/**
+ * The durable state of a Raft node, from which it restarts. It includes a state machine that records the applied
+ * entries.
+ */
 export class RaftDisk implements DurableLog {
   /**
-   * The entries that were applied, oldest first; not those that a snapshot contained. They and the applied index are
-   * durable together.
+   * The applied entries, oldest first, except those that came in a snapshot. They are persisted atomically with the
+   * applied index.
    */
   readonly applied: Entry[] = [];
-  /** Index and term of the entry before the first one that is kept. */
+  /** The index and term of the last compacted entry. */
   private start: { readonly index: number; readonly term: number };
-  /** The storage copies its entries when it is asked for them; for their terms that would cost too much. */
+  /**
+   * The terms of the entries. They are kept here because reading from the storage copies the entries, which is too
+   * slow.
+   */
   private terms: number[];
 
   constructor(readonly storage = new MemoryRaftStorage()) {
@@ -43,7 +49,7 @@ export class RaftDisk implements DurableLog {
     return index < this.start.index || this.termAt(index) === term;
   }
 
-  /** One synced batch: all of it becomes durable, or nothing. */
+  /** Persists the hard state and the entries atomically, like one synced batch. */
   persist({ hardState, entries }: Unpersisted): void {
     if (hardState !== undefined) this.storage.setHardState(hardState);
     const [first] = entries;
@@ -53,7 +59,10 @@ export class RaftDisk implements DurableLog {
     for (const { term } of entries) this.terms.push(term);
   }
 
-  /** Installs the snapshot of a ready. Its entries come after it: the caller persists them in the same step. */
+  /**
+   * Installs the snapshot of a ready. The caller must persist the ready's entries, which follow the snapshot, in the
+   * same step.
+   */
   install(snapshot: Snapshot | undefined): void {
     if (snapshot === undefined) return;
     const { confState, index, term } = snapshot.metadata!;
@@ -63,7 +72,7 @@ export class RaftDisk implements DurableLog {
     this.terms = [];
   }
 
-  /** An applied entry has changed the members, or who of them votes. */
+  /** Records the configuration after a membership change has been applied. */
   setConfState(confState: ConfState): void {
     this.storage.setConfState(confState);
   }

@@ -10,7 +10,7 @@ import { ConfChange, ConfChangeV2, type Entry, EntryType } from '#kit/wire/raft'
 
 export type RaftNodeClass = typeof RaftNode;
 
-/** A node with more readies for one event is taken to have readies without end. */
+/** A node that produces more readies than this for one event counts as being in an endless loop. */
 const READIES_MAX = 100;
 
 export function isConfChange({ entryType }: Entry): boolean {
@@ -31,8 +31,8 @@ export class RaftDriver {
   readonly node: RaftNode;
 
   /**
-   * @param property what a node violates that hands out readies without end
-   * @param observed gives the node that callers use: a node that records its calls
+   * @param property the property to report if the node produces readies without end
+   * @param observed wraps the node that callers use, for example to record its calls
    */
   constructor(
     Node: RaftNodeClass,
@@ -48,7 +48,7 @@ export class RaftDriver {
     return this.node.status();
   }
 
-  /** How the hard state and the log differ from the disk; `undefined` if they do not. */
+  /** The changes to the hard state and the log that are not on the disk yet; `undefined` if there are none. */
   unpersisted(): Unpersisted | undefined {
     const hardState = this.node.hardState();
     const persisted = this.disk.hardState();
@@ -74,12 +74,11 @@ export class RaftDriver {
   }
 
   /**
-   * Applies entries to the state machine, and membership changes also to the node. The data of a change are its
-   * encoding.
+   * Applies entries to the state machine, and passes membership changes to the node, too. The data of such an entry is
+   * the encoded change.
    *
-   * If a snapshot has arrived since `ready`, the node has the snapshot's configuration, which does not belong to these
-   * entries. So entries with a change of part 5c are not applied: the snapshot replaces them, or after a crash, the
-   * node applies them again.
+   * If a snapshot has arrived since `ready`, the node already has the snapshot's newer configuration. Then entries with
+   * a change of part 5c are not applied: the snapshot replaces them, or the node applies them again after a crash.
    */
   apply(entries: readonly Entry[]): void {
     const hasNewerSnapshot = this.node.inspect().pendingSnapshot !== undefined;
@@ -94,10 +93,10 @@ export class RaftDriver {
   }
 
   /**
-   * Handles readies until there is none.
-   * @param handle handles one, up to and with `advance`; false: the node crashed or waits for its disk, so this was the
-   *   last
-   * @param event what the readies are for
+   * Handles readies until the node has no more.
+   * @param handle handles one ready, including `advance`; returns false to stop, because the node crashed or waits for
+   *   its disk
+   * @param event describes the event that caused the readies
    * @returns the readies, in order
    * @throws RunFailed if the readies do not end
    */

@@ -24,7 +24,7 @@ export abstract class RaftGroup<Member extends RaftMember> {
     return this.members.has(id);
   }
 
-  /** @throws Error if there is none */
+  /** @throws Error if the group has no member with this id */
   member(id: number): Member {
     const member = this.members.get(id);
     if (member === undefined) throw new Error(`there is no node ${id}`);

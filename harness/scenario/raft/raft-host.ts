@@ -16,7 +16,7 @@ import { describeMessage, messageName } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
 import { ConfChange, type ConfChangeV2, type Message } from '#kit/wire/raft';
 
-/** `messages`: the host of parts 2aa and 2ab, which does without `ready`. */
+/** How the host takes the node's output. `messages` is for parts 2aa and 2ab, which have no `ready` yet. */
 export type HostMode = 'messages' | 'ready';
 
 /** The objects that all incarnations of one store share. */
@@ -26,7 +26,7 @@ export interface RaftHome {
   readonly disk: RaftDisk;
   readonly mode: HostMode;
   readonly tickMs: number;
-  /** How long the next write takes, in virtual milliseconds; 0: it is done at once. */
+  /** Returns the duration of the next write in virtual milliseconds; 0 means that it completes immediately. */
   readonly diskMs: () => number;
 }
 
@@ -46,7 +46,7 @@ export class RaftHost {
   private readonly incarnation: number;
   private isWriting = false;
   private shown = '';
-  /** The reads that this node may not answer yet. */
+  /** The reads that are waiting until this node may answer them. */
   private readonly reads: { readonly context: Uint8Array; readonly resolve: (applied: number) => void }[] = [];
   private lastRead = 0;
   private readonly notes: StateNotes;
@@ -63,8 +63,8 @@ export class RaftHost {
   }
 
   /**
-   * Begins to take ticks and messages. The first tick is after a random part of a tick, so that nodes do not tick
-   * together.
+   * Starts to deliver ticks and messages. The first tick comes after a random fraction of the interval, so that nodes
+   * do not tick in lockstep.
    */
   start(): void {
     const { runtime, messages } = this.interfaces;
@@ -98,8 +98,8 @@ export class RaftHost {
   }
 
   /**
-   * Reads without the log (part lab5b). Completes when this node may answer.
-   * @returns the index up to which it has applied the log then
+   * Starts a read that bypasses the log (part lab5b), and resolves when this node may answer it.
+   * @returns the node's applied index at that time
    */
   read(): Promise<number> {
     const context = bytesOf(`${this.interfaces.address}.${this.incarnation}.${++this.lastRead}`);
@@ -184,7 +184,7 @@ export class RaftHost {
     this.send(ready.messages, bases);
     checkApplied(storeId, ready.committedEntries, disk);
     if (!this.interfaces.step()) return false;
-    // The commits so far belong to the members so far.
+    // Check the state before a membership change is applied: the commits so far were made under the old configuration.
     if (ready.committedEntries.some(isConfChange)) this.home.watcher.check(this.watched());
     this.driver.apply(ready.committedEntries);
     if (!this.interfaces.step()) return false;
@@ -192,7 +192,9 @@ export class RaftHost {
     return true;
   }
 
-  /** Sends messages, and checks what each of them depends on. A crash can happen after each of them. */
+  /**
+   * Sends messages, and checks that the state that each depends on is durable. The node can crash after each message.
+   */
   private send(messages: readonly Message[], bases: readonly Basis[]): void {
     messages.forEach((message, i) => {
       if (!this.interfaces.isAlive()) return;
@@ -215,7 +217,7 @@ export class RaftHost {
     };
   }
 
-  /** Lets the invariants see what the node has become, and records it if it changed. */
+  /** Checks the invariants on the node's current state, and records the state in the trace if it changed. */
   private show(): void {
     if (!this.interfaces.isAlive()) return;
     const { node } = this.driver;
@@ -232,7 +234,7 @@ export class RaftHost {
         leader,
       });
     }
-    // Without readies, nothing moves the stable index.
+    // Hide the stable index in parts without readies, where it never advances.
     const hidden = this.home.mode === 'messages' ? { stable: '' } : {};
     this.notes.show(() => ({ ...describeState(node.inspect(), actorName), ...hidden }));
   }

@@ -13,11 +13,11 @@ import type { MemoryRaftStorage } from '#kit/raft/storage';
 export interface SimulatedRaftOptions extends Pick<RaftHome, 'mode' | 'tickMs' | 'diskMs'> {
   readonly nodes: number;
   readonly config: Omit<RaftConfig, 'id' | 'members' | 'random'>;
-  /** What differs from `config` on one node. */
+  /** Returns the settings that override `config` for one node. */
   readonly configOf?: (node: number) => Partial<RaftConfig>;
   /**
-   * The initial storage of a node. With it, the configuration has no members. Default: all nodes are members of a new
-   * group.
+   * Returns the initial storage of a node. If this is given, the node's `RaftConfig` lists no members. Default: all
+   * nodes are members of a new group.
    */
   readonly storage?: (node: number) => MemoryRaftStorage;
   /** Invariants and coverage points besides the invariants of Raft. */
@@ -27,7 +27,7 @@ export interface SimulatedRaftOptions extends Pick<RaftHome, 'mode' | 'tickMs' |
 export type RaftStore = SimulatedNode<RaftHost>;
 
 /**
- * A Raft group in the simulation: one store per node, which run by themselves, and all properties of Raft checked at
+ * A Raft group that runs by itself in the simulation, with one store per node. All properties of Raft are checked at
  * every event.
  */
 export class SimulatedRaftGroup extends RaftGroup<RaftMember> {
@@ -69,7 +69,7 @@ export class SimulatedRaftGroup extends RaftGroup<RaftMember> {
     return host;
   }
 
-  /** Whether nodes apply what is committed. */
+  /** Whether the nodes apply committed entries. */
   get applies(): boolean {
     return this.options.mode === 'ready';
   }
@@ -83,7 +83,7 @@ export class SimulatedRaftGroup extends RaftGroup<RaftMember> {
     return this.homes[node - 1]!.disk;
   }
 
-  /** The store of the leader of the latest term that has a running one. */
+  /** The store of the running leader with the highest term. */
   leadingStore(): RaftStore | undefined {
     const latest = Math.max(...this.leaders().map((id) => this.status(id).term));
     const leader = this.leaders().find((id) => this.status(id).term === latest);

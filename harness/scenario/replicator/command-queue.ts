@@ -4,7 +4,7 @@ import type { KeyValue } from '#kit/engine';
 import type { Entry } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
 
-/** What a client gets: what its command has read, or the leader that it must ask instead; 0 if no leader is known. */
+/** The answer to a command: the entries that it has read, or the leader to retry at (0 if no leader is known). */
 export type CommandAnswer = { readonly entries: readonly KeyValue[] } | { readonly leader: number };
 
 export interface QueuedCommand {
@@ -20,9 +20,7 @@ interface Proposal {
   readonly commands: readonly QueuedCommand[];
 }
 
-/**
- * The commands that clients have sent to one store: those that wait, and those that were proposed and have no answer.
- */
+/** The unanswered commands that clients have sent to one store, both queued and already proposed. */
 export class CommandQueue {
   private waitingCommands: QueuedCommand[] = [];
   private proposals: Proposal[] = [];
@@ -48,7 +46,7 @@ export class CommandQueue {
     this.proposals.push(proposal);
   }
 
-  /** The store does not lead: clients must ask another one. */
+  /** Refuses all queued commands and redirects their clients to `leader`. Called if this store is not the leader. */
   refuseWaiting(leader: number): void {
     for (const { answer } of this.take(Infinity)) answer({ leader });
   }
@@ -60,8 +58,8 @@ export class CommandQueue {
   }
 
   /**
-   * An entry is applied. Proposals with its index or a lower one, and those of earlier terms, are decided: their
-   * commands are in this entry, or another entry has taken their place for good.
+   * Resolves proposals when an entry is applied. A proposal is resolved if its index is at most the entry's, or its
+   * term is older: either it is this entry, or it has been overwritten for good.
    * @returns the commands in this entry
    */
   decide({ index, term }: Entry, leader: number): readonly QueuedCommand[] {

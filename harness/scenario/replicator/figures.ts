@@ -6,13 +6,13 @@ import type { Ready } from '#kit/raft/ready';
 export interface CommandTimes {
   readonly arrived: number;
   proposed?: number;
-  /** The first time that the store's Raft node knew that its entry is committed. */
+  /** When the store's Raft node first knew that the command's entry was committed. */
   committed?: number;
-  /** The store applied its entry from here on. */
+  /** When the store began to apply the command's entry. */
   applying?: number;
 }
 
-/** Where the time of a command can go, in this order. */
+/** The phases in which a command spends its time, in order. */
 const STEPS = [
   'waited to be proposed',
   'waited for a majority of disks',
@@ -20,7 +20,7 @@ const STEPS = [
   'was applied',
 ] as const;
 
-/** The cost of a run: what stores have sent and synced, and how long commands took. Counted by the host. */
+/** The performance counters of a run: messages sent, disk syncs, and the latencies of commands. */
 export class Figures {
   private readonly sent = new Map<string, number>();
   private readonly synced = { 'with entries': 0, 'without entries': 0 };
@@ -53,7 +53,7 @@ export class Figures {
     return sum(Object.values(this.synced));
   }
 
-  /** `2,000 append, 2,000 append response, 12 heartbeat`. */
+  /** The numbers of messages by type: `2,000 append, 2,000 append response, 12 heartbeat`. */
   describeMessages(): string {
     return describeCounts([...this.sent].sort(([, left], [, right]) => right - left));
   }
@@ -62,7 +62,7 @@ export class Figures {
     return describeCounts(Object.entries(this.synced));
   }
 
-  /** One line per step: the average time of a command in it. */
+  /** The average time that a command spends in each phase, one line per phase. */
   describeTimes(): string {
     const width = 7;
     return STEPS.map(
@@ -75,7 +75,9 @@ function sum(counts: Iterable<number>): number {
   return [...counts].reduce((total, count) => total + count, 0);
 }
 
-/** `10,648`. In the workers of a grade, `toLocaleString` knows no locales. */
+/**
+ * Prints a number with thousands separators: `10,648`. `toLocaleString` does not support locales in grading workers.
+ */
 export function printCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }

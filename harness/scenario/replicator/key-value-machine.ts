@@ -4,7 +4,7 @@ import { decodeCommand } from '#kit/store/command';
 import type { Entry } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
 
-/** What a client wants to know when its command has been applied: the entries from a key on. */
+/** A read that is attached to a command: the entries from a key on, as they are after the command is applied. */
 export interface Reading {
   readonly startKey: Uint8Array;
   readonly limit: number;
@@ -21,9 +21,9 @@ export class KeyValueMachine {
   }
 
   /**
-   * Applies the commands of an entry in their order.
-   * @param readings for each command, what its client wants to know. None if this store did not propose the entry
-   * @returns the answer to each reading, as of directly after its command
+   * Applies the commands of an entry in order.
+   * @param readings the read attached to each command; empty if this store did not propose the entry
+   * @returns the result of each read, taken directly after its command
    */
   apply(entry: Entry, readings: readonly Reading[]): readonly (readonly KeyValue[])[] {
     this.lastIndex = entry.index;
@@ -39,7 +39,7 @@ export class KeyValueMachine {
   }
 }
 
-/** The commands in an entry; none in that with which a leader starts its term. */
+/** Decodes the commands in an entry. The no-op entry of a new leader has none. */
 export function requestsOf({ data }: Entry): readonly Request[] {
   return data.length === 0 ? [] : decodeCommand(data).requests;
 }

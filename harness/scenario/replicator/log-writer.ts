@@ -3,16 +3,16 @@ import type { WriteOperation } from '#kit/engine';
 import type { Ready } from '#kit/raft/ready';
 import { type DurableRaftState, deleteEntry, putEntry, putRaftState } from '#kit/store/records';
 
-/** Turns what a replicator persists into batches for the disk of its store. */
+/** Converts the entries and hard state that a replicator persists into write batches for its store's disk. */
 export class LogWriter {
-  /** @param state the state of the log on disk when all batches so far are written */
+  /** @param state the state that the log on disk will have once all batches so far are written */
   constructor(
     private readonly actor: string,
     private readonly regionId: number,
     private state: DurableRaftState,
   ) {}
 
-  /** Empty if nothing changes. */
+  /** The write batch that persists the entries and the hard state; empty if nothing changes. */
   batch({ entries, hardState = this.state.hardState }: Pick<Ready, 'entries' | 'hardState'>): WriteOperation[] {
     if (entries.length === 0 && hardState === this.state.hardState) return [];
     this.checkOrder(entries);

@@ -4,7 +4,7 @@ import { check } from '#harness/scenario/check';
 import { describeMessage } from '#kit/raft/message';
 import type { Entry, Message } from '#kit/wire/raft';
 
-/** What a replicator must not do before a majority of the disks has an entry. */
+/** Checks that a replicator does not act on an entry before the entry is on the disks of a majority. */
 export class ReplicatorChecks {
   /** @param logs the durable log of each store, in the order of their ids */
   constructor(private readonly logs: readonly DurableLog[]) {}
@@ -14,7 +14,10 @@ export class ReplicatorChecks {
     return this.logs[store - 1]!;
   }
 
-  /** @param next the index after that of the last entry that the store has applied */
+  /**
+   * Checks an entry that a store applies.
+   * @param next the index that the store must apply next
+   */
   applied(actor: string, { index, term }: Entry, next: number): void {
     check(
       index === next,
@@ -31,7 +34,10 @@ export class ReplicatorChecks {
     );
   }
 
-  /** A follower applies entries up to the commit index that it receives. */
+  /**
+   * Checks that the entries up to a message's commit index are durable on a majority, because the receiver will apply
+   * them.
+   */
   commitIndex(message: Message, sender: RaftNode): void {
     const term = sender.termAt(message.commit);
     if (message.commit === 0 || term === undefined) return;

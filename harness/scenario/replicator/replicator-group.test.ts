@@ -1,4 +1,4 @@
-/** Goal: each check of the host finds the replicator with the bug that it is for, and none finds a correct one. */
+/** Goal: each check of the host detects the replicator bug that it targets, and no check fails a correct replicator. */
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import { bytesOf } from '#kit/bytes';
@@ -47,7 +47,10 @@ function run(Replicator: Parameters<typeof codeWith>[0]): Promise<RunResult> {
   return runScenario(scenario, { seed: 1, code: codeWith(Replicator), keepEvents: true });
 }
 
-/** The naive replicator with another host. The run hears of a violation when it is made, so nobody need catch it. */
+/**
+ * The naive replicator with a modified host. Violations need not be caught here: the run is notified when one is
+ * created.
+ */
 function withHost(change: (host: ReplicatorHost) => Partial<ReplicatorHost>): Parameters<typeof codeWith>[0] {
   const quiet = (call: unknown) => (value: never) => {
     try {

@@ -33,9 +33,9 @@ export type ReplicatorNode = SimulatedNode<ReplicatorStore>;
  */
 export class ReplicatorGroup {
   readonly stores: readonly ReplicatorNode[];
-  /** What the stores have done since the last `count`. */
+  /** The performance counters since the last call of `count`. */
   figures = new Figures();
-  /** The ids of the stores whose disks begin no write for now. */
+  /** The ids of the stores whose disks are stalled, and start no new write. */
   readonly stalledDisks = new Set<number>();
   private readonly home: ReplicatorHome;
   private readonly incarnations: number[];
@@ -89,7 +89,7 @@ export class ReplicatorGroup {
     for (const store of this.stores) await store.start();
   }
 
-  /** Begins to count what the stores do. */
+  /** Starts new performance counters, and returns them. */
   count(): Figures {
     return (this.figures = new Figures());
   }
@@ -105,7 +105,7 @@ export class ReplicatorGroup {
       );
   }
 
-  /** Whether all stores run, have applied all that the leader has committed, and keep no command without an answer. */
+  /** Whether all stores are running, have applied all committed entries, and have no unanswered command. */
   isIdle(): boolean {
     const commit = this.leader()?.service?.node.status().commit;
     return (

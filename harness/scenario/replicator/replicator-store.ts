@@ -21,14 +21,14 @@ import type { ReplicatorHost } from '#kit/store/replicator-host';
 import type { Entry, Message } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
 
-/** How often a write looks whether its disk still stalls, in milliseconds. */
+/** The interval at which a write polls whether its disk is still stalled. */
 const STALL_POLL_MS = 20;
 
-/** How fast the parts of a store are, and how much memory it has. */
+/** The simulated speed and memory of a store. */
 export interface StoreSpeed {
   /**
-   * The time of each sync in milliseconds, at least the longest one of the simulated disk. Default: the simulated disk
-   * decides.
+   * The duration of each sync. It must be at least the simulated disk's maximum sync latency. Default: the simulated
+   * disk's own latency.
    */
   readonly syncMs?: number;
   /** The time that the state machine needs for each call of `apply`, and for each command in it, in milliseconds. */
@@ -49,7 +49,7 @@ export interface ReplicatorHome {
   readonly stalledDisks: ReadonlySet<number>;
 }
 
-/** What one incarnation begins with. */
+/** The initial state and dependencies of one incarnation. */
 export interface ReplicatorBoot {
   readonly node: RaftNode;
   readonly log: LogWriter;
@@ -63,8 +63,8 @@ export interface ExecuteRequest {
 }
 
 /**
- * Hosts the solution's replicator in one incarnation of a store: gives it what it works with, and checks and counts
- * what it does.
+ * Hosts the solution's replicator in one incarnation of a store. It provides the replicator's dependencies, and checks
+ * and counts its calls.
  */
 export class ReplicatorStore {
   readonly node: RaftNode;
@@ -72,7 +72,7 @@ export class ReplicatorStore {
   private readonly machine = new KeyValueMachine();
   private readonly replicator: Replicator;
   private readonly notes: StateNotes;
-  /** The state of the node when it handed out a message. */
+  /** For each message, the state that the node had when it produced the message. */
   private readonly bases = new WeakMap<Message, Basis>();
   private persisting = Promise.resolve();
   private applying = Promise.resolve();
@@ -97,8 +97,8 @@ export class ReplicatorStore {
   }
 
   /**
-   * Begins to take ticks and messages. The first tick is after a random part of a tick, so that stores do not tick
-   * together.
+   * Starts to deliver ticks and messages. The first tick comes after a random fraction of the interval, so that stores
+   * do not tick in lockstep.
    */
   start(): void {
     const { runtime, messages } = this.interfaces;
@@ -112,7 +112,7 @@ export class ReplicatorStore {
     this.handle(() => this.node.tick());
   }
 
-  /** The method for clients. */
+  /** Executes a client's command. */
   execute({ request, reading }: ExecuteRequest): Promise<CommandAnswer> {
     const { simulation } = this.home;
     return new Promise((resolve) => {
@@ -137,7 +137,7 @@ export class ReplicatorStore {
     this.changed();
   }
 
-  /** Lets the invariants see what the node has become, and records it if it changed. */
+  /** Checks the invariants on the node's current state, and records the state in the trace if it changed. */
   private changed(): void {
     if (!this.interfaces.isAlive()) return;
     const { home, node } = this;
@@ -158,8 +158,8 @@ export class ReplicatorStore {
   }
 
   /**
-   * An entry may leave before it is on disk. If the store crashes in this event, the invariants must have seen who
-   * proposed it.
+   * Lets the invariants see the node's state before a message is sent. An entry may be sent before it is on disk, and
+   * if the store crashes in this event, the invariants must already know who proposed it.
    */
   private watchBeforeSending(): void {
     if (!this.isWatched) this.home.watcher.check(this.watched());
@@ -180,7 +180,7 @@ export class ReplicatorStore {
     });
     return Object.freeze<ReplicatorHost>({
       raft,
-      // A loop of a crashed store must end.
+      // After a crash, report no waiting commands, so that the solution's loop over them ends.
       waiting: () => (this.interfaces.isAlive() ? commands.waiting : 0),
       pending: () => commands.pending,
       maxPending: home.speed.maxPending,
@@ -234,7 +234,7 @@ export class ReplicatorStore {
     try {
       await engine.write(batch, { sync: true });
     } catch (error) {
-      // The store crashes.
+      // Treat the error like an uncaught exception, which crashes the store.
       this.home.simulation.failWith(error);
       await new Promise(() => undefined);
     }
@@ -257,9 +257,9 @@ export class ReplicatorStore {
   }
 
   /**
-   * A response can wait for a write that joins several readies, in which a later leader has replaced the entries that
-   * it acknowledges. They never reach the disk. That is safe: a majority has elected the later leader without them, so
-   * the earlier leader cannot commit them.
+   * The state that must be durable before a message is sent. A response may wait for a write that batches several
+   * readies, in which a later leader has overwritten the acknowledged entries. These entries never reach the disk. That
+   * is safe: a majority elected the later leader without them, so the earlier leader cannot commit them.
    */
   private basisOf(message: Message): Basis {
     const present = basisOf(message, this.node.inspect());

@@ -12,7 +12,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 
 import { CLUSTER_ID, type SimulatedScheduler, schedulerOn } from './scheduler-access';
 
-/** The regions that a model scheduler knows. It learns of each change immediately. */
+/** The model scheduler's view of the regions, which is always up to date. */
 export interface KnownRegions {
   newestRegions(): readonly Region[];
   /** The newest state of the region that has a key. */
@@ -22,12 +22,15 @@ export interface KnownRegions {
 
 const TIMEOUT_MS = 500;
 
-/** Short, so that a run has several writes of the bound. */
+/**
+ * The time span of timestamps that the scheduler reserves per disk write. It is short, so that a run has several such
+ * writes.
+ */
 const TIMESTAMP_BATCH_MS = 300;
 
 /**
- * A scheduler without code of lab3c, not started. It knows the newest state of every region, gives ids, and orders
- * nothing: the scenario orders the moves. It crashes like another node, and has nothing to lose.
+ * Creates a model of the scheduler that needs no code of lab3c, without starting it. It knows the newest state of every
+ * region and allocates ids, but schedules nothing: the scenario orders the moves. It can crash, but loses no state.
  */
 export function modelScheduler(context: ScenarioContext, known: () => KnownRegions): SimulatedScheduler {
   return schedulerOn(
@@ -36,7 +39,10 @@ export function modelScheduler(context: ScenarioContext, known: () => KnownRegio
   );
 }
 
-/** The same, with the real timestamps and safe point on the disk of the node: a restart must not repeat a timestamp. */
+/**
+ * Like `modelScheduler`, but with the real code for timestamps and the safe point, which persists them on the node's
+ * disk. A restart must not repeat a timestamp.
+ */
 export function timestampScheduler(context: ScenarioContext, known: () => KnownRegions): SimulatedScheduler {
   const node = context.scheduler(async ({ engine, runtime }) => {
     await engine.open();

@@ -18,12 +18,12 @@ export interface SimulatedScheduler extends SchedulerClients {
 
 /** How the nodes and clients of a run reach its scheduler. */
 export interface SchedulerClients {
-  /** The client of one incarnation of a store. Its calls end with `Unavailable` if no answer comes. */
+  /** The scheduler client for one incarnation of a store. Its calls reject with `Unavailable` if no answer comes. */
   clientOf(store: Pick<NodeInterfaces, 'call' | 'runtime'>): SchedulerClient;
-  /** The same for a client. */
+  /** Like `clientOf`, for a simulated client. */
   clientFor(client: SimulatedClient): SchedulerClient;
   /**
-   * Where a client looks up regions. Rejects with `Unavailable` if no answer comes, or if the scheduler does not know
+   * The region lookup for a client. It rejects with `Unavailable` if no answer comes, or if the scheduler does not know
    * the region.
    */
   regionsFor(client: SimulatedClient): RegionSource;

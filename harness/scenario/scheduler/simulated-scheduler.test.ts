@@ -17,7 +17,7 @@ interface Parts {
   readonly store: SimulatedNode<SchedulerClient>;
 }
 
-/** Runs a script with a scheduler and a store, both up, whose service is its client of the scheduler. */
+/** Runs a script with a running scheduler and a running store. The store's service is its scheduler client. */
 async function run(
   script: (parts: Parts) => Promise<void>,
   config: SchedulerOptions['config'] = {},

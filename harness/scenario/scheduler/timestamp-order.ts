@@ -12,7 +12,9 @@ export class TimestampOrder {
 
   constructor(private readonly simulation: Pick<Simulation, 'fail'>) {}
 
-  /** A violation ends the run directly, because the code that has requested the timestamp might catch an exception. */
+  /**
+   * Wraps `allocate` with the check. A violation fails the run directly, because the caller might catch an exception.
+   */
   checked(allocate: () => Promise<bigint>): () => Promise<bigint> {
     return async () => {
       const before = this.greatest;

@@ -12,7 +12,7 @@ import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
 
 import { untilAnswered } from './until-answered';
 
-/** Short, so that the locks of a dead node do not stop a short run for long. */
+/** The time to live of locks. It is short, so that the locks of a crashed node do not block most of a run. */
 const LOCK_TTL_MS = 200;
 
 export interface SqlNodeOptions {
@@ -20,7 +20,7 @@ export interface SqlNodeOptions {
   readonly times: SchemaTimes;
 }
 
-/** What a server has below its sessions. */
+/** The layers of a SQL server below its sessions. */
 export interface SqlNodeService {
   readonly schema: SchemaNode;
   readonly upkeep: SchemaUpkeep;

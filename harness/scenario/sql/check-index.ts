@@ -1,4 +1,4 @@
-/** The two invariants of an index, in one snapshot: no entry without its row, and no row without its entry. */
+/** Checks the two invariants of an index in one snapshot: every entry has its row, and every row has its entry. */
 import { check } from '#harness/scenario/check';
 import { toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -18,7 +18,7 @@ import { numberRow, valueIndex } from './numbers-table';
 import { TableTransaction } from './table-transaction';
 import { type WriteLog, describeRow } from './write-log';
 
-/** More than any scenario has. */
+/** A scan limit above the number of entries in any scenario. */
 const ENTRIES_MAX = 10_000;
 
 /**
@@ -39,7 +39,7 @@ export async function checkIndex(service: SqlNodeService, log: WriteLog, indexId
   const index = now ?? known ?? valueIndex('public', { id: indexId });
   const snapshot = { service, log, table, index, rows, entries, at: printTimestamp(transaction.startTimestamp) };
   if (now !== undefined) checkEntries(snapshot, now.state);
-  // While its entries are deleted, nobody maintains the index.
+  // While an index is being dropped, writes no longer maintain it, so its remaining entries may be stale.
   else if (newest.jobs.every(({ kind }) => kind !== 'dropIndex')) checkDropped(snapshot);
   if ([now?.state, known?.state].includes('public')) checkRows(snapshot);
 }
@@ -55,7 +55,7 @@ interface Snapshot {
   readonly at: string;
 }
 
-/** The rows by the keys of their entries. */
+/** The rows, keyed by the keys that their index entries must have. */
 function expectedEntries({ service, table, index, rows }: Snapshot): ReadonlyMap<string, StoredRow> {
   const { entryOf } = service.code.load<typeof IndexEntries>('#labs/lab6a/index-entries');
   return new Map(rows.map((row) => [toHex(entryOf(table, index, row).key), row]));

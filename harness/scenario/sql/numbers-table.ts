@@ -4,8 +4,8 @@ import type { Column, Index, IndexState, Table } from '#kit/sql/table';
 const COLUMN = { type: { name: 'bigint' }, isNullable: true, state: 'public' } as const satisfies Omit<Column, 'name'>;
 
 /**
- * The table of the simulations: `id`, the value `v` that an index can have, and the number of the write, so that no two
- * versions of a row are equal.
+ * The table that the simulations use. Its columns are `id`, an indexable value `v`, and the number of the write, which
+ * makes every version of a row unique.
  */
 export function numbersTable(version: number, indexes: readonly Index[] = []): Table {
   return {
@@ -40,7 +40,7 @@ export function numberRow({ row: [id, v, written] }: StoredRow): NumberRow {
   return { id: Number(id), v: v === null ? null : Number(v), written: Number(written) };
 }
 
-/** Ids are below 65,536. */
+/** Encodes a row id as a handle. The id must be below 65,536. */
 export function handleOfId(id: number): Uint8Array {
   return Uint8Array.of(id >> 8, id);
 }

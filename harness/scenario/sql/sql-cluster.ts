@@ -14,7 +14,7 @@ import { WriteLog } from './write-log';
 
 export type SqlNode = SimulatedNode<SqlNodeService>;
 
-/** A tenth of the times of a server, so that a run is short. */
+/** The timeouts of schema changes, at a tenth of a real server's, so that runs are short. */
 export const SHORT_TIMES: SchemaTimes = {
   refreshMs: 50,
   adoptMs: 500,
@@ -25,9 +25,9 @@ export const SHORT_TIMES: SchemaTimes = {
 };
 
 export interface SqlClusterOptions {
-  /** Of the stores. */
+  /** The scheduler of the stores. */
   readonly scheduler: SchedulerClients;
-  /** What differs from `SHORT_TIMES`, for each node. */
+  /** For each node, the values that override `SHORT_TIMES`. */
   readonly times: readonly Partial<SchemaTimes>[];
 }
 
@@ -65,7 +65,7 @@ export class SqlCluster {
 
   /**
    * Runs a transaction on a node, and logs its changes if it commits.
-   * @returns whether it has committed; `undefined`: nobody knows
+   * @returns whether it has committed; `undefined` if the outcome is unknown
    */
   async write(node: SqlNode, body: (transaction: TableTransaction) => Promise<void>): Promise<boolean | undefined> {
     const transaction = await TableTransaction.begin(node.service!);
@@ -84,18 +84,18 @@ export class SqlCluster {
     return this.indexes;
   }
 
-  /** A number that no other version of a row has. */
+  /** Returns a unique number for the next version of a row. */
   nextWrite(): number {
     return ++this.written;
   }
 
-  /** As `CREATE INDEX` does. Completes when the index is public. */
+  /** Adds an index as `CREATE INDEX` does. Resolves when the index is public. */
   async addIndex(node: SqlNode, options?: IndexOptions): Promise<void> {
     const job = await this.beginIndex(node, options);
     await node.service!.upkeep.run(job);
   }
 
-  /** The first step: the schema has the index and its job. */
+  /** Runs only the first step of `CREATE INDEX`: adds the index and its job to the schema. */
   async beginIndex({ service }: SqlNode, options?: IndexOptions): Promise<IndexJob> {
     const { schema, host, code } = service!;
     const { stateAfter } = code.load<typeof IndexStates>('#labs/lab6b/index-states');
@@ -110,7 +110,7 @@ export class SqlCluster {
     return job!;
   }
 
-  /** As `DROP INDEX` does. */
+  /** Drops the index as `DROP INDEX` does. */
   async dropIndex({ service }: SqlNode): Promise<void> {
     const { schema, host, upkeep } = service!;
     let job: IndexJob;

@@ -29,9 +29,9 @@ export interface SqlScript {
 export type TextRows = readonly (readonly string[])[];
 
 export interface ScriptResult {
-  /** One per statement that has succeeded. */
+  /** The results of the statements that succeeded. */
   readonly results: readonly TextRows[];
-  /** Of the statement that has failed. The session ends there. */
+  /** The error of the statement that failed, if any. It ends the session. */
   readonly error?: { readonly code: number; readonly message: string };
 }
 
@@ -39,7 +39,7 @@ export interface SqlServerService {
   runScript(script: SqlScript): Promise<ScriptResult>;
 }
 
-/** Starts all of a SQL server but the MySQL protocol, with the options that it has on a real cluster. */
+/** Starts a complete SQL server except for the MySQL protocol, with the same options as on a real cluster. */
 export async function bootSqlServer(
   interfaces: NodeInterfaces,
   code: ModuleScope,

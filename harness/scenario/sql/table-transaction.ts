@@ -27,7 +27,7 @@ export class TableTransaction {
   private constructor(
     private readonly service: SqlNodeService,
     private readonly use: TransactionUse,
-    /** As the transaction uses it to its end. */
+    /** The definition of the table, which the transaction uses until it ends. */
     readonly table: Table,
   ) {
     const { RowWriter: Writer } = service.code.load<{ RowWriter: typeof RowWriter }>('#sql/rows/row-writer');
@@ -50,7 +50,10 @@ export class TableTransaction {
     return value && numberRow(readStoredRow(this.table, { key, value }));
   }
 
-  /** Inserts or updates a row. @throws SqlError 1412 if the table has changed since the transaction began, 1062 */
+  /**
+   * Inserts or updates a row.
+   * @throws SqlError 1412 if the table has changed since the transaction began; 1062 for a duplicate key
+   */
   put(after: NumberRow): Promise<void> {
     return this.change(after.id, after);
   }

@@ -3,8 +3,8 @@ import { Unavailable } from '#kit/unavailable';
 const PAUSE_MS = 50;
 
 /**
- * Repeats a step that the cluster did not answer, as a person or a supervisor does. That is no mistake of a solution:
- * it happens during faults, and for some time after them. The limits of the run end a step that never gets an answer.
+ * Retries a step until the cluster answers, as a user or a supervisor would. A missing answer is not a bug: it happens
+ * during faults, and for some time after them. If no answer ever comes, the limits of the run end the retries.
  */
 export async function untilAnswered<Result>(
   clock: { sleep(milliseconds: number): Promise<void> },

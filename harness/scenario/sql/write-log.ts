@@ -6,7 +6,7 @@ import type { NumberChange } from './table-transaction';
 
 /** A committed change of a row. */
 export interface LoggedChange extends NumberChange {
-  /** `SQL node 2`. */
+  /** The node that made the change: `SQL node 2`. */
   readonly node: string;
   /** The state of the index in the schema of the transaction. */
   readonly state: string;
@@ -24,15 +24,12 @@ export class WriteLog {
     this.changes.push(change);
   }
 
-  /** Nobody knows whether a change of these rows was committed. */
+  /** Records that a change of these rows has an unknown outcome. */
   addUncertain(ids: readonly number[]): void {
     for (const id of ids) this.uncertain.add(id);
   }
 
-  /**
-   * Each transaction must have changed the version of the row that the one before it has left. Otherwise an update is
-   * lost.
-   */
+  /** Checks for lost updates: each transaction must have changed the version of the row that its predecessor wrote. */
   checkUpdates(): void {
     const ids = new Set(this.changes.map(({ id }) => id).filter((id) => !this.uncertain.has(id)));
     for (const id of ids) {
@@ -48,7 +45,7 @@ export class WriteLog {
     }
   }
 
-  /** In the order of the commits. */
+  /** The changes of a row, in commit order. */
   of(id: number): readonly LoggedChange[] {
     return this.changes
       .filter((change) => change.id === id)

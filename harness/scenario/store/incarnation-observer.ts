@@ -15,7 +15,7 @@ export class IncarnationObserver implements StoreObserver {
   /** The last status in the trace, keyed by region id. */
   private readonly recorded = new Map<number, RaftStatus>();
   private readonly notes: StateNotes;
-  /** The entry that was answered with each reader. */
+  /** For each reader that was returned with an answer, the index of the answered entry. */
   private readonly readers = new WeakMap<EngineSnapshot, number>();
 
   /** @param namesRegions whether the trace names the region of a peer */
@@ -69,7 +69,7 @@ export class IncarnationObserver implements StoreObserver {
     if (reader !== undefined) this.checkReader(reader, proposal);
   }
 
-  /** The receiver of a reader closes it, so two receivers cannot have the same one. */
+  /** Checks that no reader is handed out twice. Each receiver closes its reader, so a reader cannot be shared. */
   private checkReader(reader: EngineSnapshot, { index, term }: Proposal): void {
     const before = this.readers.get(reader);
     const message = (): string =>
@@ -81,7 +81,7 @@ export class IncarnationObserver implements StoreObserver {
   }
 }
 
-/** Whether the trace would show the same. */
+/** Whether two statuses are equal in the fields that the trace records. */
 function isSameStatus(one: RaftStatus, other: RaftStatus): boolean {
   return (
     one.role === other.role &&

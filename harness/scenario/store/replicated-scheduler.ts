@@ -61,7 +61,7 @@ export class ReplicatedScheduler implements SchedulerClients {
     );
   }
 
-  /** For one incarnation of a store. */
+  /** Creates the scheduler member for one incarnation of a store. */
   memberOn(interfaces: NodeInterfaces): SchedulerMember {
     const { address, secondEngine, runtime, isAlive } = interfaces;
     const { founders, config, raft, lifetimeMs } = this.options;

@@ -45,7 +45,7 @@ function run(StoreClass: typeof Store = Store): Promise<RunResult> {
   );
 }
 
-/** A store whose writes are replaced. */
+/** A store class whose disk writes go through a replacement function. */
 function storeWithWrite(
   write: (engine: Engine, batch: WriteBatch, options: WriteOptions) => Promise<void>,
 ): typeof Store {
@@ -63,7 +63,7 @@ function storeWithWrite(
   };
 }
 
-/** Answers as soon as a command is in the log. */
+/** Bug: answers as soon as a command is in the log, before it is committed. */
 class HastyStore extends Store {
   override execute(command: RaftCmdRequest): ReturnType<Store['execute']> {
     const answer = super.execute(command);
@@ -72,7 +72,7 @@ class HastyStore extends Store {
   }
 }
 
-/** All reads get the reader that was opened for the first one. */
+/** Bug: gives all reads the reader that was opened for the first one. */
 class SharingStore extends Store {
   private readonly readers: { shared?: EngineSnapshot; isStarted: boolean };
 

@@ -28,7 +28,7 @@ import { ReplicatedScheduler, type ReplicatedSchedulerOptions } from './replicat
 import { type SimulatedCalls, ifUnknown, simulatedCalls, simulatedSchedulerCalls } from './simulated-calls';
 import { WatchedRegions } from './watched-regions';
 
-/** Greater than the ids of the first regions and their peers. */
+/** The first id to allocate. It is greater than the ids of the initial regions and their peers. */
 const FIRST_ID = 100;
 
 const NOTICED = purpose('store: does it notice a closed connection');
@@ -57,7 +57,7 @@ export interface StoreGroupOptions {
   /** Invariants and coverage points in addition to those of Raft. */
   readonly invariants?: readonly RaftInvariant[];
   readonly onMessage?: MessageListener;
-  /** Only if regions can change. Default: the stores have no scheduler. */
+  /** The scheduler, which is needed only if regions can change. Default: none. */
   readonly scheduler?: SimulatedScheduler;
   /** Instead of `scheduler`: the stores replicate the scheduler, as those of a real cluster do. */
   readonly replicatedScheduler?: ReplicatedSchedulerOptions;
@@ -169,7 +169,10 @@ export class StoreGroup {
     };
   }
 
-  /** If a process ends, its system closes its connections. If a machine loses its power, nobody is told. */
+  /**
+   * Tells the other stores that this store's connections are closed. The operating system does that when a process
+   * exits, but not after a power failure.
+   */
   private closeConnections({ id, incarnations }: KvStore): void {
     if (this.context.simulation.choices.choose(NOTICED, id, incarnations, 2) === 0) return;
     for (const other of this.stores) other.notify((service) => service.assembled.disconnected(id));
@@ -185,7 +188,7 @@ export class StoreGroup {
     return Object.freeze({ ...engine, snapshot });
   }
 
-  /** Where a client looks up regions: the scheduler, or without one the newest states of the regions. */
+  /** The region lookup for a client: the scheduler, or the newest states of the regions if there is no scheduler. */
   regionsFor(client: SimulatedClient): RegionSource {
     return this.scheduler?.regionsFor(client) ?? ((key) => Promise.resolve(this.regionOf(key)));
   }
@@ -227,7 +230,7 @@ export class StoreGroup {
     return ++this.lastId;
   }
 
-  /** Whether the peers on each store are those that the regions have there: every removed peer is gone. */
+  /** Whether each store has exactly the peers that the regions list for it, so that every removed peer is gone. */
   hasOnlyMembers(): boolean {
     return this.stores.every(({ id }) => {
       const own = this.newestRegions().filter(({ peers }) => peers.some(({ storeId }) => storeId === id));

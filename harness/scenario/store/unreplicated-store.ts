@@ -43,7 +43,7 @@ export class UnreplicatedStore {
     return new UnreplicatedStore(node, scheduler);
   }
 
-  /** @param key in the key space of the regions */
+  /** @param key an encoded key, as in the bounds of a region */
   split(key: Uint8Array): void {
     this.node.service!.memory.split(key);
   }

@@ -16,9 +16,12 @@ export class WatchedRegion {
   private readonly watcher: GroupWatcher;
   private readonly incarnations = new WeakMap<ObservedPeer, number>();
   private created = 0;
-  /** The greatest commit index that a message has had. */
+  /** The highest commit index that any message has carried. */
   private announced = 0;
-  /** In ascending order: entries up to `upTo` were committed by a majority of each of these groups. */
+  /**
+   * The configurations under which entries were committed, in ascending order: entries up to `upTo` needed a majority
+   * of each of `groups`.
+   */
   private readonly commits: { upTo: number; readonly groups: readonly (readonly number[])[] }[] = [];
 
   /**
@@ -55,7 +58,10 @@ export class WatchedRegion {
     if (this.map.changesRegions) checkMembers(peer);
   }
 
-  /** A store that restarts, and a split that replaces an early peer, make a new peer from what is on the disk. */
+  /**
+   * A number that identifies this instance of a peer. A new instance is created from the disk when the store restarts,
+   * or when a split replaces an uninitialized peer.
+   */
   private incarnationOf(peer: ObservedPeer): number {
     let incarnation = this.incarnations.get(peer);
     if (incarnation === undefined) this.incarnations.set(peer, (incarnation = ++this.created));
@@ -66,14 +72,14 @@ export class WatchedRegion {
     this.watcher.sendsEntries(state, entries);
   }
 
-  /** An invariant of the simulation. */
+  /** Checks the region's invariants. The simulation calls this after an event. */
   check(): void {
     this.watcher.checkTouched();
   }
 
   /**
-   * A command that is acknowledged to a client must be on the disks of a majority (Raft, section 5.3): of the members
-   * that committed it.
+   * Checks that a command that is acknowledged to a client is on the disks of a majority of the members that committed
+   * it (Raft, section 5.3).
    */
   checkAcknowledged(store: number, peer: ObservedPeer, { index, term }: Proposal): void {
     for (const members of this.committersOf(index, peer.inspect()))
@@ -89,7 +95,7 @@ export class WatchedRegion {
     if (commit <= this.announced || (msgType !== MessageType.MsgAppend && msgType !== MessageType.MsgHeartbeat)) return;
     this.announced = commit;
     this.map.committed(this.regionId, { ...state.log, committed: commit });
-    // An entry that the log no longer has was applied, so it was durable.
+    // An entry that was compacted out of the log had been applied, so it was durable.
     const term = state.log.entries[commit - state.log.snapshotIndex - 1]?.term;
     if (term === undefined) return;
     for (const members of this.committersOf(commit, state)) {
@@ -127,8 +133,8 @@ export class WatchedRegion {
       `store ${store} acknowledges a client's command, entry ${index} of term ${term}. Expected the entry on the ` +
       `disks of a majority, found it on ${replicas} of ${members.length}. ` +
       '(Ongaro & Ousterhout 2014, section 5.3.)';
-    // If Raft counts the entry as committed, the store has said that it is persisted. If Raft has committed another
-    // entry there, the callback is wrong.
+    // Find the cause. If Raft counts the entry as committed, the store reported it as persisted too early. If Raft
+    // committed another entry at that index, the wrong callback was answered.
     const { committed, entries, snapshotIndex } = peer.inspect().log;
     const isCommitted = committed >= index && (entries[index - snapshotIndex - 1]?.term ?? term) === term;
     check(
@@ -160,8 +166,8 @@ function votersOf({
 }
 
 /**
- * Raft's members and the peers of the region change together. A snapshot that waits to be installed has changed only
- * the members.
+ * Checks that Raft's members match the peers of the region. They may differ only while a snapshot waits to be
+ * installed.
  */
 function checkMembers(peer: ObservedPeer): void {
   const { region, self } = peer;

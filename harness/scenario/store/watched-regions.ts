@@ -21,7 +21,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 
 import { WatchedRegion } from './watched-region';
 
-/** The log of a peer that was never on a disk. */
+/** The empty log of a peer that has never written to a disk. */
 const NO_LOG: DurableLog = {
   hardState: () => ({ term: 0, vote: 0, commit: 0 }),
   lastIndex: 0,
@@ -72,8 +72,8 @@ export class WatchedRegions {
   }
 
   /**
-   * An invariant of the simulation. The disks are checked first: a wrong write can be the cause of a wrong state in
-   * memory.
+   * Checks the invariants after an event. The disks come first, because a wrong write can be the cause of a wrong state
+   * in memory.
    */
   private check(): void {
     if (this.written.size > 0) {
@@ -145,7 +145,10 @@ export class WatchedRegions {
     checkPersisted(message, basisOf(message, peer.inspect()), this.map.changesRegions ? new LogAfterStart(log) : log);
   }
 
-  /** A leader that removed itself sends its last heartbeats when it stops. */
+  /**
+   * Checks a message from a removed peer. Only heartbeats are allowed: a leader that removed itself sends some when it
+   * stops.
+   */
   private checkRemoved(peerId: number, type: MessageType): void {
     check(
       !this.removed.has(peerId) || type === MessageType.MsgHeartbeat,
@@ -185,7 +188,7 @@ export class WatchedRegions {
   checkDisk(storeId: number, who: string): void {
     const disk = this.disks.get(storeId)!;
     disk.checkAll(who);
-    // A removal that a crash has lost did not happen.
+    // A crash may have lost the removal of a peer. Then the peer exists again.
     for (const region of disk.regions()) this.removed.delete(peerOnStore(region, storeId)?.id ?? 0);
   }
 

@@ -8,7 +8,7 @@ import { RunEvidence } from './run-evidence';
 import type { TransactionLog } from './transaction-log';
 import type { TransactionCluster } from './transaction-cluster';
 
-/** The checker's first budget, in its steps: about one second. */
+/** The checker's initial step budget, which takes about one second. */
 const STEPS = 1_000_000;
 
 /**

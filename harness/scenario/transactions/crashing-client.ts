@@ -25,7 +25,7 @@ export class CrashingClient {
 
   constructor(private readonly simulation: Simulation) {}
 
-  /** @param point `undefined`: it does not crash */
+  /** @param point where the client crashes; `undefined` for no crash */
   crashAt(point: CrashPoint | undefined): void {
     this.point = point;
     this.calls = 0;
@@ -35,7 +35,7 @@ export class CrashingClient {
   call<Result>(send: () => Promise<Result>, method?: string): Promise<Result> {
     const counts = this.point?.of === undefined || this.point.of === method;
     if (!this.isCrashed && counts && ++this.calls === this.point?.atCall) {
-      // The answer comes to nobody.
+      // The client has crashed, so the answer is discarded.
       if (this.point.isSent) send().catch(() => undefined);
       this.isCrashed = true;
       this.end();
@@ -43,7 +43,7 @@ export class CrashingClient {
     return this.whileAlive(() => send());
   }
 
-  /** The result never comes if the client has crashed by then. */
+  /** Runs `begin`. The returned promise never settles if the client crashes before the result is there. */
   private whileAlive<Result>(begin: () => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (this.isCrashed) return;

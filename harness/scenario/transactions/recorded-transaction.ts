@@ -6,7 +6,7 @@ const decoder = new TextDecoder();
 
 export interface TextRange {
   readonly start: string;
-  /** Default: no end. */
+  /** The end of the scanned range. Default: unbounded. */
   readonly end?: string;
   readonly limit: number;
 }
@@ -16,9 +16,9 @@ export class RecordedTransaction {
   readonly operations: Transaction['operations'][number][] = [];
 
   /**
-   * @param transaction its own methods are not recorded
-   * @param checkIsolation checks the transactions so far, with this one. A scenario that reads impossible data calls it
-   *   first: its failure names the transactions that are the reason
+   * @param transaction the underlying transaction; direct calls of it are not recorded
+   * @param checkIsolation checks the transactions so far, including this one. A scenario that reads impossible data
+   *   calls it first, because its failure names the transactions that caused the problem
    */
   constructor(
     readonly transaction: ClientTransaction,

@@ -29,13 +29,16 @@ export class RequestLog {
 
   constructor(private readonly simulation: Simulation) {}
 
-  /** See `StoreGroupOptions.onReader`; undefined if nothing is logged. */
+  /** The callback for `StoreGroupOptions.onReader`; `undefined` if logging is off. */
   get onReader(): ((storeId: number, data: MemTree) => void) | undefined {
     if (!this.simulation.trace.keepsEvents) return undefined;
     return (storeId, data) => this.readers.push({ at: this.simulation.now, storeId, data });
   }
 
-  /** A connection whose requests are logged. It adds no step to a call, so that the run stays the same. */
+  /**
+   * Wraps a connection so that its requests are logged. The wrapper adds no `await`, so the order of events stays the
+   * same.
+   */
   observed(connection: StoreConnection): StoreConnection {
     if (!this.simulation.trace.keepsEvents) return connection;
     return {
@@ -53,14 +56,13 @@ export class RequestLog {
     if (end.kind === 'answered') logged.answered = { at: this.simulation.now, response: end.response as never };
   }
 
-  /** In the order of sending. */
+  /** The logged requests of one method, in the order of sending. */
   of<Method extends keyof StoreMethods>(method: Method): readonly LoggedRequest<Method>[] {
     return this.requests.filter((each) => each.method === method) as unknown as LoggedRequest<Method>[];
   }
 
   /**
-   * The data that the store had when it opened readers while it handled the request. Another request at the same time
-   * may have opened some of them.
+   * The data of each reader that the store opened while it handled the request. Some may belong to concurrent requests.
    */
   dataSeenBy({ storeId, sentAt, answered }: LoggedRequest): readonly MemTree[] {
     const isDuring = (at: number): boolean => at >= sentAt && answered !== undefined && at <= answered.at;

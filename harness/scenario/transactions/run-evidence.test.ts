@@ -1,6 +1,6 @@
 /**
- * Goal: what a request met on a key is read from the data that its store had at that time. Method: a log of few
- * requests, with the data of each reader.
+ * Goal: the evidence about what a request found on a key comes from the store's data at that time. Method: a short
+ * request log, with the data of each reader.
  */
 import type { StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';

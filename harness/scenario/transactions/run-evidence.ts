@@ -19,7 +19,7 @@ export class RunEvidence implements TransactionEvidence {
   ) {}
 
   foundBy(other: Transaction, request: 'read' | 'prewrite', key: string, writer: Transaction): KeyState | undefined {
-    // A request is repeated until it succeeds.
+    // A request is retried until it succeeds, so the last attempt is the relevant one.
     const last = (request === 'read' ? this.readsOf(other, key) : this.prewritesOf(other, key).filter(hasLocked)).at(
       -1,
     );
@@ -82,7 +82,7 @@ function stateIn(data: MemTree, { startTimestamp, commitTimestamp }: Transaction
   if (lock !== undefined && decodeLock(lock).startTimestamp === startTimestamp) return 'lock';
   if (commitTimestamp !== undefined && data.get('write', versionKey(userKey, commitTimestamp)) !== undefined)
     return 'version';
-  // Another transaction may have committed at this timestamp: a bug of the scheduler.
+  // The record at this timestamp may be another transaction's commit, if a scheduler bug has reused the timestamp.
   const record = data.get('write', versionKey(userKey, startTimestamp));
   return record !== undefined && decodeWrite(record).kind === WriteKind.Rollback ? 'rollback' : 'nothing';
 }

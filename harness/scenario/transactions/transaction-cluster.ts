@@ -6,7 +6,7 @@ import type { StoreGroup } from '#harness/scenario/store/store-group';
 import type { RequestLog } from './request-log';
 import type { TransactionLog } from './transaction-log';
 
-/** Stores and a scheduler for transactions, and what clients do with them. */
+/** A cluster for transactions: its stores, its scheduler, and the logs of what clients do. */
 export interface TransactionCluster {
   readonly group: StoreGroup;
   readonly scheduler: SchedulerClients;

@@ -3,13 +3,13 @@ import type { ClientOperation } from '#harness/scenario/verdict';
 
 /** The names of a transaction. */
 export interface TransactionNames {
-  /** As in the values that it writes: `client 5, transaction 4`. */
+  /** The name that also appears in the values that the transaction writes: `client 5, transaction 4`. */
   readonly name: string;
   /** The operation in the trace. */
   readonly operation: ClientOperation;
 }
 
-/** A transaction that has not ended: what is known of it now. Undefined before it has a start timestamp. */
+/** Returns the current state of an unfinished transaction; `undefined` until it has a start timestamp. */
 export type OpenTransaction = () => (Omit<Transaction, 'id'> & TransactionNames) | undefined;
 
 /** The transactions of a run as their clients saw them, for the checkers of snapshot isolation. */
@@ -19,7 +19,7 @@ export class TransactionLog {
   private readonly open = new Set<OpenTransaction>();
   private positions = 0;
 
-  /** The next position in the order of all beginnings and ends. */
+  /** Returns the next logical time. Each start and each end of a transaction takes one. */
   nextPosition(): number {
     return ++this.positions;
   }
@@ -28,7 +28,7 @@ export class TransactionLog {
     this.open.add(open);
   }
 
-  /** The transaction has ended. It is recorded as it is now. */
+  /** Records a transaction that has ended, in its current state. */
   end(open: OpenTransaction): void {
     this.open.delete(open);
     this.add(open());
@@ -42,7 +42,7 @@ export class TransactionLog {
     this.names.set(id, { name, operation });
   }
 
-  /** The log with the transactions that have not ended, for a check in the middle of a run. */
+  /** A copy of the log that includes the unfinished transactions, for a check in the middle of a run. */
   soFar(): TransactionLog {
     const copy = new TransactionLog();
     copy.transactions.push(...this.transactions);
@@ -55,7 +55,7 @@ export class TransactionLog {
     return this.names.get(id)!.name;
   }
 
-  /** Transactions in the trace, by their ids. */
+  /** The trace operations of the transactions with these ids. */
   operationsOf(ids: readonly number[]): ClientOperation[] {
     return ids.flatMap((id) => this.names.get(id)?.operation ?? []);
   }

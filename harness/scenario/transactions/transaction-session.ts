@@ -20,7 +20,7 @@ import type { OpenTransaction } from './transaction-log';
 export interface TransactionName {
   /** Describes the transaction in the trace: `append to a list`. */
   readonly what: string;
-  /** Its number among the transactions of its client. */
+  /** The transaction's sequence number within its client. */
   readonly number: number;
 }
 
@@ -38,8 +38,8 @@ export class TransactionSession {
   private readonly client: SimulatedClient;
   private readonly runtime: ReturnType<typeof clientRuntime>;
   /**
-   * The transactions that may have committed, because a request was sent that can commit them. By start timestamp, with
-   * the commit timestamp; `undefined` if a store decides on it.
+   * The transactions that may have committed, because a request that can commit them was sent. Maps the start timestamp
+   * to the commit timestamp, or to `undefined` if a store chooses it.
    */
   private readonly commits = new Map<bigint, bigint | undefined>();
   private life: { readonly crashing: CrashingClient; readonly transactions: TransactionClient };
@@ -163,16 +163,16 @@ export class TransactionSession {
 interface Attempt {
   readonly name: string;
   readonly beganAt: number;
-  /** Its number among the operations of the client in the trace. */
+  /** The number of the client operation that stands for this transaction in the trace. */
   readonly operation: number;
   transaction?: ClientTransaction;
   recorded?: RecordedTransaction;
   outcome?: CommitOutcome;
-  /** Missing while its outcome is not known. */
+  /** The logical time at which the transaction ended. Missing while its outcome is unknown. */
   endedAt?: number;
 }
 
-/** For people: `committed: 1267.0 to 1290.1`. */
+/** Describes how a transaction ended: `committed: 1267.0 to 1290.1`. */
 function describeEnd({ transaction, outcome }: Attempt): string {
   const start = transaction === undefined ? '' : ` ${printTimestamp(transaction.startTimestamp)}`;
   if (outcome?.kind === 'aborted') return `transaction${start} aborted: ${outcome.reason}`;

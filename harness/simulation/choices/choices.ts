@@ -7,11 +7,11 @@
  */
 export interface Choices {
   /**
-   * An integer in [0, `bound`).
+   * Chooses an integer in [0, `bound`).
    *
-   * @param purpose what the choice is for; see `purpose`
-   * @param subject what the choice is about: a store, a link, a client
-   * @param ordinal which of the subject's choices for this purpose: a message number, a write number
+   * @param purpose the kind of choice; see `purpose`
+   * @param subject the id of the store, link or client that the choice concerns
+   * @param ordinal the sequence number of the choice for this purpose and subject, such as a message number
    * @param bound an integer from 1 to 2^32
    */
   choose(purpose: Purpose, subject: number, ordinal: number, bound: number): number;
@@ -22,16 +22,16 @@ export interface Purpose {
   readonly name: string;
   /** A 32-bit hash of the name. */
   readonly key: number;
-  /** The choice says how long something takes: 0 is the minimum. */
+  /** Whether the choice is a latency. Then 0 means the minimal latency. */
   readonly isLatency: boolean;
 }
 
-/** Call it once per purpose, at module level: `const LOSS = purpose('network: is it lost')`. */
+/** Creates a purpose. Call it once per purpose, at module level: `const LOSS = purpose('network: is it lost')`. */
 export function purpose(name: string): Purpose {
   return { name, key: hashName(name), isLatency: false };
 }
 
-/** A purpose of choices that say how long something takes: `const SYNC = latencyPurpose('disk: sync latency')`. */
+/** Creates a purpose whose choices are latencies: `const SYNC = latencyPurpose('disk: sync latency')`. */
 export function latencyPurpose(name: string): Purpose {
   return { name, key: hashName(name), isLatency: true };
 }
@@ -54,9 +54,7 @@ export function chooseBetween(
   return min + choices.choose(what, subject, ordinal, max - min + 1);
 }
 
-/**
- * The same choices, except that every message and every disk takes its minimal time. Failures are easier to read so.
- */
+/** The same choices, except that all network and disk latencies are minimal. This makes failed runs easier to read. */
 export function withMinimalLatency(choices: Choices): Choices {
   return {
     choose: (purpose, subject, ordinal, bound) =>

@@ -7,43 +7,46 @@ import {
 } from '#harness/simulation/event-queue';
 import { actorName } from '#harness/simulation/address';
 
-/** The decisions about an event that waits. */
+/** The decisions that refer to a pending event. */
 type AboutEvent = Extract<Decision, { readonly event: string }>;
 
-/** Events that wait for the same thing: only the first of them can be chosen. */
+/**
+ * A queue of pending events from one source, such as a link or a store's timers. Only its first event can be chosen.
+ */
 export interface Channel {
-  /** Names it in decisions: `store 1 → store 2`, `store 2 timer`. */
+  /** The name by which decisions refer to the channel: `store 1 → store 2`, `store 2 timer`. */
   readonly name: string;
   readonly subject: EventSubject;
-  /** The earliest first. */
+  /** The pending events, earliest first. */
   readonly events: readonly ScheduledEvent[];
 }
 
-/** What a decision does besides choosing the next event. */
+/** The effects that a decision can have besides choosing the next event. */
 export interface DecisionEffects {
-  /** Loses, duplicates or delays `event`, which was removed. */
+  /** Drops, duplicates or delays `event`, which has already been removed from the queue. */
   change(decision: Exclude<AboutEvent, { readonly do: 'run' }>, event: ScheduledEvent): void;
-  /** A fault, or its end. */
+  /** Starts or ends a fault. */
   apply(decision: Exclude<Decision, AboutEvent>): void;
 }
 
 /**
- * Lets the earliest event happen, except where a decision says otherwise. The events that a decision passes over happen
- * late. A decision that is impossible, because the code has changed since, is left out.
+ * An event schedule that follows a user's decisions, and otherwise runs the earliest event. Events that a decision
+ * skips run late. A decision that has become impossible, because the code has changed since it was recorded, is
+ * ignored.
  */
 export class DecidedEvents implements EventSchedule {
   private readonly queue = new EventQueue();
   private decisions: ReadonlyMap<number, DecisionAt> = new Map();
   private step = 0;
   private now = 0;
-  /** Set before the first event. */
+  /** Must be set before the first event runs. */
   effects: DecisionEffects | undefined;
 
   constructor(decisions: readonly DecisionAt[]) {
     this.decide(decisions);
   }
 
-  /** From now on, these decisions count. Those about earlier steps have no effect. */
+  /** Replaces the list of decisions. Decisions for steps that have already run have no effect. */
   decide(decisions: readonly DecisionAt[]): void {
     this.decisions = new Map(decisions.map((decision) => [decision.step, decision]));
   }
@@ -62,7 +65,7 @@ export class DecidedEvents implements EventSchedule {
     const decision = this.decisions.get(++this.step);
     const event = (decision && this.decided(decision)) ?? this.queue.take();
     if (event === undefined) return undefined;
-    // An event that was passed over happens now.
+    // Time never goes back: an event that a decision skipped runs at the current time.
     this.now = Math.max(this.now, event.at);
     return event.at === this.now ? event : { ...event, at: this.now };
   }
@@ -71,9 +74,9 @@ export class DecidedEvents implements EventSchedule {
     if (!('event' in decision)) return this.inserted(() => this.effects!.apply(decision));
     const event = this.channels().find(({ name }) => name === decision.event)?.events[0];
     if (event === undefined) return undefined;
-    // Only a client can act before its time.
+    // Only a client's request can run before its scheduled time.
     const chosen = event.subject?.kind === 'request' ? { ...event, at: this.now } : { ...event };
-    // For the queue it is cancelled.
+    // Mark the event as cancelled, so that the queue does not run it again.
     event.run = undefined;
     return decision.do === 'run' ? chosen : this.inserted(() => this.effects!.change(decision, chosen));
   }
@@ -82,7 +85,7 @@ export class DecidedEvents implements EventSchedule {
     return { at: this.now, order: 0, run, subject: undefined };
   }
 
-  /** The events that wait, and can be chosen. Channels are in the order of their first events. */
+  /** The pending events that a decision can choose, by channel. Channels are sorted by their first events. */
   channels(): readonly Channel[] {
     const channels = new Map<string, { name: string; subject: EventSubject; events: ScheduledEvent[] }>();
     for (const event of this.queue.pending()) {
@@ -96,13 +99,13 @@ export class DecidedEvents implements EventSchedule {
     return [...channels.values()];
   }
 
-  /** The event that happens next if nobody decides. */
+  /** The event that runs next if there is no decision. */
   next(): ScheduledEvent | undefined {
     return this.queue.pending()[0];
   }
 }
 
-/** Where an event happens; for a message, the receiver. */
+/** The actor at which an event happens. For a message, this is the receiver. */
 export function actorOf(subject: EventSubject): string {
   return subject.kind === 'message' ? actorName(subject.link.to) : subject.actor;
 }

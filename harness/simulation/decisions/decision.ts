@@ -1,26 +1,26 @@
 import type { Address } from '#harness/simulation/address';
 
 /**
- * What a person decides instead of the schedule: which event happens next, or that something fails. Only what a real
+ * A step that the user of the debugger chooses: the next event to run, or a fault. Decisions are limited to what a real
  * network, disk or machine could do.
  */
 export type Decision =
   /** Runs a pending event now. `event` is the id of a pending event, such as `store 1 → store 2`. */
   | { readonly do: 'run'; readonly event: string }
-  /** A message is lost. */
+  /** Drops a message. */
   | { readonly do: 'drop'; readonly event: string }
   /** A copy of a message arrives now. The message itself still arrives later. */
   | { readonly do: 'duplicate'; readonly event: string }
   /** An event happens `ms` virtual milliseconds later. Others overtake it. */
   | { readonly do: 'delay'; readonly event: string; readonly ms: number }
-  /** The store loses its power. `unsynced`: what happens to the writes that were not synced. */
+  /** Crashes the store, as by a power failure. `unsynced` says whether its unsynced writes survive. */
   | { readonly do: 'crash'; readonly store: Address; readonly unsynced: 'lost' | 'kept' }
   | { readonly do: 'restart' | 'pause' | 'resume'; readonly store: Address }
-  /** From now on, messages from one to the other are lost, also those in flight. */
+  /** Cuts or reconnects the link from `from` to `to`. A cut link drops all messages, including those in flight. */
   | { readonly do: 'cut' | 'connect'; readonly from: Address; readonly to: Address }
-  /** The same for all links between the store and the other nodes. Clients still reach it. */
+  /** Cuts or reconnects all links between the store and the other nodes. Clients can still reach the store. */
   | { readonly do: 'isolate' | 'rejoin'; readonly store: Address }
-  /** All faults end: links are connected, stores run. */
+  /** Ends all faults: reconnects all links and restarts all stores. */
   | { readonly do: 'heal' };
 
 /**

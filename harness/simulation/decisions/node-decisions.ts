@@ -16,9 +16,9 @@ export interface DecisionEnvironment {
   heal(): void;
 }
 
-/** Executes the decisions of a person: what a real network, disk or machine could do. */
+/** Applies the decisions of the debugger's user to the simulated network and nodes. */
 export class NodeDecisions implements DecisionEffects {
-  /** The links that are cut, with what connects them again. */
+  /** For each link that is cut, the function that reconnects it. */
   private readonly cuts = new Map<string, () => void>();
 
   constructor(private readonly environment: DecisionEnvironment) {}
@@ -27,7 +27,7 @@ export class NodeDecisions implements DecisionEffects {
     return this.cuts.has(`${from} ${to}`);
   }
 
-  /** Whether no message between the store and another node arrives. */
+  /** Whether all links between the store and the other nodes are cut. */
   isIsolated(store: Address): boolean {
     const others = [...this.environment.nodes.keys()].filter((other) => other !== store);
     return others.length > 0 && others.every((other) => this.isCut(store, other) && this.isCut(other, store));

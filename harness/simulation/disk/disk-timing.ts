@@ -13,14 +13,14 @@ export type DiskAction = keyof typeof LATENCY;
 export class DiskTiming {
   private readonly drawn = { read: 0, write: 0, sync: 0 };
 
-  /** @param slowdown the factor by which the disk is slower at this moment; 1 is normal */
+  /** @param slowdown the factor by which the disk is currently slower; 1 is normal */
   constructor(
     private readonly choices: Choices,
     private readonly storeId: number,
     private readonly slowdown: () => number,
   ) {}
 
-  /** Virtual microseconds, an integer. */
+  /** Draws the duration of the next disk action, in whole virtual microseconds. */
   latency(action: DiskAction): number {
     const { min, max, what } = LATENCY[action];
     return chooseBetween(this.choices, what, this.storeId, ++this.drawn[action], min, max) * this.slowdown();

@@ -12,7 +12,7 @@ export interface BatchInFlight {
   readonly batch: WriteBatch;
 }
 
-/** The effect of a crash, for the trace and for coverage points: numbers of batches. */
+/** How many batches a crash lost and kept. The trace and the coverage points use these numbers. */
 export interface CrashOutcome {
   readonly lost: number;
   readonly survived: number;
@@ -32,7 +32,7 @@ export class SimulatedDisk {
   private batches = 0;
   private crashes = 0;
   private failure: Error | undefined;
-  /** Called after each batch that took effect. For invariants. */
+  /** A hook for invariant checkers, called after each batch that took effect. */
   onWritten: ((batch: WriteBatch) => void) | undefined;
 
   constructor(
@@ -45,7 +45,7 @@ export class SimulatedDisk {
     return this.visible;
   }
 
-  /** The data that certainly survives a crash. For invariants: a message may depend only on this data. */
+  /** The data that is certain to survive a crash. Invariants check that sent messages depend only on this data. */
   get durableTree(): MemTree {
     return this.durable;
   }
@@ -55,12 +55,12 @@ export class SimulatedDisk {
     return [...this.inFlight].map(({ batch }) => batch);
   }
 
-  /** The next batch to complete fails with `error`. `undefined`: no batch fails. */
+  /** Makes the next batch that completes fail with `error`. `undefined` cancels this. */
   failNextWrite(error: Error | undefined): void {
     this.failure = error;
   }
 
-  /** A batch arrives. It takes effect in `complete`. */
+  /** Starts to write a batch. The batch takes effect in `complete`. */
   begin(batch: WriteBatch): BatchInFlight {
     const begun = { number: ++this.batches, batch };
     this.inFlight.add(begun);
@@ -88,7 +88,9 @@ export class SimulatedDisk {
     this.unsynced = [];
   }
 
-  /** Loses unsynced data; `choices` decides what survives, unless the caller does. */
+  /**
+   * Simulates a power failure. `unsynced` says whether unsynced writes survive; by default, this is a random choice.
+   */
   crash(unsynced?: 'lost' | 'kept'): CrashOutcome {
     const crashNumber = ++this.crashes;
     const isKept = unsynced === undefined ? undefined : unsynced === 'kept';

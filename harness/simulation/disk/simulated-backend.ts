@@ -76,7 +76,7 @@ export class SimulatedBackend implements EngineBackend {
   }
 
   close(): void {
-    // The data stays on disk.
+    // There is nothing to release: the data stays on the simulated disk.
   }
 
   private record<Kind extends EventKind>(

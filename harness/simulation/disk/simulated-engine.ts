@@ -11,11 +11,14 @@ import { SimulatedBackend } from './simulated-backend';
 export interface OpenHandles {
   readonly snapshots: number;
   readonly iterators: number;
-  /** Ends a message about them: the stack of the first reader that is open. Empty if it is not known. */
+  /** The stack that opened the first of these readers, as a suffix for a failure message. Empty if it is unknown. */
   readonly openedAt: string;
 }
 
-/** The end of a message about a reader that is still open. @param site made when it was opened */
+/**
+ * A suffix for a failure message that shows where a leaked reader was opened.
+ * @param site an error that was created when the reader was opened, for its stack
+ */
 export function openedAt(site: Error): string {
   return ` A reader was opened here and not closed:\n${textOf(site).split('\n').slice(1).join('\n')}`;
 }
@@ -27,7 +30,7 @@ export function openedAt(site: Error): string {
 export class SimulatedEngine implements Engine {
   private readonly engine: CheckedEngine;
   private readers = 0;
-  /** Where the open readers were opened. Empty if events are not kept. */
+  /** For each open reader, the stack that opened it. Empty if the run does not keep events. */
   private readonly sites = new Map<number, Error>();
 
   constructor(
@@ -68,7 +71,7 @@ export class SimulatedEngine implements Engine {
     simulation.note(actor, 'reader', () => ({ reader, opened, by: simulation.callerOfInterface() }));
   }
 
-  /** An idle store has none. */
+  /** The snapshots and iterators that are still open. An idle store must have none. */
   openHandles(): OpenHandles {
     const [site] = this.sites.values();
     return { ...this.engine.openHandles(), openedAt: site === undefined ? '' : openedAt(site) };

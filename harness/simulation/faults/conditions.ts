@@ -17,9 +17,9 @@ export interface Direction {
  * counts.
  */
 export interface LinkCondition {
-  /** Every message is lost. */
+  /** Whether the link drops every message. */
   cut: boolean;
-  /** Messages wait until this fault ends. */
+  /** The active stall, if any. The link holds all messages until this window ends. */
   stall: Window | undefined;
   lossPerMille: number;
   duplicationPerMille: number;
@@ -32,7 +32,7 @@ export interface LinkCondition {
 export interface StoreCondition {
   /** The factor by which the disk is slower; 1 is normal. */
   diskSlowdown: number;
-  /** How much later everything that wakes the store arrives, in milliseconds. */
+  /** The extra delay of the store's messages, timers and disk completions, in milliseconds. */
   delayMs: number;
 }
 

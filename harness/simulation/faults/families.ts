@@ -26,7 +26,7 @@ export function isOnLink(fault: Direction, from: Address, to: Address): boolean 
   return (fault.from === 'any' || fault.from === from) && (fault.to === 'any' || fault.to === to);
 }
 
-/** `from store 1 to everybody` */
+/** Describes a direction: `from store 1 to everybody`. */
 export function describeDirection({ from, to }: Direction): string {
   const name = (end: Address | 'any'): string => (end === 'any' ? 'everybody' : actorName(end));
   return `from ${name(from)} to ${name(to)}`;

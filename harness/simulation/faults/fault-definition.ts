@@ -15,7 +15,7 @@ export interface FaultEnvironment {
   store(id: number): SimulatedNode<unknown> | undefined;
   /** Runs `action` at a virtual time, or now if that time has passed. After healing, nothing runs. */
   at(milliseconds: number, action: () => void): void;
-  /** The fault is active from now on: its definition's `worsenLink` and `worsenStore` count. */
+  /** Activates the fault: from now on, `worsenLink` and `worsenStore` of its definition apply. */
   start(fault: FaultData): void;
   end(fault: FaultData): void;
   /** The active faults of this kind. */
@@ -23,28 +23,28 @@ export interface FaultEnvironment {
 }
 
 /**
- * One kind of fault, complete. Definitions are listed in `kinds.ts`. Everything that handles faults (the draws, the
- * driver, the report) reads them from there and knows no kind by name.
+ * The complete definition of one kind of fault. Definitions are listed in `kinds.ts`. The draws, the driver and the
+ * report work from that list, and have no code for a specific kind.
  */
 export interface FaultDefinition<Fault extends FaultData> {
   readonly kind: Fault['kind'];
-  /** The kind's name for people. Default: `kind`. */
+  /** The display name of the kind. Default: `kind`. */
   readonly name?: string;
   draw(draw: FaultDraw): Fault;
-  /** Describes the fault for people in one line, without its time. */
+  /** Describes the fault in one line, without its time. */
   describe(fault: Fault): string;
-  /** When it lasts. `toMs` is Infinity if it lasts until the end of the run. */
+  /** The time window of the fault. `toMs` is Infinity if the fault lasts until the end of the run. */
   time(fault: Fault): Window;
-  /** The participants that it concerns, as far as they are known. */
+  /** The participants that the fault affects, as far as they are known. */
   addresses(fault: Fault): readonly Address[];
-  /** Called once, before the fault's time: arranges what happens. */
+  /** Schedules the actions of the fault, such as its start and end. Called once, before the fault's time. */
   schedule(fault: Fault, environment: FaultEnvironment): void;
   /** Called by `environment.start`, which is called by `schedule` or directly by a scenario. */
   onStart?(fault: Fault, environment: FaultEnvironment): void;
   /** Called by `environment.end`, and by healing if the fault is active then. The fault is no longer active. */
   onEnd?(fault: Fault, environment: FaultEnvironment): void;
-  /** While the fault is active: what it does to the messages from `from` to `to`. */
+  /** Applies the effect of the active fault to the condition of the link from `from` to `to`. */
   worsenLink?(fault: Fault, condition: LinkCondition, from: Address, to: Address): void;
-  /** While the fault is active: what it does to the store `store`. */
+  /** Applies the effect of the active fault to the condition of `store`. */
   worsenStore?(fault: Fault, condition: StoreCondition, store: number): void;
 }

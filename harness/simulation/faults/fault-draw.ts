@@ -22,7 +22,10 @@ export interface FaultSpace {
   readonly maxDurationMs: number;
 }
 
-/** The draws of one fault. Their identity is the fault's kind and its number among the faults of that kind. */
+/**
+ * Draws the random parameters of one fault. The choices are identified by the fault's kind and its index among the
+ * faults of that kind.
+ */
 export class FaultDraw {
   constructor(
     private readonly choices: Choices,
@@ -36,12 +39,12 @@ export class FaultDraw {
     return chooseBetween(this.choices, what, this.subject, this.number, min, Math.max(min, max));
   }
 
-  /** A probability, a factor, a count: an integer in [`min`, `max`]. */
+  /** Draws the fault's intensity (a probability, a factor or a count): an integer in [`min`, `max`]. */
   amount(min: number, max: number): number {
     return this.between(HOW_MUCH, min, max);
   }
 
-  /** How late something is: an integer in [`min`, `max`]. */
+  /** Draws a delay: an integer in [`min`, `max`]. */
   lateness(min: number, max: number): number {
     return this.between(HOW_LATE, min, max);
   }
@@ -69,8 +72,8 @@ export class FaultDraw {
   }
 
   /**
-   * In about a third of the draws, one end is `any`. If there are many clients, only some take part, so that faults hit
-   * stores often enough.
+   * Draws the direction of a link fault. In about a third of the draws, one end is `any`. If there are many clients,
+   * only some are candidates, so that faults hit stores often enough.
    */
   direction(): Direction {
     const { stores, others } = this.space;
@@ -89,7 +92,7 @@ export class FaultDraw {
     };
   }
 
-  /** Any subset of the stores and the others: one coin for each. */
+  /** Draws one side of a partition, with one coin flip per participant. */
   side(): readonly Address[] {
     const { stores, others } = this.space;
     return [...stores, ...others].filter((address) => this.choices.choose(SIDE, address, this.number, 2) === 0);

@@ -50,8 +50,7 @@ export class FaultDriver implements FaultEnvironment {
   }
 
   /**
-   * Ends all faults and restarts all stores that are down. From now on nothing goes wrong. Clocks keep their offset and
-   * drift.
+   * Ends all faults and restarts all stores that are down. No further fault starts. Clocks keep their offset and drift.
    */
   heal(): void {
     this.healed = true;

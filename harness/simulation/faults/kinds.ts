@@ -35,7 +35,7 @@ const DEFINITIONS = [
 
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;
 
-/** One fault of a run, as data. Only faults that a correct solution survives. */
+/** One fault of a run, as data. A correct solution must tolerate every kind of fault. */
 export type Fault = FaultOf<(typeof DEFINITIONS)[number]>;
 
 export type FaultKind = Fault['kind'];
@@ -46,7 +46,7 @@ export type FaultKind = Fault['kind'];
  */
 export type FaultPlan = readonly Fault[];
 
-/** The kinds, in the order of the list. */
+/** The names of all kinds of faults, in the order of `DEFINITIONS`. */
 export const KINDS: readonly FaultKind[] = DEFINITIONS.map(({ kind }) => kind);
 
 const BY_KIND = new Map<string, FaultDefinition<Fault>>(

@@ -1,7 +1,9 @@
 /**
- * The batches that one sender has begun for one receiver in the current event. A batch is a network message with
- * messages of different regions. It has at most one message of each region: a fault hits the whole batch, and most bugs
- * need that one message of a region is lost, late or duplicated without the next one.
+ * The batches that one sender has started for one receiver in the current event. A batch is a network message that
+ * carries messages of different regions.
+ *
+ * A batch has at most one message per region. A fault hits a whole batch, and most bugs show only if one message of a
+ * region is lost, delayed or duplicated while the next one is not.
  */
 export class Batches<Batch> {
   private event = -1;
@@ -10,8 +12,8 @@ export class Batches<Batch> {
   private readonly sent = new Map<number, number>();
 
   /**
-   * The batch for the next message of a region; `undefined` if all have one. Then the message begins a new one; see
-   * `begin`.
+   * The batch for the next message of a region. Returns `undefined` if every batch already has a message of that
+   * region; the caller then starts a new batch with `begin`.
    * @param event the number of the current event of the simulation
    */
   next(event: number, region: number): Batch | undefined {

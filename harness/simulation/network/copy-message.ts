@@ -3,32 +3,32 @@ import type { RunningHash } from '#harness/trace/hash';
 import { ownBytes } from '#harness/simulation/own-data';
 
 /**
- * A larger message is refused: the bytes and characters of all values, and `VALUE_SIZE` for each. No test needs a tenth
- * of it.
+ * The maximum size of a message: the bytes and characters of all its values, plus `VALUE_SIZE` per value. No test needs
+ * a tenth of this.
  */
 const MAX_SIZE = 20_000_000;
 
-/** The size of each value in bytes, in addition to its content, because it uses memory. */
+/** The memory overhead in bytes that is counted for each value, in addition to its content. */
 const VALUE_SIZE = 16;
 
-/** Deeper than any message. */
+/** The maximum nesting depth of a message. Legitimate messages stay far below it. */
 const MAX_DEPTH = 100;
 
-/** 64 bits, with or without a sign. */
+/** The limit for bigints in a message, which must fit into a signed or unsigned 64-bit integer. */
 const MAX_BIGINT = 1n << 64n;
 
 /**
- * Fields that messages got later. If they are not set, they add nothing to the hash: a run has the same hash as before
- * there were such fields.
+ * Fields that were added to the messages in later versions. They are hashed only if they are set, so that the trace
+ * hashes of runs without them stay stable.
  */
 const LATER_FIELDS: ReadonlySet<string> = new Set(['role', 'jointConsensus', 'changePeerV2']);
 
 /**
- * A deep copy of a message that shares nothing with the original. Adds the message to `hash`. Messages are plain data:
- * objects, arrays, bytes, texts, numbers, bigints, booleans, null and undefined.
+ * Returns a deep copy of a message, and adds the message to `hash`. Messages are plain data: objects, arrays, bytes,
+ * strings, numbers, bigints, booleans, null and undefined.
  *
- * The message is a solution's, which may have made it of getters and proxies. So each value is read once, no method of
- * it is called, and its size is limited.
+ * The message comes from a solution, and may contain getters and proxies. So the copy reads each value once, calls none
+ * of its methods, and limits the size.
  *
  * @throws TypeKVError `InvalidArgument` for a message that is not plain data, or too large
  */
@@ -84,7 +84,7 @@ class Copy {
       const field = (value as Record<string, unknown>)[name];
       copy[name] = field === undefined && LATER_FIELDS.has(name) ? field : this.value(field, depth);
     }
-    // It is sent as an empty object. A failure should nevertheless say that somebody forgot an `await`.
+    // A promise is sent as an empty object. Tag the copy, so that a failure message can point out the missing `await`.
     if (value instanceof Promise) Object.defineProperty(copy, Symbol.toStringTag, { value: 'Promise' });
     return copy;
   }

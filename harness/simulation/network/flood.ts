@@ -1,4 +1,4 @@
-/** Virtual microseconds. */
+/** The length of the window in which messages are counted, in virtual microseconds. */
 const WINDOW = 200_000;
 
 /**
@@ -8,14 +8,17 @@ const WINDOW = 200_000;
 const MESSAGES_MAX = 2_000;
 
 /**
- * Recognizes that a node floods another one: its messages cause new messages, and their number grows. Without an end
- * here, such a run would use up the memory of its process long before it reaches its limit of events.
+ * Detects that a node floods another one, because each message causes more messages. Without this check, such a run
+ * would exhaust the memory of its process long before it reaches its event limit.
  */
 export class SentMessages {
   private windowBegan = -Infinity;
   private count = 0;
 
-  /** Counts a message that one node sends to another. @returns whether they are too many */
+  /**
+   * Counts a message that one node sends to another.
+   * @returns whether the limit for the current window is exceeded
+   */
   add(now: number): boolean {
     if (now - this.windowBegan >= WINDOW) {
       this.windowBegan = now;

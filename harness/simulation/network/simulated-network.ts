@@ -17,32 +17,32 @@ const REORDERING = latencyPurpose('network: is it late');
 const LATENESS = latencyPurpose('network: how late');
 
 export interface NetworkOptions {
-  /** Virtual microseconds from sender to receiver without faults, both inclusive. */
+  /** The inclusive bounds of a message's latency without faults, in virtual microseconds. */
   readonly latencyMin: number;
   readonly latencyMax: number;
 }
 
 /** A message. `body` is plain data; the receiver gets a copy. */
 export interface Message {
-  /** For people and for filters: `append`, `vote response`. */
+  /** The message type, for reports and filters: `append`, `vote response`. */
   readonly type: string;
   readonly body: unknown;
-  /** One line for people, made of the copy, and only if events are kept. */
+  /** Describes the copied body in one line. Called only if the run keeps its events. */
   readonly summary?: (body: unknown) => string;
-  /** A request to a node, copied like the body. That of a client follows from the seed, and is not part of the hash. */
+  /** A request to a node, copied like the body. A client's request is determined by the seed, so it is not hashed. */
   readonly call?: NodeCall;
   /** Whether the body is a `NodeAnswer`. */
   readonly isAnswer?: boolean;
   /**
-   * Messages with a region that are sent in the same event share network messages; see `Batches`. Other messages leave
-   * alone.
+   * Messages with a region that are sent in the same event are batched; see `Batches`. Other messages are sent
+   * individually.
    */
   readonly region?: number;
   /** Assigned by the network, unique in a run. */
   readonly number?: number;
 }
 
-/** @param messages those of one network message, in the order of sending */
+/** @param messages the contents of one network message, in the order of sending */
 export type Receive = (from: Address, messages: readonly Message[]) => void;
 
 interface Link {
@@ -50,21 +50,21 @@ interface Link {
   readonly from: Address;
   readonly to: Address;
   sent: number;
-  /** Without reordering, messages arrive in the order of sending. */
+  /** The arrival time of the link's last message. Without a reordering fault, no later message arrives before it. */
   lastArrival: number;
   readonly batches: Batches<Flight>;
   readonly recent: SentMessages;
 }
 
-/** A network message. */
+/** A network message in flight. It carries one message or a batch. */
 export interface Flight extends MessagesInFlight {
   readonly link: Link;
-  /** The number of the network message on its link. Link and number are its identity in choices. */
+  /** The sequence number of the network message on its link. The link and this number identify its random choices. */
   readonly ordinal: number;
   readonly messages: Message[];
   /** How many copies have not arrived yet. */
   copies: number;
-  /** Why it was lost when it departed. */
+  /** The reason, if the message was dropped when it was sent. */
   lost?: string;
 }
 
@@ -102,7 +102,7 @@ export class SimulatedNetwork {
    * Sends a copy of `message`. The sender does not learn of losses.
    * @param sending is called with the copy of the body before it is sent
    * @throws TypeKVError `InvalidArgument` for a body that is not plain data
-   * @throws RunFailed if the sender floods the receiver. So a loop that sends ends, too
+   * @throws RunFailed if the sender floods the receiver. This also stops an endless loop that sends
    */
   send(from: Address, to: Address, message: Message, sending?: (body: unknown) => void): void {
     const hash = new RunningHash();
@@ -134,7 +134,7 @@ export class SimulatedNetwork {
     this.depart(flight, this.faults.link(from, to));
   }
 
-  /** A message that may not be sent is in the trace, too: it explains the end of the run. */
+  /** Records a message that a check has forbidden to send, because that message explains why the run ended. */
   private noteAttempt(from: Address, to: Address, { type, body, summary, region }: Message): void {
     this.simulation.note(actorName(from), 'attempt', () => ({
       to: actorName(to),
@@ -197,13 +197,13 @@ export class SimulatedNetwork {
     return perMille > 0 && this.choices.choose(what, link.key, ordinal, 1000) < perMille;
   }
 
-  /** A copy of a message arrives now, and the message itself still arrives later. */
+  /** Delivers a copy of a message now. The original still arrives later. */
   duplicate(flight: Flight): void {
     flight.copies++;
     this.arrive(flight);
   }
 
-  /** A message that would arrive now is lost instead. */
+  /** Drops a message that is due to arrive now. */
   loseOnArrival(flight: Flight): void {
     flight.copies--;
     this.drop(flight.messages, 'loss', flight.link.to);
@@ -218,7 +218,7 @@ export class SimulatedNetwork {
     if (this.faults.link(link.from, link.to).cut) return this.drop(messages, 'cut', link.to);
     for (const { number } of messages)
       this.simulation.record(actorName(link.to), 'receive', { message: number!, from: actorName(link.from) });
-    // The receiver may change what it gets. That must not affect the second copy.
+    // The receiver may modify the messages, so it gets copies as long as a duplicate is still in flight.
     receive(link.from, isLastCopy ? messages : messages.map(copyOf));
   }
 
@@ -237,7 +237,7 @@ export class SimulatedNetwork {
     else flights.push(flight);
   }
 
-  /** A stall ended: the messages that it held continue, in order. */
+  /** Delivers the messages that a stall has held, in order. Called when the stall ends. */
   release(stall: Window): void {
     const flights = this.held.get(stall) ?? [];
     this.held.delete(stall);

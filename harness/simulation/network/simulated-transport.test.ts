@@ -14,13 +14,13 @@ interface End {
   /** The messages that this incarnation has received. */
   readonly received: RaftMessage[];
   readonly sent: RaftMessage[];
-  /** How many messages each network message had that arrived. */
+  /** The number of messages in each batch that has arrived. */
   readonly batches: number[];
 }
 
 type Script = (one: SimulatedNode<End>, two: SimulatedNode<End>, context: ScenarioContext) => Promise<void>;
 
-/** Plays `script` with two stores that run. */
+/** Runs `script` with two running stores. */
 async function play(script: Script, options: StoresRun = {}): Promise<void> {
   const { failure } = await runStores(async (context) => {
     const stores = [0, 1].map(() => makeEnd(context));
@@ -71,7 +71,7 @@ function snapshot(index = 5): RaftMessage {
 
 const EMPTY = snapshot();
 
-/** These, `pauseMs` apart. */
+/** Yields `pieces`, with a pause of `pauseMs` between them. */
 async function* chunks(context: ScenarioContext, pieces: readonly string[], pauseMs = 0): AsyncGenerator<Uint8Array> {
   for (const piece of pieces) {
     yield bytesOf(piece);
@@ -99,7 +99,7 @@ test('a message arrives as it was sent, whatever either side changes in it', asy
   await play(script, { faults: [{ kind: 'duplication', from: 1, to: 2, perMille: 1000, fromMs: 0, toMs: 100 }] });
 });
 
-/** One message of each region, in one event. */
+/** Sends one message for each region, all in the same event. */
 function sendForRegions({ service }: SimulatedNode<End>, ...regions: readonly number[]): void {
   for (const regionId of regions)
     service!.transport.send(raftMessage(makeMessage(MessageType.MsgHeartbeat, 12), regionId));

@@ -14,9 +14,9 @@ import type { Address } from '#harness/simulation/address';
 
 /** One piece of a snapshot. */
 interface SnapshotPiece {
-  /** The sender's transfer: its incarnation and the transfer's number in it, `2.1`. */
+  /** Identifies the transfer by the sender's incarnation and a sequence number: `2.1`. */
   readonly transfer: string;
-  /** From 0 on. */
+  /** The index of the piece, starting at 0. */
   readonly number: number;
   readonly isLast: boolean;
   readonly message: RaftMessage;
@@ -25,7 +25,9 @@ interface SnapshotPiece {
 
 /** The callbacks of the transport. */
 export interface TransportHost {
-  /** Gets the messages of each network message that arrives; a snapshot alone, with its data. */
+  /**
+   * Called with the contents of each network message that arrives. A snapshot is delivered separately, with its data.
+   */
   readonly receive: (messages: readonly RaftMessage[]) => void;
   /** Is called with each message before it is sent. */
   readonly sending: (message: RaftMessage) => void;
@@ -36,10 +38,10 @@ export interface TransportHost {
 const PIECE = 'snapshot';
 const RECEIVED = 'snapshot response';
 
-/** After this time a transfer has failed: a piece was lost, or the receiver is down. */
+/** The timeout of a snapshot transfer. It expires if a piece was lost or the receiver is down. */
 const TRANSFER_MS = 2_000;
 
-/** More pieces than any snapshot has. */
+/** The maximum number of pieces in a snapshot. Legitimate snapshots stay below it. */
 const MAX_PIECES = 10_000;
 
 /**
@@ -78,7 +80,8 @@ export class SimulatedTransport implements Transport {
     this.host.sending(own);
     const transfer = `${this.incarnation}.${++this.transfers}`;
     const received = this.answerTo(transfer);
-    // If it fails while pieces are still being read, the await below reports that.
+    // Avoid an unhandled rejection if the transfer fails while pieces are still being read. The await below reports the
+    // error.
     received.catch(() => undefined);
     let before: Uint8Array | undefined;
     let number = 0;
@@ -156,7 +159,9 @@ function describe({ message, regionId, toPeer, isTombstone, committed, hibernate
   return regionId === 0 ? 'regions hibernate, and their leaders are alive' : `peer ${toPeer?.id} of region ${regionId}`;
 }
 
-/** Without a Raft message, the description names the region already. */
+/**
+ * Describes a message with its region. If it carries no Raft message, the plain description already names the region.
+ */
 function describeWithRegion(message: RaftMessage): string {
   return message.message === undefined ? describe(message) : `${describe(message)}, region ${message.regionId}`;
 }

@@ -3,29 +3,29 @@ import type { Incarnation } from '#harness/simulation/incarnation';
 import type { Message, Receive, SimulatedNetwork } from './simulated-network';
 
 export interface SendOptions<Body> {
-  /** One line for people, made of the copy. */
+  /** Describes the copied body in one line, for reports. */
   readonly summary?: (copy: Body) => string;
   /** Is called with the copy before it is sent. */
   readonly sending?: (copy: Body) => void;
   /**
-   * Messages of different regions that are sent in the same event share a network message. Default: the message leaves
-   * alone.
+   * Messages of different regions that are sent in the same event share a network message. Default: the message is sent
+   * individually.
    */
   readonly region?: number;
 }
 
-/** @param bodies those of all messages in the network message; `body` is the first */
+/** @param bodies the bodies of all messages in the network message; `body` is the first of them */
 export type ReceiveBody = (from: Address, type: string, body: unknown, bodies: readonly unknown[]) => void;
 
-/** How a store's code exchanges messages with other stores. */
+/** The interface through which a store's code exchanges messages with other stores. */
 export interface StoreMessages {
   /** Sends a copy of `body`, plain data. It may arrive late, twice, or never. The sender is not told. */
   send<Body>(to: Address, type: string, body: Body, options?: SendOptions<Body>): void;
-  /** Calls `receive` for each network message that arrives. The last function that was set counts. */
+  /** Calls `receive` for each network message that arrives. Replaces the previous handler. */
   onMessage(receive: ReceiveBody): void;
 }
 
-/** One incarnation's end of the network. */
+/** The network endpoint of one incarnation of a store. */
 export class SimulatedMessages implements StoreMessages {
   private handler: Receive = () => undefined;
 
@@ -60,7 +60,7 @@ export class SimulatedMessages implements StoreMessages {
     });
   }
 
-  /** A network message has arrived for this store. */
+  /** Handles a network message that has arrived for this store. */
   readonly receive: Receive = (from, messages) => this.handler(from, messages);
 }
 

@@ -3,7 +3,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 
 export interface StoresRun {
-  /** Exactly these faults. */
+  /** The faults of the run. No others are drawn. */
   readonly faults?: readonly Fault[];
   readonly seed?: number;
   /** The latency of every message, in virtual microseconds. Default: 50 to 500. */

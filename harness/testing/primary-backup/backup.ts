@@ -11,13 +11,13 @@ export const PRIMARY: Address = 1;
 const ASK_MS = 60;
 
 /**
- * Follows the primary, and answers reads while it holds a lease: the primary then commits no write that this backup
- * does not have. It does not show a state before it knows that the state is committed, because another backup might
- * still answer with the previous one.
+ * A backup replica. It answers reads while it holds a lease, because the primary then commits no write that this backup
+ * lacks. It exposes a state only when it knows that the state is committed, because another backup might still answer
+ * with the previous one.
  */
 export class Backup extends Replica {
   protected readonly role = 'backup';
-  /** On this store's clock. */
+  /** When the lease ends, on this store's clock. */
   protected leaseEnds = -Infinity;
 
   protected begin(): void {
@@ -56,7 +56,7 @@ export class Backup extends Replica {
     this.acknowledge(this.state.sequence);
   }
 
-  /** Messages can be duplicated and late. */
+  /** Whether a received state is newer than the current one. Messages can be duplicated or late. */
   protected isNews(next: State): boolean {
     return next.sequence > this.state.sequence;
   }

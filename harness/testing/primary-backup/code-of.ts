@@ -4,7 +4,8 @@ import { type Protocol, CORRECT } from './protocol';
 import { PROTOCOL } from './scenario';
 
 /**
- * A protocol as the code of stores. Its classes have no static state, so every incarnation starts from its disk alone.
+ * Wraps a protocol as the code source for stores. Its classes have no static state, so every incarnation starts from
+ * its disk alone.
  */
 export function codeOf(variant: Partial<Protocol> = {}): CodeSource {
   const protocol: Protocol = { ...CORRECT, ...variant };

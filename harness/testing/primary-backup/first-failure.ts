@@ -7,7 +7,7 @@ import { type Checks, primaryBackup } from './scenario';
 export interface SeedSearch {
   /** Tries the seeds from 1 to this one. */
   readonly seeds: number;
-  /** Default: all of them. */
+  /** The checks to run. Default: all. */
   readonly checks?: Partial<Checks>;
 }
 

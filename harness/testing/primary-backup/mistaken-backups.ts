@@ -18,7 +18,7 @@ export class TakesOlderStates extends Backup {
   }
 }
 
-/** Writes two states concurrently, and the older one may be written last. */
+/** Bug: writes two states concurrently, so the older one may be written last. */
 export class PersistsConcurrently extends Backup {
   protected override inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     return work();
@@ -37,7 +37,7 @@ export class ReadsUncommitted extends Backup {
   }
 }
 
-/** Uses a time of the primary's clock as a time of its own clock. */
+/** Bug: compares a time from the primary's clock with its own clock. */
 export class ComparesClocks extends Backup {
   protected override useLease({ sentAt, committed }: GrantLease): void {
     super.useLease({ sentAt, committed });
@@ -51,14 +51,14 @@ export class IgnoresDrift extends Backup {
   }
 }
 
-/** The lease starts when the answer arrives, however long that took. */
+/** Bug: starts the lease when the grant arrives, however long it was in flight. */
 export class CountsFromArrival extends Backup {
   protected override useLease({ committed }: GrantLease): void {
     super.useLease({ sentAt: this.interfaces.runtime.now(), committed });
   }
 }
 
-/** A timer ends the lease. If the timer is late, the lease is too long. */
+/** Bug: ends the lease with a timer. If the timer is late, the lease lasts too long. */
 export class EndsLeaseByTimer extends Backup {
   private held = false;
   private end: Timer | undefined;
@@ -78,7 +78,7 @@ export class EndsLeaseByTimer extends Backup {
   }
 }
 
-/** Violates no property, but never answers a read. */
+/** Bug: never answers a read, although it violates no safety property. */
 export class NeverReads extends Backup {
   protected override mayRead(): boolean {
     return false;

@@ -28,7 +28,7 @@ export class ForgetsValues extends StateDisk {
   }
 }
 
-/** Writes the sequence number first, and its values in a second batch. */
+/** Bug: writes the sequence number first, and its values in a second batch. */
 export class PersistsInTwoBatches extends StateDisk {
   override async save(state: State): Promise<void> {
     const [sequence, ...rest] = this.entries(state);
@@ -37,7 +37,7 @@ export class PersistsInTwoBatches extends StateDisk {
   }
 }
 
-/** Forgets in a crash which writes it has executed. */
+/** Bug: does not persist which writes it has executed, so a crash makes it forget them. */
 export class ForgetsClients extends StateDisk {
   override async load(): Promise<State> {
     return { ...(await super.load()), lastWrites: {} };

@@ -24,7 +24,7 @@ export class DoesNotWaitForLeases extends Primary {
   }
 }
 
-/** The `await` is missing: the state is sent before it is on the disk. */
+/** Bug: an `await` is missing, so the state is sent before it is on the disk. */
 export class DoesNotAwaitDisk extends Primary {
   protected override async persist(next: State): Promise<void> {
     this.inBackground(this.disk.save(next));
@@ -32,7 +32,7 @@ export class DoesNotAwaitDisk extends Primary {
   }
 }
 
-/** Counts acknowledgements instead of backups. */
+/** Bug: counts acknowledgements instead of distinct backups. */
 export class CountsDuplicates extends Primary {
   private count = 0;
 
@@ -51,35 +51,35 @@ export class CountsDuplicates extends Primary {
   }
 }
 
-/** Counts every acknowledgement for the last write. */
+/** Bug: counts acknowledgements of older writes for the last write. */
 export class CountsStaleAcknowledgements extends Primary {
   protected override acknowledge(from: Address): void {
     super.acknowledge(from, { sequence: this.state.sequence });
   }
 }
 
-/** Sends each state once. */
+/** Bug: sends each state only once, and never retransmits it. */
 export class DoesNotRetransmit extends Primary {
   protected override every(): void {
-    // Nothing to repeat.
+    // The retransmission is deliberately missing.
   }
 }
 
-/** The grant contains a time of the primary's clock; see `ComparesClocks`. */
+/** Bug: puts a time from the primary's clock into the grant; see `ComparesClocks`. */
 export class GrantsUntil extends Primary {
   protected override grant(to: Address, { sequence }: AskLease): void {
     super.grant(to, { sequence, sentAt: this.interfaces.runtime.now() });
   }
 }
 
-/** Starts without leases, although a lease from before the crash may still be held. */
+/** Bug: restarts without waiting for leases that it granted before the crash. */
 export class ForgetsLeases extends Primary {
   protected override expectLeases(): void {
     for (const backup of this.backups()) this.leaseEnds.set(backup, -Infinity);
   }
 }
 
-/** Treats the state on its disk as committed. */
+/** Bug: treats the state on its disk as committed after a restart. */
 export class ServesRecoveredWriteAtOnce extends Primary {
   protected override begin(): void {
     this.committed = this.state.sequence;
@@ -98,21 +98,21 @@ export class ExecutesRepeatedWrites extends Primary {
   }
 }
 
-/** Executes several writes concurrently, each on the state at its arrival. */
+/** Bug: executes writes concurrently, each based on the state at its arrival. */
 export class ExecutesConcurrently extends Primary {
   override write(write: RegisterWrite): Promise<void> {
     return this.executeOnce(write);
   }
 }
 
-/** Does not wait for the write in flight, and may show its value. */
+/** Bug: a read does not wait for the write in flight, and may return its uncommitted value. */
 export class ReadsOutOfTurn extends Primary {
   override async read(key: string): Promise<Answer> {
     return this.valueOf(key);
   }
 }
 
-/** Keeps the request's key in a field, which the next request overwrites while this one waits. */
+/** Bug: keeps the request's key in a field, which the next request overwrites while this one waits. */
 export class AnswersAnotherRequest extends Primary {
   private key = '';
 

@@ -7,12 +7,12 @@ import { COVERAGE_POINTS, primaryBackup } from './scenario';
 import { run } from './soak';
 import { VARIANTS, type VariantName } from './variants';
 
-/** The host may be busy. */
+/** A generous test timeout in milliseconds, because the machine may be busy. */
 const PATIENCE = 300_000;
 
 const NAMES = Object.keys(VARIANTS) as VariantName[];
 
-/** Enough for each mistake to be caught. */
+/** Enough seeds to find every injected bug. */
 const SEEDS = 150;
 
 const NO_CHECKS = { history: false, invariants: false, liveness: false };

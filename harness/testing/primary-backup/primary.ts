@@ -35,7 +35,7 @@ export class Primary extends Replica {
     return Array.from({ length: this.storeCount - 1 }, (_, i) => i + 2);
   }
 
-  /** In turn: no write is in flight then, and the state is committed. */
+  /** Reads are queued behind writes, so no write is in flight and the state is committed. */
   read(key: string): Promise<Answer> {
     return this.inTurn(async () => this.valueOf(key));
   }
@@ -71,7 +71,10 @@ export class Primary extends Replica {
       if (!this.has(backup)) this.interfaces.messages.send(backup, 'replicate', body);
   }
 
-  /** A backup gets no new lease before it has the last write, so these times do not change. */
+  /**
+   * Retries the commit when the leases end. A backup gets no new lease until it has the last write, so the end times
+   * are fixed.
+   */
   private tryCommitAfterLeases(): void {
     const { runtime } = this.interfaces;
     for (const end of this.leaseEnds.values()) {
@@ -122,7 +125,7 @@ export class Primary extends Replica {
     this.interfaces.messages.send(to, 'grant', body);
   }
 
-  /** A backup without the last write would answer with an older value. */
+  /** Only a backup that has the last write gets a lease. Any other would answer with a stale value. */
   protected deservesLease(sequence: number): boolean {
     return sequence === this.state.sequence;
   }

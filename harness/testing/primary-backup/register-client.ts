@@ -12,7 +12,7 @@ import type { RegisterWrite } from './state';
 
 export type RegisterHistory = History<KeyValueInput, KeyValueOutput>;
 
-/** How often, and how long each time, a client tries. */
+/** How often a client retries, and how long each attempt may take. */
 export interface RetryOptions {
   readonly tries: number;
   readonly timeoutMs: number;
@@ -50,7 +50,7 @@ export class RegisterClient {
     );
   }
 
-  /** Reads at store `at` until it answers; it may send the client elsewhere. */
+  /** Reads from store `at`, and retries until it gets an answer. The store may redirect the client. */
   async read(key: string, at: number, retry: RetryOptions): Promise<void> {
     const send = (): Promise<CallResult<Answer>> =>
       this.client.call(this.stores[at - 1]!, `get ${key}`, 'read', key, retry.timeoutMs);
@@ -65,7 +65,10 @@ export class RegisterClient {
     return answer !== 'elsewhere';
   }
 
-  /** Repeats until an answer is `good`. The outcome is unknown if the outcome of any try was unknown. */
+  /**
+   * Retries until `good` accepts an answer. If all attempts fail and any had an unknown outcome, the outcome is
+   * unknown.
+   */
   private async tryAgain<Response>(
     what: string,
     { tries, pauseMs }: RetryOptions,

@@ -23,7 +23,7 @@ const STORES = 3;
 const CLIENTS = 4;
 const OPERATIONS = 20;
 
-/** Virtual milliseconds. */
+/** Faults start before `untilMs` and last at most `longestMs`, in virtual milliseconds. */
 const FAULTS = { untilMs: 300, longestMs: 500 };
 /** Clients start no operation after this time. */
 const CLIENTS_UNTIL_MS = 1200;
@@ -36,7 +36,7 @@ const UNTIL_ANSWERED = { tries: Infinity, timeoutMs: Infinity, pauseMs: 100 };
 /** The name of the module with a store's code. */
 export const PROTOCOL = 'protocol';
 
-/** The checks of a scenario. Leaving one out shows what only that check finds. */
+/** The checks that the scenario runs. Tests disable one to show which bugs only that check finds. */
 export interface Checks {
   readonly history: boolean;
   readonly invariants: boolean;
@@ -93,7 +93,7 @@ async function useRegister(context: ScenarioContext, client: RegisterClient, sto
   const { choices } = context.simulation;
   let at = 0;
   for (let i = 1; i <= OPERATIONS && context.simulation.now < CLIENTS_UNTIL_MS * MICROSECONDS_PER_MILLISECOND; i++) {
-    // Half of the pauses are zero: a value is read immediately after it was written.
+    // Half of the pauses are zero, so that a value is often read immediately after it was written.
     at += Math.max(0, chooseBetween(choices, PAUSE, client.id, i, -MAX_PAUSE_MS, MAX_PAUSE_MS));
     await context.simulation.sleep(Math.max(0, at - context.simulation.now / MICROSECONDS_PER_MILLISECOND));
     await useOnce(context, client, i, storeCount);

@@ -9,7 +9,10 @@ export interface Soak {
   readonly seeds: number;
   /** Called with one line of results. */
   readonly print?: (line: string) => void;
-  /** Wall time in seconds, from any start. The simulation has no wall time. */
+  /**
+   * Returns the wall time in seconds, from any origin. It is passed in because the simulation has no access to wall
+   * time.
+   */
   readonly seconds?: () => number;
 }
 

@@ -18,7 +18,7 @@ const MONOTONIC = 'monotonic sequence';
 const CURRENT_READS = 'current reads';
 const LIVENESS = 'liveness';
 
-/** Keyed by name. */
+/** All variants with an injected bug, keyed by name. */
 export const VARIANTS = {
   'answers-before-replication': {
     bug: 'answers when the write is on its own disk',

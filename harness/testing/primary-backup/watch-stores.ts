@@ -17,7 +17,7 @@ export function watchStores(context: ScenarioContext, stores: readonly Simulated
   });
 }
 
-/** Committed writes are on the disks of a majority. */
+/** Checks that committed writes are on the disks of a majority. */
 function checkMajority(context: ScenarioContext, stores: readonly WatchedStore[]): void {
   const committed = stores[0]!.committed;
   const having = stores.filter((store) => store.durable.sequence >= committed);
@@ -28,7 +28,7 @@ function checkMajority(context: ScenarioContext, stores: readonly WatchedStore[]
   if (having.length < stores.length && committed > 0) context.cover('a write was committed without a backup');
 }
 
-/** A store that would answer a read has all committed writes. */
+/** Checks that every store that would answer a read has all committed writes. */
 function checkReaders([primary, ...backups]: readonly WatchedStore[]): void {
   for (const { actor, reads } of backups) {
     const message = (): string =>
@@ -37,7 +37,7 @@ function checkReaders([primary, ...backups]: readonly WatchedStore[]): void {
   }
 }
 
-/** Stores with the same sequence number have the same state. */
+/** Checks that stores with the same sequence number have the same state. */
 class Agreement {
   private readonly known = new Map<number, { readonly state: string; readonly actor: string }>();
 
@@ -57,7 +57,7 @@ class WatchedStore {
   durable: State = EMPTY_STATE;
   /** The highest write that any incarnation of this store has reported as committed. */
   committed = 0;
-  /** The last write that it would answer a read with; `undefined` if it would not answer. */
+  /** The sequence number of the state that the store would answer a read with; `undefined` if it would not answer. */
   reads: number | undefined;
   private tree: unknown;
   private status: Status | undefined;

@@ -1,4 +1,4 @@
-/** Goal: a solution gets what depends on its inputs alone, and is told what to use instead of the rest. */
+/** Goal: a solution can use deterministic globals. For all others, it gets an error that names the replacement. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 interface Evaluation {
   readonly forbidden: string[];
   readonly lines: string[];
-  /** The value of an expression in a solution's module. */
+  /** Evaluates an expression inside a solution's module. */
   evaluate(expression: string): unknown;
 }
 
@@ -64,7 +64,7 @@ test.each([
   ['(0, eval)("1")', 'eval', 'write the code in a file of the part'],
   ['Function("return 1")()', 'Function', 'write the code in a file of the part'],
   ['global', 'global', 'use globalThis'],
-  // Node 20 does not have it.
+  // Node 20 has no `WebSocket`, but the name must be refused there, too.
   ['typeof WebSocket', 'WebSocket', INTERFACES],
 ])('%s is refused when the file is compiled, with its line and what to use instead', (expression, what, instead) => {
   const { evaluate } = solution();
@@ -84,7 +84,7 @@ test.each([
 ])('%s is refused when it is called, and the run hears of it', (expression, what, instead) => {
   const { forbidden, evaluate } = solution();
   expect(() => evaluate(expression)).toThrow(new ForbiddenCall(because(what, instead)));
-  // For a solution that catches the error.
+  // The watcher is told as well, in case the solution catches the error.
   expect(forbidden).toEqual([because(what, instead)]);
 });
 

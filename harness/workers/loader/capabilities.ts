@@ -31,7 +31,8 @@ export function makeCapabilities(watcher: CodeWatcher, more: Capabilities = {}):
     Date: seededDate(refuse),
     Math: seededMath(refuse),
     console: tracedConsole(watcher),
-    // The constructor that instances have. The global one can change how all stacks are printed.
+    // Use the constructor that error instances refer to. The global `Error` would let a solution change how all stacks
+    // are printed.
     Error: Error.prototype.constructor,
     queueMicrotask: Object.freeze((callback: () => void): void => queueMicrotask(callback)),
     structuredClone: Object.freeze((value: unknown): unknown => structuredClone(value)),
@@ -41,7 +42,10 @@ export function makeCapabilities(watcher: CodeWatcher, more: Capabilities = {}):
 
 type Refuse = (what: string, instead?: string) => never;
 
-/** Without a prototype, so that nothing is reached but what is listed; every other global name refuses. */
+/**
+ * Creates the solution's `globalThis`. It has no prototype, so only the listed names are reachable; any other global
+ * name throws.
+ */
 function makeGlobalThis(made: Readonly<Record<string, unknown>>, refuse: Refuse): object {
   const whole = Object.create(null) as object;
   for (const name of globalNames()) {
@@ -54,7 +58,7 @@ function makeGlobalThis(made: Readonly<Record<string, unknown>>, refuse: Refuse)
   return Object.freeze(whole);
 }
 
-/** `new Date(0)` depends on its inputs alone and stays; what reads the clock is refused. */
+/** The solution's `Date`. Deterministic uses such as `new Date(0)` work, but reading the clock is refused. */
 function seededDate(refuse: Refuse): unknown {
   // The constructor that instances have, which `lockdown` has separated from the global one.
   const shared = Date.prototype.constructor as DateConstructor;
@@ -75,10 +79,10 @@ function seededMath(refuse: Refuse): unknown {
   return Object.freeze(Object.defineProperties({}, { ...descriptors, random }));
 }
 
-/** Node would hand its own functions to the methods by which an object prints itself. They belong to the host. */
+/** Disables custom inspect methods. Node would pass host functions to them, which a solution must not get. */
 const PRINTED_BY_NODE = { customInspect: false };
 
-/** Lines go into the trace, where a report shows them at their virtual time. */
+/** A console that writes to the trace, so that a report shows each line at its virtual time. */
 function tracedConsole(watcher: CodeWatcher): unknown {
   const write = Object.freeze((...values: unknown[]): void =>
     watcher.output(formatWithOptions(PRINTED_BY_NODE, ...values)),

@@ -1,4 +1,4 @@
-/** A place in a file. The line is from 1, the column from 0. */
+/** A position in a file. Lines count from 1, columns from 0. */
 export interface CodePlace {
   readonly line: number;
   readonly column: number;

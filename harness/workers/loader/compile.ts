@@ -6,22 +6,25 @@ import { loadTool } from '#harness/workers/loader/load-tool';
 import { showPath } from '#harness/workers/loader/show-path';
 import { cached } from '#harness/workers/loader/source-cache';
 
-/** A module's code as a function of the names that a module can use. Each call gives a fresh instance. */
+/**
+ * A compiled module, wrapped in a function whose parameters are the names that it may use. Each call creates a fresh
+ * instance.
+ */
 export type ModuleFunction = (...parameters: unknown[]) => void;
 
 export interface CompileOptions {
   readonly file: string;
-  /** TypeScript. */
+  /** The TypeScript source. */
   readonly source: string;
-  /** The names under which the module sees what its function is called with. */
+  /** The parameter names of the wrapper function, which the module sees as globals. */
   readonly parameterNames: readonly string[];
   /** Refuse global names that a solution may not use. */
   readonly restricted: boolean;
 }
 
 /**
- * Compiles a TypeScript file. The same file gives the same function again, so that its optimized code serves the
- * solution of every part.
+ * Compiles a TypeScript file. The function is cached per file, so that V8's optimized code is reused when the next part
+ * is graded.
  *
  * @throws SolutionError naming the file and the line
  * @throws ForbiddenCall for a global name that a solution may not use, with what to use instead
@@ -40,8 +43,8 @@ export function compileModule(options: CompileOptions): ModuleFunction {
 
 function newFunction({ file, source, parameterNames, restricted }: CompileOptions): ModuleFunction {
   const code = toJavaScript(file, source);
-  // On one line with the code's first line, so that line numbers stay. Strict, so that `this` is never the global
-  // object.
+  // The wrapper shares the code's first line, so that line numbers do not shift. Strict mode keeps `this` from being
+  // the global object.
   const wrapped = `(function (${parameterNames.join(', ')}) {'use strict';${code}\n})`;
   if (restricted) {
     const names = cached('names', file, `${parameterNames.join()}\n${source}`, () =>
@@ -55,18 +58,20 @@ function newFunction({ file, source, parameterNames, restricted }: CompileOption
 const functions = new Map<string, ModuleFunction>();
 
 /**
- * A whole solution with the cluster has about 200 files. The zoo has many solutions, and the oldest functions are
- * discarded.
+ * The maximum number of cached module functions; the oldest are evicted. One solution with the cluster has about 200
+ * files, but the zoo has many solutions.
  */
 const MAX_FUNCTIONS = 1_000;
 
-/** Loaded when a file has changed: it takes as long as the start of a small simulation. */
+/**
+ * Loads the analysis lazily, only if a file has changed, because loading takes as long as starting a small simulation.
+ */
 function loadAnalysis(): typeof FreeIdentifiersFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return loadTool(() => require('#harness/workers/loader/free-identifiers') as typeof FreeIdentifiersFile);
 }
 
-/** A name that is no global name at all is left for the run, which says that it is not defined. */
+/** Throws if the code uses a forbidden global. Unknown names are ignored here: they fail at run time as not defined. */
 function refuseGlobals(file: string, code: string, names: readonly FreeIdentifiersFile.FreeIdentifier[]): void {
   const refused = names.find(({ name }) => isRefusedGlobal(name));
   if (refused === undefined) return;

@@ -7,15 +7,15 @@ import { decodeText } from '#kit/decode-text';
 
 const FOLDER = join(__dirname, '..', '..', '..', '.cache', 'solution-code');
 
-/** What the values depend on, besides the sources: the packages that make them, and our code that calls these. */
+/** The inputs of the cached values other than the sources: the compiler packages, and our code that calls them. */
 const MAKERS = [
   ...['@swc/core', 'acorn', 'eslint-scope'].map((name) => require.resolve(`${name}/package.json`)),
   ...['javascript.ts', 'free-identifiers.ts'].map((name) => join(__dirname, name)),
 ];
 
-/** Texts in `.cache/solution-code`. */
+/** Stores cached texts as files in `.cache/solution-code`. */
 export class CompiledFiles implements TextStore {
-  /** At both ends of each file. */
+  /** A hash that is written at both ends of each file, to detect outdated and incomplete files. */
   private readonly mark = createHash('sha256')
     .update(MAKERS.map((path) => decodeText(readFileSync(path))).join('\n'))
     .digest('hex');
@@ -30,16 +30,16 @@ export class CompiledFiles implements TextStore {
     }
   }
 
-  /** In a checkout that cannot be written, nothing is kept. */
+  /** Stores a text, or does nothing if the checkout is not writable. */
   write(name: string, text: string): void {
     try {
       mkdirSync(FOLDER, { recursive: true });
-      // Two processes that write one file at the same time would mix their texts.
+      // Write to a temporary file and rename it, so that concurrent processes do not mix their texts.
       const own = join(FOLDER, `${name}.${process.pid}`);
       writeFileSync(own, this.mark + text + this.mark);
       renameSync(own, join(FOLDER, name));
     } catch {
-      // Each process makes the values itself.
+      // The cache is optional: without it, each process computes the values itself.
     }
   }
 }

@@ -19,7 +19,7 @@ export function findFile(home: string, path: string): string | undefined {
   return found;
 }
 
-/** Names that are equal on Windows and macOS have the same folded name. */
+/** Normalizes case and accents, so that names that are equal on Windows and macOS compare as equal. */
 export function folded(name: string): string {
   return name.normalize('NFC').toLowerCase();
 }

@@ -3,9 +3,9 @@ import { analyze } from 'eslint-scope';
 
 export interface FreeIdentifier {
   readonly name: string;
-  /** In the analysed code, from 1. */
+  /** The line in the analysed code, counted from 1. */
   readonly line: number;
-  /** From 0. */
+  /** The column, counted from 0. */
   readonly column: number;
 }
 

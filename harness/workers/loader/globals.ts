@@ -4,7 +4,7 @@
  * with another.
  */
 
-/** Names that depend on their inputs alone, and whose objects are frozen before a solution loads. */
+/** Deterministic globals. Their objects are frozen before a solution loads. */
 export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
   ...['undefined', 'NaN', 'Infinity', 'isNaN', 'isFinite', 'parseInt', 'parseFloat'],
   ...['encodeURI', 'encodeURIComponent', 'decodeURI', 'decodeURIComponent'],
@@ -17,8 +17,8 @@ export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Refused names that some versions of Node or some browsers do not have. So a solution has the same result on each of
- * them.
+ * Forbidden globals that some browsers or versions of Node lack. They are listed so that a solution gets the same
+ * result everywhere.
  */
 const REFUSED_EVERYWHERE: ReadonlySet<string> = new Set([
   ...['process', 'Buffer', 'global', 'setImmediate', 'clearImmediate'],
@@ -26,7 +26,7 @@ const REFUSED_EVERYWHERE: ReadonlySet<string> = new Set([
   ...['DisposableStack', 'AsyncDisposableStack', 'SuppressedError'],
 ]);
 
-/** A name that is no global name at all is not refused. */
+/** Whether a solution may not use this global. Returns false for a name that is not a global. */
 export function isRefusedGlobal(name: string): boolean {
   return !ALLOWED_GLOBALS.has(name) && (name in globalThis || REFUSED_EVERYWHERE.has(name));
 }
@@ -43,7 +43,7 @@ const BYTES = 'use Uint8Array, and the functions of kit/bytes';
 const MICROTASK = 'use queueMicrotask or a promise';
 const COLLECTOR = 'close or delete what is no longer needed; the machine decides when the collector runs';
 const EVAL = 'write the code in a file of the part';
-/** The default for a refused name that is not listed below: it accesses the world outside of the store. */
+/** The advice for a forbidden global that has no specific advice below. */
 const INTERFACES =
   'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
 
@@ -65,14 +65,15 @@ const INSTEAD: Readonly<Record<string, string>> = {
   WebAssembly: 'write TypeScript',
   SharedArrayBuffer: 'use ArrayBuffer',
   Atomics: 'await a promise',
-  // The simulation reads what a solution gives it. A proxy could answer each time something else.
+  // The simulation reads the values that a solution passes to it, and a proxy could return something different on each
+  // read.
   Proxy: 'write an object with methods',
   eval: EVAL,
   Function: EVAL,
   global: 'use globalThis',
 };
 
-/** The sentence that refuses `what`, a global name or a member of one. */
+/** The error message for the use of `what`, a forbidden global or a member of one. */
 export function forbiddenMessage(
   what: string,
   instead: string = INSTEAD[what.split(/[.(]/)[0]!.replace(/^new /, '')] ?? INTERFACES,

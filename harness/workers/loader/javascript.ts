@@ -19,13 +19,13 @@ import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
 
 interface CompiledSource {
   readonly code: string;
-  /** Its `sources` name the file that was compiled first. */
+  /** The source map. Its `sources` name the first file that was compiled with this text. */
   readonly map: SourceMapPayload;
 }
 
 keepValuesIn(new CompiledFiles());
 
-/** Compiled code by its file, for stacks that name the lines of the source. */
+/** The compiled code of each file. Its source map translates stack traces to source lines. */
 const compiledCode = new Map<string, string>();
 
 /** Evaluates an expression. Stack traces attribute it to `file`. */
@@ -35,7 +35,8 @@ export function evaluate(file: string, expression: string): unknown {
 }
 
 /**
- * The line in the TypeScript file, from 1, of a place in the code that `toJavaScript` made from it; `column` is from 0.
+ * Maps a position in the output of `toJavaScript` to a line of the TypeScript file. Lines count from 1, `column` from
+ * 0.
  */
 export function originalLine(code: string, line: number, column: number): number | undefined {
   return originalPlaces(code)({ line, column })?.line;
@@ -67,7 +68,7 @@ export function toJavaScript(file: string, source: string): string {
   return `${compiled.code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
-/** Loaded when a file has changed: it takes a tenth of the time in which a worker starts. */
+/** Loads the compiler lazily, only if a file has changed, because loading takes a tenth of a worker's startup time. */
 function loadCompiler(): typeof Swc {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return loadTool(() => require('@swc/core') as typeof Swc);
@@ -76,7 +77,7 @@ function loadCompiler(): typeof Swc {
 function transform(file: string, source: string): CompiledSource {
   const compiler = loadCompiler();
   try {
-    // A first line for the shell becomes a comment, so that the line numbers stay correct.
+    // Turn a shebang line into a comment instead of removing it, so that the line numbers stay correct.
     const text = source.replace(/^#!/, '//');
     const { code, map } = compiler.transformSync(text, {
       ...SWC_OPTIONS,
@@ -92,8 +93,8 @@ function transform(file: string, source: string): CompiledSource {
 }
 
 /**
- * Stacks of compiled files show the places in their sources. Called once in a process; it adds to what the compiler
- * hook installed.
+ * Makes stack traces of compiled files show source positions. Call it once per process; it extends the mapping that the
+ * compiler hook installed.
  */
 export function mapStacks(): void {
   install({ environment: 'node', retrieveFile: (path) => compiledCode.get(path) ?? '' });

@@ -19,7 +19,7 @@ interface Tree {
   instance(): ModuleScope;
 }
 
-/** A tree with `parts/lab1`, `parts/lab2` and `cluster`. */
+/** Creates a temporary directory tree with `parts/lab1`, `parts/lab2` and `cluster`. */
 function tree(files: Files): Tree {
   const root = mkdtempSync(join(tmpdir(), 'typekv-loader-'));
   folders.push(root);

@@ -21,14 +21,14 @@ export interface ModuleLoaderOptions {
   readonly root: string;
   /** The folder of each part: `lab1` → `…/labs/lab1`. */
   readonly parts: ReadonlyMap<string, string>;
-  /** The folders with given code of which each instance has its own modules. Default: `cluster` and `sql`. */
+  /** The folders of given code that are instantiated separately for each store. Default: `cluster` and `sql`. */
   readonly ownFolders?: readonly string[];
   /**
    * A folder with the layout of `root`. If it has a file of `ownFolders`, the loader compiles that text instead of the
    * original. Imports and stacks still use the original's path. Default: none.
    */
   readonly overlay?: string | undefined;
-  /** Gives modules that all stores share, which have no state: `#kit/…`, and the packages that given code uses. */
+  /** Loads the stateless modules that all stores share: `#kit/…`, and the packages that given code uses. */
   readonly requireShared: (name: string) => unknown;
 }
 
@@ -38,8 +38,9 @@ const PARAMETERS = ['exports', 'require', 'module'] as const;
 const OF_STORES = ['cluster', 'sql'];
 
 /**
- * Serves the part map of package.json inside the grader: takes each part from any folder, and gives every store of
- * every run fresh instances of the solution's modules and of the given code around them. Files are compiled once.
+ * Loads a solution inside the grader, in place of the `imports` map in package.json. Each part can come from any
+ * folder. Every store of every run gets fresh instances of the solution's modules and of the given code around them.
+ * Files are compiled once.
  */
 export class ModuleLoader implements CodeSource {
   /** The files that were taken from the overlay so far: `cluster/store/store.ts`. */
@@ -77,7 +78,7 @@ export class ModuleLoader implements CodeSource {
     const require = Object.freeze((wanted: unknown): unknown =>
       this.load(checkName(wanted, file), file, instances, capabilities),
     );
-    // Stacks show this name for the frame of a module's own statements.
+    // Stack traces show this variable's name for the module's top-level code.
     const topLevel = this.compile(file);
     try {
       topLevel(module.exports, require, module, ...this.capabilityNames.map((capability) => capabilities[capability]));
@@ -88,8 +89,8 @@ export class ModuleLoader implements CodeSource {
   }
 
   /**
-   * Node resolves a module again for each request, which would be most of the cost of a new instance. Parts reach this
-   * code only if they were not given.
+   * Loads a shared module and caches it, because Node's module resolution would be most of the cost of a new instance.
+   * A part is loaded this way only if no folder was given for it.
    */
   private requireShared(name: string, importer: string | undefined): unknown {
     if (!this.shared.has(name)) this.shared.set(name, this.findShared(currentImport(name), importer));
@@ -102,7 +103,7 @@ export class ModuleLoader implements CodeSource {
       return this.shareModule(name);
     } catch (error) {
       if (!isModuleMissing(error)) throw error;
-      // A solution can name a module of the kit that has never existed.
+      // A solution may import a kit module that does not exist. That is its own mistake, not an internal error.
       const isMistyped =
         this.partOf(importer) !== undefined && !existsSync(join(this.options.root, `${name.slice(1)}.ts`));
       throw isMistyped ? error : brokenInstallation(error.message.split('\n', 1)[0]!);
@@ -121,8 +122,8 @@ export class ModuleLoader implements CodeSource {
   }
 
   /**
-   * The error that a solution's module threw while it was loaded, with the file's name. An error that already names it
-   * is unchanged.
+   * Adds the file's name to an error that a solution's module threw while loading, unless the error already names the
+   * file.
    */
   private loadError(file: string, error: unknown): unknown {
     if (RunFailed.is(error)) return error;
@@ -155,7 +156,7 @@ export class ModuleLoader implements CodeSource {
     return decodeText(readFileSync(join(overlay, path)));
   }
 
-  /** The file behind a name; `undefined` for a module that is shared. */
+  /** Resolves an import to a file; `undefined` for a shared module. */
   private resolve(name: string, importer: string | undefined): string | undefined {
     if (name.startsWith('.')) return this.existing(this.resolveRelative(name, importer), name, importer);
     if (this.partOf(importer) !== undefined && !isForSolutions(name))
@@ -168,7 +169,7 @@ export class ModuleLoader implements CodeSource {
     return undefined;
   }
 
-  /** @param path `lab1/raw-api` */
+  /** @param path the import without its prefix: `lab1/raw-api` */
   private resolvePart(name: string, path: string, importer: string | undefined): string | undefined {
     const [part = '', ...file] = path.split('/');
     const home = this.options.parts.get(part);
@@ -205,12 +206,12 @@ export class ModuleLoader implements CodeSource {
 
 type Instances = Map<string, { exports: unknown }>;
 
-/** `#labs/lab2a/log` for a file in the folder of a part. */
+/** The import name of a file in a part's folder: `#labs/lab2a/log`. */
 function nameOf(file: string, home: string): string {
   return `#labs/${[basename(home), ...relative(home, file).split(sep)].join('/').replace(/\.ts$/, '')}`;
 }
 
-/** A module that exports what `adaptExports` makes of its exports. */
+/** Wraps a module, so that its exports pass through `adaptExports`. */
 function adapted(name: string, source: string, run: ModuleFunction): ModuleFunction {
   return (exports, require, module, ...capabilities) => {
     run(exports, require, module, ...capabilities);
@@ -219,7 +220,10 @@ function adapted(name: string, source: string, run: ModuleFunction): ModuleFunct
   };
 }
 
-/** Engines reach the real disk; a name with `..` in it would lead anywhere. */
+/**
+ * Whether a solution may import this shared module. Engines are excluded because they reach the real disk, and names
+ * with `..` because they could lead anywhere.
+ */
 function isForSolutions(name: string): boolean {
   const [folder, ...path] = name.split('/');
   if (path.length === 0 || path.some((step) => step === '..' || step === '.' || step === '')) return false;
@@ -227,8 +231,8 @@ function isForSolutions(name: string): boolean {
 }
 
 /**
- * Compiled code calls `require` by this name, and so can a solution. With an object, each use of the name could give
- * another one.
+ * Checks that the argument of `require` is a string. A solution can call `require` directly, and an object could
+ * convert to a different name on each use.
  */
 function checkName(name: unknown, importer: string): string {
   if (typeof name === 'string') return name;

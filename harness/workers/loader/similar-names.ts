@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { folded } from '#harness/workers/loader/find-file';
 
 /**
- * Whether a person may have meant the name `wanted` by the name `name`: it is a copy, or has another ending or other
+ * Whether the file name `name` is probably a misspelling of `wanted`: a copy, or a name with another extension or other
  * separators.
  *
  * *Example:* `raw-api.ts.txt`, `raw-api (1).ts` and `RawApi.ts` for `raw-api.ts`.
@@ -13,7 +13,7 @@ export function isSimilar(name: string, wanted: string): boolean {
   return essence(name) === essence(wanted);
 }
 
-/** A name without the marks of a copy, the ending and the separators. */
+/** Normalizes a file name by removing copy markers such as ` (1)`, the extension and the separators. */
 function essence(name: string): string {
   return folded(name)
     .replace(/^copy of | ?-? copy\b| ?\(\d+\)/g, '')
@@ -30,8 +30,7 @@ export function isForeign(name: string): boolean {
 }
 
 /**
- * The files below `folders` that a person may have meant by the missing file `path`, which may also be in a wrong
- * folder.
+ * The files below `folders` whose names are similar to that of the missing file `path`, in whatever subfolder they are.
  */
 export function similarFiles(path: string, folders: readonly string[]): readonly string[] {
   return folders.flatMap(filesBelow).filter((file) => isSimilar(basename(file), basename(path)));
@@ -45,7 +44,7 @@ function filesBelow(folder: string): readonly string[] {
   });
 }
 
-/** None if there is no such folder. */
+/** The entries of a folder; empty if the folder does not exist. */
 function entriesOf(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).sort((left, right) => (left.name < right.name ? -1 : 1));

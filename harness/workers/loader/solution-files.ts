@@ -8,12 +8,12 @@ import { showPath } from '#harness/workers/loader/show-path';
 import { similarFiles } from '#harness/workers/loader/similar-names';
 import { SolutionError } from '#harness/workers/loader/solution-error';
 
-/** More is no source file that a person wrote. Bytes. */
+/** The maximum size of a source file. No handwritten file is larger. */
 const MAX_SOURCE_BYTES = 1_000_000;
 
 /**
- * The TypeScript file that an import of `path` means; `undefined` if there is none. As for the compiler, `names.js` is
- * the name of the compiled file, and means `names.ts`.
+ * Resolves an import of `path` to a TypeScript file; `undefined` if there is none. As in the compiler, `names.js`
+ * resolves to `names.ts`.
  *
  * @param home the part's folder; `undefined` for a given file
  */
@@ -26,7 +26,7 @@ export function typescriptFile(path: string, home: string | undefined): string |
 }
 
 /**
- * Says that the file which an import of `path` means is missing, and which file a person may have meant by it.
+ * The error message for an import of a missing file. It suggests files with similar names.
  *
  * @param why a note in parentheses, or nothing
  * @param parts the folders of the parts
@@ -41,11 +41,11 @@ export function describeMissing(path: string, why: string, parts: readonly strin
 }
 
 /**
- * Reads a source file of a part, which must really lie in the part's folder, whatever links lead to it.
+ * Reads a source file of a part. After symbolic links are resolved, the file must be inside the part's folder.
  *
  * @param home the part's folder
  * @throws ForbiddenCall for a file outside of the folder
- * @throws SolutionError for what is no regular file, cannot be read, or is too large
+ * @throws SolutionError if the path is not a regular file, cannot be read, or is too large
  */
 export function readSolutionFile(file: string, home: string): string {
   const realHome = realpathSync(home);

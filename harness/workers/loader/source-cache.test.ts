@@ -10,7 +10,7 @@ const NAME = `test-${process.pid}`;
 const entries = (): readonly string[] => readdirSync(FOLDER).filter((name) => name.startsWith(NAME));
 afterEach(() => entries().forEach((name) => rmSync(join(FOLDER, name))));
 
-/** As in a new process. Returns the number of values that were made. */
+/** Looks up `texts` with an empty in-memory cache, as a new process would. Returns the number of cache misses. */
 function inNewProcess(texts: readonly string[]): number {
   let made = 0;
   jest.isolateModules(() => {

@@ -1,4 +1,4 @@
-/** Keeps texts for the next process. */
+/** Persistent storage for cached texts, which later processes can read. */
 export interface TextStore {
   read(name: string): string | undefined;
   write(name: string, text: string): void;
@@ -12,22 +12,21 @@ interface Entry {
 let store: TextStore | undefined;
 const values = new Map<string, unknown>();
 
-/** Without a store, as in a browser, values are kept in this process only. */
+/** Sets the persistent store of the cache. Without one, as in a browser, values are cached only in memory. */
 export function keepValuesIn(newStore: TextStore): void {
   store = newStore;
 }
 
-/** Of each file and purpose, at most so many texts are in the store. */
+/** The maximum number of stored texts per file and purpose. */
 const TEXTS_PER_FILE = 16;
 
 /**
- * What `make` makes of a source, so that a worker compiles only what was edited. Solutions share most of their files,
- * for example all mutants of the zoo.
+ * Caches the result of `make` for a source text, so that a worker compiles only edited files. Solutions, such as the
+ * mutants of the zoo, share most of their files.
  *
- * @param purpose what is made: a word
- * @param file the path of the source. Sources with the same name in two folders replace each other in the store after a
- *   while.
- * @param make a function of `text` alone. Its value can be written as JSON.
+ * @param purpose one word that names the kind of value
+ * @param file the path of the source. Files with the same name in different folders eventually evict each other.
+ * @param make a pure function of `text`, whose result can be serialized as JSON
  */
 export function cached<Value>(purpose: string, file: string, text: string, make: () => Value): Value {
   const key = `${purpose}\n${text}`;
@@ -46,7 +45,7 @@ function read(name: string, text: string): unknown {
     const known = JSON.parse(entry) as Entry;
     return known.text === text ? known.value : undefined;
   } catch {
-    // The entry is damaged: it is written again.
+    // Treat a damaged entry as a cache miss, so that it is written again.
     return undefined;
   }
 }

@@ -11,7 +11,7 @@ import {
 } from '#harness/workers/pool/protocol';
 
 export interface TaskControl<Progress> {
-  /** [0] is incremented with every event, for the watchdog. */
+  /** Shared counters for the watchdog. Element 0 is incremented with every event. */
   readonly beats: Int32Array;
   /** True if the answer is no longer needed. */
   abandoned(): boolean;
@@ -62,7 +62,9 @@ function cpuMicroseconds(): number {
   return user + system;
 }
 
-/** Without it, a flood of output would stay in this process's memory until the memory is exhausted. */
+/**
+ * Makes writes to the stream synchronous. Otherwise a flood of output would be buffered until the memory is exhausted.
+ */
 function writeAtOnce(stream: NodeJS.WriteStream): void {
   (stream as { _handle?: { setBlocking?(on: boolean): void } })._handle?.setBlocking?.(true);
 }
@@ -77,12 +79,15 @@ function startWatchdog(): Int32Array {
     descriptor: WATCHDOG_DESCRIPTOR,
     parent: parentId(),
   };
-  // Without our own flags: the thread must not load the compiler.
+  // Start the thread without this process's flags, so that it does not load the compiler.
   new Worker(join(__dirname, 'watchdog.js'), { workerData, execArgv: [] }).unref();
   return new Int32Array(beats);
 }
 
-/** The process that started this one. It says who it is: it may be gone before this process can ask. */
+/**
+ * The id of the parent process. The parent passes it explicitly, because it may exit before this process can look it
+ * up.
+ */
 function parentId(): number | undefined {
   const [, , id] = process.argv;
   return id === undefined ? undefined : Number(id);

@@ -5,7 +5,7 @@ export type BudgetOwner = 'test' | 'grade';
 export class CpuBudget {
   private used = 0;
 
-  /** @param whole the budget of the whole, which includes this one */
+  /** @param whole the enclosing budget, which is charged as well */
   constructor(
     readonly owner: BudgetOwner,
     readonly seconds: number,
@@ -21,7 +21,7 @@ export class CpuBudget {
     this.whole?.spend(seconds);
   }
 
-  /** The budget that is used up: this one, or that of the whole; `undefined` while there is time left. */
+  /** The budget that is used up, either this one or the enclosing one; `undefined` while there is time left. */
   get exhausted(): CpuBudget | undefined {
     return this.used > this.seconds ? this : this.whole?.exhausted;
   }

@@ -1,28 +1,26 @@
 import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
 import type { Death } from '#harness/workers/pool/protocol';
 
-/** How a process has ended that the pool did not end itself. */
+/** Describes the exit of a process that the pool did not kill. */
 export interface ProcessExit extends Exit {
-  /** Its last words. */
+  /** The end of the process's standard error output. */
   readonly stderr: string;
-  /** Whether it ran a task. If not, no code of a solution was running. */
+  /** Whether the process was running a task. If not, no solution code was running. */
   readonly ranTask: boolean;
-  /** The memory that it used at its last heartbeat, and its limit. */
+  /** The memory that the process used at its last heartbeat, and its limit. */
   readonly residentBytes: number;
   readonly maxBytes: number;
 }
 
 /**
- * The signals by which a process ends through a mistake of its own. All others come from another process or from the
- * operating system.
+ * The signals that a process gets for its own errors. All others come from another process or from the operating
+ * system.
  */
 const OWN_SIGNALS: readonly string[] = ['SIGABRT', 'SIGBUS', 'SIGFPE', 'SIGILL', 'SIGSEGV', 'SIGSYS', 'SIGTRAP'];
 
 const OUT_OF_MEMORY = ['heap out of memory', 'Array buffer allocation failed'];
 
-/**
- * Decides whether a process has ended because of its task. If it was killed from outside, the task must not pay for it.
- */
+/** Determines why a process has ended. If it was killed from outside, its task is not to blame. */
 export function deathOf(exit: ProcessExit, system: System = THIS_SYSTEM): Death {
   const { code, stderr, ranTask, residentBytes, maxBytes } = exit;
   const signal = system.signalOf(exit, stderr.trim() !== '');

@@ -1,6 +1,6 @@
 /**
- * Goal: a child that has escaped from the loader costs the task that it runs, and no other. Method: a child that does
- * on demand what such code could do, and an honest task after each.
+ * Goal: a child process whose code escapes the loader's sandbox fails only its current task. Method: a child misbehaves
+ * on demand, and a normal task follows each misbehavior.
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ beforeEach(() => (pool = new WorkerPool<Misbehaviour, number, string>(() => new 
 afterEach(() => pool.close());
 
 async function deathOf(task: Misbehaviour): Promise<unknown> {
-  // Only an endless loop is one: a busy machine may need seconds to fill the memory.
+  // Use a short spin limit only for the endless loop: a busy machine may need seconds to fill the memory.
   const spinCpuSeconds = (): number => (task.kind === 'spin' ? 2 : 60);
   const end = (await pool.submit(task, { spinCpuSeconds }).end) as TaskEnd<string>;
   expect(await pool.submit({ kind: 'behave' }).end).toEqual({ kind: 'done', result: 'behaved' });

@@ -7,16 +7,16 @@ export type TaskEnd<Result> =
   | { readonly kind: 'broken'; readonly message: string };
 
 /**
- * What the pool needs of a worker: a process, or a thread of a page. It takes one task at a time. After a death it is
- * of no more use.
+ * A worker of the pool: a process, or a thread in a browser. It runs one task at a time, and cannot be reused after it
+ * dies.
  */
 export interface PoolWorker<Task, Progress, Result> {
-  /** It can take no more task. */
+  /** Whether the worker has ended, and cannot run any more tasks. */
   readonly gone: boolean;
   /**
-   * Runs `task`, and says how it ended. Never rejects.
+   * Runs `task`, and returns how it ended. Never rejects.
    *
-   * @param budget pays for the task's CPU time; when it is used up, the task ends
+   * @param budget is charged with the task's CPU time; when it is used up, the task ends
    * @param spinCpuSeconds see `SubmitOptions`
    */
   run(
@@ -25,9 +25,9 @@ export interface PoolWorker<Task, Progress, Result> {
     budget?: CpuBudget,
     spinCpuSeconds?: number,
   ): Promise<TaskEnd<Result>>;
-  /** The running task's answer is no longer wanted. */
+  /** Asks the worker to stop its task early, because the result is no longer needed. */
   abandon(): void;
-  /** Ends the worker, whatever it does. */
+  /** Kills the worker immediately. */
   kill(): void;
 }
 

@@ -2,7 +2,10 @@
 import type { BudgetOwner } from '#harness/workers/pool/cpu-budget';
 
 export type ToChild<Task> =
-  /** `spinCpuSeconds`: CPU time without an event after which the task is taken to spin; an integer. */
+  /**
+   * Starts a task. After `spinCpuSeconds` (an integer) of CPU time without an event, the task counts as an endless
+   * loop.
+   */
   | { readonly kind: 'task'; readonly task: Task; readonly spinCpuSeconds: number }
   /** Stop the running task as soon as possible. Its answer is not needed any more. */
   | { readonly kind: 'abandon' };
@@ -19,7 +22,7 @@ export interface CpuUse {
   readonly cpuMicroseconds: number;
 }
 
-/** Written by the watchdog thread of a child to this file descriptor: lines of JSON. */
+/** The file descriptor to which a child's watchdog thread writes its reports, as lines of JSON. */
 export const WATCHDOG_DESCRIPTOR = 4;
 
 export type WatchdogReport =
@@ -28,7 +31,7 @@ export type WatchdogReport =
    */
   | { readonly kind: 'alive'; readonly cpuMicroseconds: number; readonly residentBytes: number }
   /**
-   * The stack of the main thread, innermost frame first; empty if the thread cannot be paused, inside of a built-in
+   * The main thread is in an endless loop. The stack is empty if the thread cannot be paused, as in a built-in
    * function.
    */
   | Spin
@@ -36,7 +39,7 @@ export type WatchdogReport =
   | { readonly kind: 'blocked' }
   | { readonly kind: 'memory' };
 
-/** Lines and columns count from 1, in the code that runs, which is compiled from the file. */
+/** A position in the compiled code of a file. Lines and columns count from 1. */
 export interface StackFrame {
   readonly name: string;
   readonly file: string;
@@ -47,28 +50,31 @@ export interface StackFrame {
 /** A process has used too much CPU time without an event. */
 export interface Spin {
   readonly kind: 'spinning';
-  /** Where it was stopped, the innermost frame first. Empty inside of a built-in function. */
+  /** The stack at which the process was stopped, innermost frame first. Empty inside a built-in function. */
   readonly stack: readonly StackFrame[];
-  /** The stack from the innermost function that did not return afterwards. Missing if that is not known. */
+  /**
+   * The stack of the innermost function that never returned, which contains the endless loop. Missing if it is unknown.
+   */
   readonly endless?: readonly StackFrame[];
 }
 
 /** Why a child ended before its task did. */
 export type Death =
-  /** No event for `SPIN_CPU_SECONDS`: the stack of where it was then. */
+  /** The child ran no event for `SPIN_CPU_SECONDS`. The report includes its stack. */
   | Spin
   | { readonly kind: 'blocked' }
-  /** In a browser: its code did not pause for this time. Nobody can see where it was. */
+  /** Only in a browser: the worker did not yield for `seconds`. No stack is available there. */
   | { readonly kind: 'silent'; readonly seconds: number }
   | { readonly kind: 'memory' }
   | { readonly kind: 'output' }
   /**
-   * It used more than the budget of the task, its test or its grade; or the budget was used up before the task began.
+   * The child exceeded the CPU budget of the task, the test or the grade, or that budget was used up before the task
+   * began.
    */
   | { readonly kind: 'cpu'; readonly budgetSeconds: number; readonly owner: 'task' | BudgetOwner }
-  /** None of its threads has sent a heartbeat for long. */
+  /** The child has not sent a heartbeat for a long time. */
   | { readonly kind: 'unresponsive' }
-  /** It sent a message that a child never sends, or not in this state. */
+  /** The child sent a message that is invalid, or not allowed in its current state. */
   | { readonly kind: 'protocol'; readonly message: string }
   | { readonly kind: 'exit'; readonly code: number | null; readonly signal: string | null; readonly stderr: string }
   /**
@@ -77,26 +83,31 @@ export type Death =
    */
   | { readonly kind: 'killed'; readonly how: string };
 
-/** A child that takes more memory than this in all, its program and its buffers with it, is stopped. */
+/** The limit of a child's total memory, including code and buffers. A child that exceeds it is stopped. */
 export const MAX_RESIDENT_BYTES = 1_200_000_000;
 
-/** Code that uses this much CPU time without an event is taken to spin. A busy machine changes nothing about it. */
+/**
+ * Code that uses this much CPU time without an event counts as an endless loop. CPU time does not depend on the
+ * machine's load.
+ */
 export const SPIN_CPU_SECONDS = 10;
 
 /**
- * A main thread that uses no CPU time for this long without an event, in a task, waits for something outside of the
- * process.
+ * A task counts as blocked on something outside the process after this long without an event and without using CPU
+ * time.
  */
 export const BLOCKED_SECONDS = 30;
 
-/** The longest line of a watchdog, a stack of 50 frames, is far shorter. Characters. */
+/**
+ * The maximum length of a watchdog report in characters. The longest real one, a stack of 50 frames, is far shorter.
+ */
 const MAX_WATCHDOG_LINE = 100_000;
 
-/** Reads the lines of a watchdog from the pieces in which they come. */
+/** Splits the chunks of a watchdog's output into lines, and parses them. */
 export class WatchdogLines {
   private rest = '';
 
-  /** The reports that are complete now; `undefined` among them for an invalid line. */
+  /** Adds a chunk, and returns the reports that it completes. An invalid line yields `undefined`. */
   take(piece: string): (WatchdogReport | undefined)[] {
     const lines = (this.rest + piece).split('\n');
     this.rest = lines.pop()!;

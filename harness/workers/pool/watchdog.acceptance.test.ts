@@ -1,4 +1,4 @@
-/** The watchdog on processes of its own: what it reports is what the pool acts on. */
+/** Tests the watchdog in real processes, because the pool acts on its reports. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 
@@ -110,8 +110,7 @@ test(
     const child = spawn(process.execPath, ['-e', `${SETUP}\ncounters[1] = 0; setTimeout(() => { for (;;); }, 100);`], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    // The parent that was killed no longer reads. Whether this or the new parent is noticed first is a matter of
-    // chance.
+    // Close the pipe, as a killed parent would. The watchdog may first notice either the closed pipe or its new parent.
     child.stdout.once('data', () => child.stdout.destroy());
     const signal = new Promise((resolve) => child.on('exit', (_, by) => resolve(by)));
     const tooLate = setTimeout(() => child.kill('SIGINT'), 20_000);

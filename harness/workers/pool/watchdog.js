@@ -1,13 +1,13 @@
 'use strict';
 /**
- * A thread in every child of the pool. It watches a counter that the main thread raises with every event. When the main
- * thread uses CPU time for too long without an event, the watchdog pauses it through the inspector, takes its stack,
- * and reports it. It also reports a main thread that waits for something outside, a process that takes too much memory
- * (what V8 limits is only a part of it), and ends a process whose parent is gone.
+ * The watchdog thread of each child of the pool. It watches a counter that the main thread increments with every event.
+ * If the main thread uses too much CPU time without an event, the watchdog pauses it through the inspector and reports
+ * its stack. It also reports a blocked main thread and excessive memory use (V8 limits only the heap), and ends the
+ * process if its parent is gone.
  *
- * CPU time and not the clock: on a busy machine, a process that waits for a core has not spun.
+ * The limit is CPU time instead of wall time, because on a busy machine a healthy process may wait long for a core.
  *
- * Plain JavaScript, so that the thread does not have to load a compiler.
+ * This file is plain JavaScript, so that the thread does not have to load a compiler.
  */
 const { writeSync } = require('node:fs');
 const inspector = require('node:inspector');
@@ -21,8 +21,8 @@ const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
  */
 const { beats, blockedSeconds, maxHeapMegabytes, maxBytes, descriptor } = workerData;
 /**
- * [0]: raised with every event; [1]: while a task runs, the seconds of CPU time after which it is taken to spin;
- * otherwise 0.
+ * Element 0 is incremented with every event. Element 1 is the running task's spin limit in seconds of CPU time, or 0
+ * without a task.
  */
 const counters = new Int32Array(beats);
 
@@ -31,26 +31,26 @@ const SAMPLES_PER_SIGN = 4;
 const MEMORY_SAMPLE_MS = 50;
 /** A heartbeat is due early if the memory of the process has grown by this factor since the last one. */
 const GROWTH = 1.2;
-/** A main thread that uses less CPU time than this in a sample does nothing. */
+/** The main thread counts as idle if it uses less CPU time than this between two samples. */
 const IDLE_MICROSECONDS = 5_000;
-/** So many samples in a row without an event and without CPU time, while this thread gets its samples. */
+/** The main thread counts as blocked after this many consecutive idle samples without an event. */
 const BLOCKED_SAMPLES = (blockedSeconds * 1000) / SAMPLE_MS;
 
 /** The maximum number of frames of a stack, innermost first. It is enough to see the position in the code. */
 const MAX_FRAMES = 50;
-/** Steps from inside of Node to the code that it runs: an endless chain of microtasks pauses between two of them. */
+/**
+ * The maximum number of debugger steps from Node's internals to user code. An endless chain of microtasks pauses
+ * between two of them, inside Node.
+ */
 const MAX_STEPS = 20;
 /**
- * CPU time, but no more than the limit of the task. A built-in function, such as a search through 2^53 elements, cannot
- * be paused.
+ * The CPU time to wait for the main thread to pause, capped by the task's limit. A built-in function, such as a search
+ * through 2^53 elements, cannot be paused.
  */
 const PAUSE_WITHIN_MICROSECONDS = 5_000_000;
-/**
- * CPU time. A function that does not return within this time, after the limit has passed already, is taken to be
- * endless.
- */
+/** After the spin limit has passed, a function that does not return within this CPU time counts as endless. */
 const RETURN_WITHIN_MICROSECONDS = 500_000;
-/** More of the heap than this in use, and the collector is what spins. */
+/** If more than this fraction of the heap is in use, the garbage collector is spinning, not the solution. */
 const FULL_HEAP = 0.8;
 
 const parent = workerData.parent ?? process.ppid;
@@ -63,7 +63,7 @@ let residentBefore = 0;
 let reported = false;
 /** The CPU time until which the watchdog waits for the main thread to pause. */
 let pauseUntil = Infinity;
-/** The report if it does not pause by then. */
+/** Creates the report to send if the main thread does not pause in time. */
 let unpaused = () => (isResidentHeapFull() ? { kind: 'memory' } : { kind: 'spinning', stack: [] });
 
 const timer = setInterval(() => {
@@ -109,14 +109,14 @@ function write(line) {
   try {
     writeSync(descriptor, `${JSON.stringify(line)}\n`);
   } catch (error) {
-    // The parent is gone; Windows says EOF. An exception would end only this thread, and a main thread that spins would
-    // stay.
+    // The parent is gone (Windows reports EOF). Kill the process: an exception would end only this thread, and leave a
+    // spinning main thread.
     if (error.code === 'EPIPE' || error.code === 'EOF') process.kill(process.pid, 'SIGKILL');
     throw error;
   }
 }
 
-/** Once: the parent kills this process then. */
+/** Reports why the process must end. One report is enough, because the parent then kills the process. */
 function report(death) {
   if (reported) return;
   reported = true;
@@ -124,10 +124,10 @@ function report(death) {
 }
 
 /**
- * Pauses the main thread, and takes its stack. The innermost function may be a correct one that the endless loop calls.
- * So the thread then steps out of one function after the other, until one does not return.
+ * Pauses the main thread, and reports its stack. The innermost function may be a correct one that the endless loop
+ * calls. So the watchdog steps out of one function after the other, until one does not return.
  *
- * The timer stays meanwhile: without it nothing would keep this thread alive until the answer comes.
+ * The sampling timer keeps running, because nothing else keeps this thread alive until the inspector answers.
  */
 function reportStack() {
   cpuAtLastBeat = Infinity;
@@ -142,7 +142,8 @@ function reportStack() {
   const beat = counters[0];
   session.on('Debugger.paused', ({ params }) => {
     const stack = params.callFrames.slice(0, MAX_FRAMES).map((frame) => frameOf({ ...frame, ...frame.location }));
-    // The code was slow, not endless. It must not finish its task: the report would count for the next one.
+    // The code was slow, not endless. Report it before it finishes its task, or the report would be blamed on the next
+    // task.
     if (first !== undefined && counters[0] !== beat) return report({ kind: 'spinning', stack: first });
     if (stack.every(({ file }) => file.startsWith('node:')) && ++stepsInNode <= MAX_STEPS)
       return session.post('Debugger.stepInto');
@@ -170,8 +171,9 @@ function reportStack() {
   }
 
   /**
-   * A loop that awaits leaves its function in every round, so stepping out never ends. The inspector knows only the
-   * calls since it was connected. So the outermost function that it knows has run all the time.
+   * Reports an endless loop that awaits. Such a loop leaves its function in every iteration, so stepping out never
+   * ends. The inspector knows only the calls since it was connected, so the outermost function that it knows has been
+   * running all the time.
    */
   function reportAsyncLoop(stack, asyncStack) {
     const frames = [...stack];
@@ -192,7 +194,7 @@ function reportStack() {
   }
 }
 
-/** For a thread that does not answer: the heap is a part of what the process holds. */
+/** Estimates from the resident memory whether the heap is full. Used if the main thread does not answer. */
 function isResidentHeapFull() {
   return process.memoryUsage.rss() > heapLimitBytes();
 }

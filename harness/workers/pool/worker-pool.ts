@@ -3,31 +3,31 @@ import { type PoolWorker, type TaskEnd, overBudget } from '#harness/workers/pool
 
 export interface SubmitOptions<Progress> {
   readonly onProgress?: (progress: Progress) => void;
-  /** Pays for the task's CPU time; the task does not start when it is used up, and ends when that happens later. */
+  /** The budget that is charged with the task's CPU time. If it is used up, the task does not start, or is stopped. */
   readonly budget?: CpuBudget;
   /**
-   * CPU time without an event after which the task is taken to spin; called when the task starts. Default:
-   * `SPIN_CPU_SECONDS`.
+   * Returns the CPU time without an event after which the task counts as an endless loop. Called when the task starts.
+   * Default: `SPIN_CPU_SECONDS`.
    */
   readonly spinCpuSeconds?: () => number;
-  /** Of the waiting tasks, one with the lowest number starts first. Default: 0. */
+  /** The priority: waiting tasks with a lower number start first. Default: 0. */
   readonly order?: number;
 }
 
 interface Job<Task, Progress, Result> extends SubmitOptions<Progress> {
   readonly task: Task;
-  /** Where it runs: with all tasks, with the tasks that run apart, or in a process of its own. */
+  /** The process that runs the task: any shared one, one that is reserved for `runApart`, or a new one. */
   readonly process: 'shared' | 'apart' | 'fresh';
   readonly resolve: (end: TaskEnd<Result> | undefined) => void;
-  /** How often its process was killed from outside. */
+  /** How often the task's process was killed from outside. */
   kills: number;
-  /** The worker that runs it; `undefined` before and after. */
+  /** The worker that is running the task; `undefined` before and after. */
   worker?: PoolWorker<Task, Progress, Result> | undefined;
 }
 
 /** A submitted task. */
 export interface TaskHandle<Result> {
-  /** How it ended; `undefined` if it was cancelled before it started. */
+  /** How the task ended; `undefined` if it was cancelled before it started. */
   readonly end: Promise<TaskEnd<Result> | undefined>;
   /** Removes the task from the queue, or asks the worker to stop it early. */
   cancel(): void;
@@ -40,14 +40,15 @@ export interface TaskHandle<Result> {
 const KILLS_MAX = 3;
 
 /**
- * Runs tasks in at most `size` child processes. The first one starts at once, the others when there are tasks for them.
- * Of the tasks with the same `order`, the first one starts first. A child that dies is replaced by the next task. If
- * one is killed from outside, mostly because the machine has no memory left, its task runs again, and one process less
- * runs at a time.
+ * Runs tasks in at most `size` child processes. The first child starts immediately, the others on demand. Tasks with
+ * the same `order` start in the order of submission.
+ *
+ * A child that dies is replaced when the next task starts. If a child is killed from outside, usually because the
+ * machine is out of memory, its task is retried and the pool shrinks by one process.
  */
 export class WorkerPool<Task, Progress, Result> {
   private readonly idle: PoolWorker<Task, Progress, Result>[] = [];
-  /** Idle processes for tasks that run apart. */
+  /** The idle processes that are reserved for `runApart`. */
   private readonly idleApart: PoolWorker<Task, Progress, Result>[] = [];
   private readonly busy = new Set<PoolWorker<Task, Progress, Result>>();
   private readonly queue: Job<Task, Progress, Result>[] = [];
@@ -69,7 +70,7 @@ export class WorkerPool<Task, Progress, Result> {
    * that task. Meanwhile one of the other processes waits.
    */
   async runApart(task: Task, budget?: CpuBudget): Promise<TaskEnd<Result>> {
-    // It is never cancelled, so it has an end.
+    // The task is never cancelled, so its end is never `undefined`.
     return (await this.enqueue({ task, budget, process: 'apart' }).end)!;
   }
 
@@ -83,7 +84,7 @@ export class WorkerPool<Task, Progress, Result> {
     const end = new Promise<TaskEnd<Result> | undefined>((resolve) => (job = { ...asked, resolve, kills: 0 }));
     const later = this.queue.findIndex((other) => orderOf(other) > orderOf(job));
     this.queue.splice(later < 0 ? this.queue.length : later, 0, job);
-    // Later, so that `order` also decides among tasks that are submitted together.
+    // Dispatch in a microtask, so that `order` also applies among tasks that are submitted together.
     queueMicrotask(() => this.dispatch());
     return { end, cancel: () => this.cancel(job) };
   }

@@ -17,7 +17,10 @@ import {
   isRecord,
 } from '#harness/workers/pool/protocol';
 
-/** A run makes many small objects that do not live long: with more room for them they are collected less often. */
+/**
+ * The size of V8's young generation. A run creates many short-lived objects, so a larger one means fewer garbage
+ * collections.
+ */
 const SEMI_SPACE_MEGABYTES = 32;
 
 export interface WorkerOptions<Task, Progress, Result> {
@@ -37,23 +40,21 @@ export interface WorkerOptions<Task, Progress, Result> {
   readonly isResult: (value: unknown, task: Task) => value is Result;
 }
 
-/** A child that prints more than this to its real output, past the traced console, is stopped. Bytes. */
+/** A child is stopped if it prints more than this to its real output, bypassing the traced console. */
 const MAX_OUTPUT_BYTES = 4_000_000;
 const KEPT_STDERR_CHARACTERS = 20_000;
 
-/**
- * The watchdog of a child sends a heartbeat every second. After this number of checks without one, the child is killed.
- */
+/** The interval at which the parent checks for heartbeats. A child's watchdog sends one per second. */
 const CHECK_MS = 1_000;
 const DEFAULT_SILENT_CHECKS_MAX = 120;
 
-/** The time in which the last output of a child arrives after its end. */
+/** How long to wait for the remaining output of a child after it has exited. */
 const LAST_WORDS_MS = 1_000;
 
-/** A child that says this often in one task how far it is has nothing to do with us. */
+/** The maximum number of progress messages per task. A child that sends more violates the protocol. */
 const MAX_PROGRESS = 100_000;
 
-/** One child process, which takes one task at a time. After a death it is of no more use. */
+/** A child process that runs one task at a time. It cannot be reused after it dies. */
 export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, Progress, Result> {
   private readonly child: ChildProcess;
   private readonly ready: Promise<void>;
@@ -82,7 +83,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
         `--max-semi-space-size=${SEMI_SPACE_MEGABYTES}`,
       ],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
-      // Traces carry bytes.
+      // Traces contain byte arrays, which JSON serialization would not preserve.
       serialization: 'advanced',
       ...NO_WINDOW,
     });
@@ -91,7 +92,8 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     this.becomeReady = becomeReady;
     this.child.on('message', (message: unknown) => this.receive(message));
     this.child.on('error', (error) => (this.stderr += error.message));
-    // Its last words are often the reason. `close` comes after them, but not as long as another process can write, too.
+    // The last output of a child often explains its exit. `close` fires after that output, but is delayed while another
+    // process holds the pipe open.
     this.child.on('close', () => this.exited());
     this.child.on('exit', () => setTimeout(() => this.exited(), LAST_WORDS_MS).unref());
     // A process that could not be started has no streams.
@@ -109,9 +111,9 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
   }
 
   /**
-   * Runs `task`, and says how it ended. Never rejects.
+   * Runs `task`, and returns how it ended. Never rejects.
    *
-   * @param budget pays for the task's CPU time; when it is used up, the task ends
+   * @param budget is charged with the task's CPU time; when it is used up, the task ends
    * @param spinCpuSeconds see `SubmitOptions`
    */
   async run(
@@ -124,7 +126,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     const end = new Promise<TaskEnd<Result>>((resolve) => (this.finish = resolve));
     this.onProgress = onProgress;
     await Promise.race([this.ready, end]);
-    // It died before it had the task.
+    // The process died before it received the task.
     if (this.gone) return end;
     this.outputBytes = 0;
     this.progressCount = 0;
@@ -141,12 +143,12 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     return this.cpuSeconds - this.cpuSecondsBefore;
   }
 
-  /** The process has ended. */
+  /** Whether the process has ended. */
   get gone(): boolean {
     return this.child.exitCode !== null || this.child.signalCode !== null;
   }
 
-  /** The running task's answer is no longer wanted. */
+  /** Asks the child to stop its task early, because the result is no longer needed. */
   abandon(): void {
     this.send({ kind: 'abandon' });
   }
@@ -159,7 +161,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     if (this.child.connected) this.child.send(message, () => undefined);
   }
 
-  /** A message of a child counts only if a child in this state may send it. */
+  /** Handles a message from the child, after checking that it is allowed in the current state. */
   private receive(message: unknown): void {
     if (this.death !== undefined) return;
     if (!this.mayBeSaid(message)) return this.killFor({ kind: 'protocol', message: describeMessage(message) });
@@ -216,7 +218,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     if (this.state === 'busy') this.checkBudgets();
   }
 
-  /** Time between two tasks costs nobody. */
+  /** Charges the child's CPU time to the running task. Time between two tasks is not charged. */
   private countCpu({ cpuMicroseconds }: CpuUse): void {
     const seconds = Math.max(this.cpuSeconds, cpuMicroseconds / 1e6);
     if (this.state === 'busy') this.budget?.spend(seconds - this.cpuSeconds);
@@ -230,7 +232,10 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     if (exhausted !== undefined) this.killFor(overBudget(exhausted));
   }
 
-  /** Counts checks instead of time: if the machine slept, or the parent had no turn, the child may still be healthy. */
+  /**
+   * Kills a child that sends no heartbeats. It counts checks instead of elapsed time, because the machine may have
+   * slept or the parent may not have been scheduled.
+   */
   private checkAlive(): void {
     const max = this.options.silentChecksMax ?? DEFAULT_SILENT_CHECKS_MAX;
     if (++this.silentChecks > max) this.killFor({ kind: 'unresponsive' });

@@ -4,7 +4,7 @@ import { loadPeers } from '#cluster/store/disk/load-peers';
 import type { CodeSource } from '#harness/scenario/code-source';
 import type { ReplicatorHost } from '#kit/store/replicator-host';
 
-/** The code of stores with this replicator. */
+/** A code source whose stores use the given replicator class. */
 export function codeWith(Replicator: new (host: ReplicatorHost) => { wake(): void }): CodeSource {
   const modules: Record<string, object> = {
     '#cluster/raft-node': { RaftNode },

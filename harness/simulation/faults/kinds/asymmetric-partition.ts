@@ -2,7 +2,7 @@ import type { Direction, Window } from '#harness/simulation/faults/conditions';
 import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
-/** Every message is lost, in this direction only. */
+/** A fault that drops every message in one direction only. */
 export interface AsymmetricPartitionFault extends Window, Direction {
   readonly kind: 'cut';
 }

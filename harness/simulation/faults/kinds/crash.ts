@@ -2,12 +2,12 @@ import { actorName } from '#harness/simulation/address';
 import { ON_STORE } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
-/** The store loses its power. Later it restarts from the data on its disk. */
+/** A power failure of a store. The store restarts later from the data on its disk. */
 export interface CrashFault {
   readonly kind: 'crash';
   readonly store: number;
   readonly atMs: number;
-  /** 0: at that time; n: in the middle of the store's n-th interface call after it. */
+  /** 0: the store crashes at the fault's time. n > 0: it crashes during its n-th interface call after that time. */
   readonly afterCalls: number;
   readonly downMs: number;
 }
@@ -31,7 +31,8 @@ export const crash: FaultDefinition<CrashFault> = {
     const store = environment.store(fault.store);
     environment.at(fault.atMs, () => store?.crashAfterCalls(fault.afterCalls));
     environment.at(fault.atMs + fault.downMs, () => {
-      // A store that has made too few calls by now crashes all the same, so that each crash fault is one crash.
+      // If the store has not made enough calls by now, crash it anyway, so that each crash fault causes exactly one
+      // crash.
       store?.crash();
       store?.restart();
     });

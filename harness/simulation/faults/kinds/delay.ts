@@ -2,7 +2,7 @@ import type { Direction, Window } from '#harness/simulation/faults/conditions';
 import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
-/** Every message takes this much longer. */
+/** A fault that adds a fixed delay to every message on a link. */
 export interface DelayFault extends Window, Direction {
   readonly kind: 'delay';
   readonly extraMs: number;

@@ -4,8 +4,8 @@ import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
 /**
- * Each message arrives a second time, later, with this probability. Not between clients and stores: they have
- * connections.
+ * A fault that delivers each message a second time, later, with a given probability. It does not apply between clients
+ * and stores, which use connections.
  */
 export interface DuplicationFault extends Window, Direction {
   readonly kind: 'duplication';

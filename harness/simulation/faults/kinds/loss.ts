@@ -2,7 +2,7 @@ import type { Direction, Window } from '#harness/simulation/faults/conditions';
 import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
-/** Each message is lost with this probability. */
+/** A fault that drops each message with a given probability. */
 export interface LossFault extends Window, Direction {
   readonly kind: 'loss';
   readonly perMille: number;

@@ -3,7 +3,9 @@ import type { Window } from '#harness/simulation/faults/conditions';
 import { DURING_WINDOW, ON_STORE } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
-/** The store does not run for a while and then resumes; it does not notice. Everything that arrives for it waits. */
+/**
+ * A fault that suspends a store for a while, without the store noticing. Its messages and timers wait until it resumes.
+ */
 export interface PauseFault extends Window {
   readonly kind: 'pause';
   readonly store: number;
@@ -17,7 +19,7 @@ export const pause: FaultDefinition<PauseFault> = {
   describe: ({ store }) => `${actorName(store)} is paused`,
   onStart: ({ store }, environment) => environment.store(store)?.pause(),
   onEnd({ store }, environment) {
-    // Pauses overlap.
+    // Pauses can overlap, so the store resumes only when its last pause ends.
     const isPaused = environment.activeOf<PauseFault>('pause').some((other) => other.store === store);
     if (!isPaused) environment.store(store)?.resume();
   },

@@ -3,8 +3,8 @@ import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
 /**
- * Later messages may overtake: with this probability a message takes up to `extraMs` longer. Without this fault, links
- * keep the order.
+ * A fault that lets later messages overtake: with a given probability, a message takes up to `extraMs` longer. Without
+ * this fault, links keep the order.
  */
 export interface ReorderingFault extends Window, Direction {
   readonly kind: 'reordering';

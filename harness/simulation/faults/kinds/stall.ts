@@ -2,7 +2,7 @@ import type { Direction, Window } from '#harness/simulation/faults/conditions';
 import { ON_LINK, describeDirection, isOnLink } from '#harness/simulation/faults/families';
 import type { FaultDefinition } from '#harness/simulation/faults/fault-definition';
 
-/** Nothing arrives until the window ends. Then everything arrives, in order. */
+/** A fault that holds all messages on a link until the window ends, and then delivers them in order. */
 export interface StallFault extends Window, Direction {
   readonly kind: 'clog';
 }

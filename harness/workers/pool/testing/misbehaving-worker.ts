@@ -1,4 +1,4 @@
-/** A child that does what code does which has escaped from the loader: for tests of the pool. */
+/** A child process for tests of the pool. It behaves like code that has escaped from the loader's sandbox. */
 import { writeSync } from 'node:fs';
 
 import { serveTasks } from '#harness/workers/pool/child';
@@ -7,13 +7,13 @@ import { WATCHDOG_DESCRIPTOR } from '#harness/workers/pool/protocol';
 export type Misbehaviour =
   | { readonly kind: 'behave' }
   | { readonly kind: 'exit' }
-  /** Bytes on the real error output. */
+  /** Writes `bytes` bytes to the real standard error output. */
   | { readonly kind: 'flood'; readonly bytes: number }
   | { readonly kind: 'hoard' }
   | { readonly kind: 'spin' }
   /** Writes to the descriptor of the watchdog. */
   | { readonly kind: 'write'; readonly text: string }
-  /** Sends the parent a message of its own. */
+  /** Sends an arbitrary message to the parent. */
   | { readonly kind: 'send'; readonly message: unknown };
 
 const LONG_MS = 60_000;

@@ -9,7 +9,7 @@ export type Order =
   /** Ends as if another process had killed it. */
   | { readonly kind: 'be killed' }
   | { readonly kind: 'flood'; readonly bytes: number }
-  /** Uses CPU time, with an event now and then. */
+  /** Uses CPU time, and signals an event at regular intervals. */
   | { readonly kind: 'work'; readonly cpuSeconds: number }
   /** Counts until the answer is no longer wanted. */
   | { readonly kind: 'count' };
