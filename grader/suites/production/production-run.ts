@@ -9,6 +9,7 @@ import { ALL_KINDS } from '#grader/scenarios/transactions/transaction-kinds';
 import { TransactionWorkload } from '#grader/scenarios/transactions/transaction-workload';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
+import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
@@ -28,6 +29,10 @@ const FAULTS = purpose('production: long faults');
 const BUSY_MS = 2_500;
 const IDLE_MS = [0, 1_500, 3_000];
 const LONGEST_FAULT_MS = 2_000;
+const LEADER_FAULT_MS = 2_500;
+
+/** The ids of the clients that request timestamps in every run. The first three clients are raw ones. */
+const TRANSACTION_CLIENTS = [4, 5, 6, 7, 8, 9];
 
 /** After the faults have ended. A move that a fault has interrupted is continued when its operator has timed out. */
 const SETTLED_WITHIN_MS = 30_000;
@@ -65,9 +70,9 @@ function nowMs({ simulation }: ScenarioContext): number {
 /**
  * Faults that are worse than the random ones. A disk becomes so slow that a round takes longer than a heartbeat
  * interval, and its store may crash with entries that it has sent and not written. And a store stays down until the
- * scheduler replaces its peers.
+ * scheduler replaces its peers. In half of the runs, the scheduler's leader fails for longer than an election timeout.
  */
-function longFaults(draws: Draws, { stores }: StoreGroup, fromMs: number, untilMs: number): Fault[] {
+function longFaults(draws: Draws, { stores, replicated }: StoreGroup, fromMs: number, untilMs: number): Fault[] {
   const faults: Fault[] = [];
   for (let left = draws.below(3); left > 0; left--) {
     const store = draws.oneOf(stores).id;
@@ -82,7 +87,20 @@ function longFaults(draws: Draws, { stores }: StoreGroup, fromMs: number, untilM
     const atMs = draws.between(fromMs, untilMs - downMs);
     faults.push({ kind: 'crash', store: draws.oneOf(stores).id, atMs, afterCalls: 0, downMs });
   }
+  if (draws.oneIn(2))
+    faults.push(leaderFault(draws, replicated!.leader!, draws.between(fromMs, untilMs - LEADER_FAULT_MS)));
   return faults;
+}
+
+/** After a pause, or in a partition with some clients, the old leader gets requests that it must not answer. */
+function leaderFault(draws: Draws, store: number, fromMs: number): Fault {
+  const window = { fromMs, toMs: fromMs + LEADER_FAULT_MS };
+  const clients = draws.some(TRANSACTION_CLIENTS, 2).map(clientAddress);
+  return draws.oneOf<Fault>([
+    { kind: 'crash', store, atMs: fromMs, afterCalls: 0, downMs: LEADER_FAULT_MS },
+    { kind: 'pause', store, ...window },
+    { kind: 'partition', side: [store, ...clients], ...window },
+  ]);
 }
 
 /** All workloads. SQL and the change feed need optional parts. */

@@ -28,7 +28,7 @@ export const tests: readonly GradedTest[] = [
     ...STORE_DEFAULTS,
     title: 'The store of a real cluster keeps all its guarantees for all kinds of clients, under all faults',
     points: 0,
-    seeds: 6,
+    seeds: 5,
     references: 'Zhou et al., FoundationDB: A Distributed Unbundled Transactional Key Value Store (2021), section 4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,

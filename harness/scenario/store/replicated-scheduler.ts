@@ -36,11 +36,11 @@ export interface ReplicatedSchedulerOptions {
  */
 export class ReplicatedScheduler implements SchedulerClients {
   readonly watched: WatchedRegions;
+  /** The store that was elected last. */
+  leader: number | undefined;
   /** The modules of the scheduler's clients. */
   private readonly code: ModuleScope;
   private readonly timestamps: TimestampOrder;
-  /** The store that was elected last. */
-  private leader: number | undefined;
 
   constructor(
     private readonly context: ScenarioContext,
