@@ -168,7 +168,7 @@ export class RaftNode {
    */
   applyConfChange(change: ConfChange): void {
     if (this.#state.pendingSnapshot !== undefined) return;
-    this.committed(() => this.#quorum.applyConfChange(this.#state, change));
+    this.reconfigure(() => this.#quorum.applyConfChange(this.#state, change));
   }
 
   /**
@@ -186,7 +186,14 @@ export class RaftNode {
    */
   applyConfChangeV2(change: ConfChangeV2): void {
     if (this.#state.pendingSnapshot !== undefined) return;
-    this.committed(() => applyConfChangeV2(this.#state, change));
+    this.reconfigure(() => applyConfChangeV2(this.#state, change));
+  }
+
+  /** A leader that removes or demotes itself steps down. Its pending reads must not be confirmed in a later term. */
+  private reconfigure(apply: () => void): void {
+    const wasLeader = this.#state.role === 'leader';
+    this.committed(apply);
+    if (wasLeader && this.#state.role !== 'leader' && this.#state.config.readsWithoutLog) dropReads(this.#state);
   }
 
   /** Starts a transfer of the leadership to another member. Has no effect on a node that is not the leader. */

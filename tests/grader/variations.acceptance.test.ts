@@ -109,6 +109,14 @@ describe.each(VARIATIONS.filter(({ folder }) => folder === 'lab5b'))('with joint
     expect([isConfirmedBy(node, 'a', [2]), isConfirmedBy(node, 'b', [])]).toEqual([true, false]);
   });
 
+  test('a leader that demotes itself drops its pending reads', async () => {
+    const node = await leader();
+    node.readIndex(bytesOf('a'));
+    const changes = [{ changeType: ConfChangeType.AddLearnerNode, nodeId: 1 }];
+    node.applyConfChangeV2({ transition: ConfChangeTransition.Auto, changes, context: EMPTY_BYTES });
+    expect(node.inspect()).toMatchObject({ role: 'follower', reads: { waiting: [], confirming: [] } });
+  });
+
   test('the answers of learners confirm no read', async () => {
     expect(isConfirmedBy(await leader(), 'a', [4, 5])).toBe(false);
   });

@@ -8,7 +8,7 @@ import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bytesOf } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { describeConfState } from '#kit/raft/conf-state';
 import { makeEntry } from '#kit/raft/message';
 import { ConfChange, ConfChangeV2, EntryType } from '#kit/wire/raft';
@@ -106,19 +106,45 @@ const UNAPPLIED = [
   [[EntryType.EntryConfChangeV2, EntryType.EntryConfChangeV2], 1, false],
 ] as const;
 
+/** A no-op has no data, and neither has the change that leaves a joint configuration: only their types differ. */
+const NO_DATA = { ...DATA, [EntryType.EntryNormal]: EMPTY_BYTES, [EntryType.EntryConfChangeV2]: EMPTY_BYTES };
+
 async function waitsOnlyForChanges(context: ScenarioContext): Promise<void> {
-  for (const [types, committed, mayCampaign] of UNAPPLIED) {
-    const entries = types.map((type, i) => makeEntry(START.term, START.index + 1 + i, DATA[type], type));
+  await campaignsWithUnapplied(context, BEFORE, DATA, UNAPPLIED);
+  // A joint configuration can only be left, and only once.
+  const leaving = UNAPPLIED.filter(([types]) =>
+    isAtMostOneLeave(types.filter((type) => type !== EntryType.EntryNormal)),
+  );
+  await campaignsWithUnapplied(context, { ...BEFORE, votersOutgoing: BEFORE.voters.slice(1) }, NO_DATA, leaving);
+}
+
+function isAtMostOneLeave(changes: readonly EntryType[]): boolean {
+  return changes.length <= 1 && !changes.includes(EntryType.EntryConfChange);
+}
+
+async function campaignsWithUnapplied(
+  context: ScenarioContext,
+  confState: typeof BEFORE,
+  data: typeof DATA,
+  cases: readonly (typeof UNAPPLIED)[number][],
+): Promise<void> {
+  for (const [types, committed, mayCampaign] of cases) {
+    const entries = types.map((type, i) => makeEntry(START.term, START.index + 1 + i, data[type], type));
     const commit = START.index + committed;
     const group = await JointGroup.of(context, {
-      confState: BEFORE,
+      confState,
       prepare: (storage) => {
         storage.append(entries);
         storage.setHardState({ term: START.term, vote: 0, commit });
       },
     });
     group.campaign(2);
-    const log = entries.map(({ index, entryType }) => `entry ${index} of type ${EntryType[entryType]}`).join(', ');
+    const log = entries
+      .map(
+        ({ index, entryType, data: { length } }) =>
+          `entry ${index} of type ${EntryType[entryType]}${length === 0 ? ' without data' : ''}`,
+      )
+      .join(', ');
     const what = `Node 2 has not applied ${log}. Its commit index is ${commit}, and its election timeout has elapsed`;
     group.expect(2, { role: mayCampaign ? 'candidate' : 'follower' }, PROPERTY, what);
   }
