@@ -38,7 +38,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   { title: 'Optional labs', files: OPTIONAL_PAGES },
   { title: 'Cheat sheets', files: CHEAT_SHEETS },
   { title: 'How it works', files: ['docs/architecture.md', 'docs/performance.md'] },
-  { title: 'Reference', files: ['docs/grading.md', 'docs/instructors.md', 'docs/systems.md', 'docs/upgrading.md'] },
+  { title: 'Reference', files: ['docs/grading.md', 'docs/glossary.md', 'docs/instructors.md', 'docs/systems.md', 'docs/upgrading.md'] },
   { title: 'The project', files: ['CONTRIBUTING.md', 'SECURITY.md'] },
   {
     title: 'Decisions',
@@ -56,6 +56,9 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/decisions/0010-names-of-draws-are-identity.md',
       'docs/decisions/0011-an-adapter-for-joint-consensus.md',
       'docs/decisions/0012-two-profiles-one-assembly.md',
+      'docs/decisions/0013-sql-as-a-client-of-the-cluster.md',
+      'docs/decisions/0014-own-loader-and-typescript-tools.md',
+      'docs/decisions/0015-a-checker-of-leveldb-files.md',
     ],
   },
 ];
