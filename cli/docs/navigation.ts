@@ -38,7 +38,10 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   { title: 'Optional labs', files: OPTIONAL_PAGES },
   { title: 'Cheat sheets', files: CHEAT_SHEETS },
   { title: 'How it works', files: ['docs/architecture.md', 'docs/performance.md'] },
-  { title: 'Reference', files: ['docs/grading.md', 'docs/glossary.md', 'docs/instructors.md', 'docs/systems.md', 'docs/upgrading.md'] },
+  {
+    title: 'Reference',
+    files: ['docs/grading.md', 'docs/glossary.md', 'docs/instructors.md', 'docs/systems.md', 'docs/upgrading.md'],
+  },
   { title: 'The project', files: ['CONTRIBUTING.md', 'SECURITY.md'] },
   {
     title: 'Decisions',
