@@ -1,4 +1,7 @@
-/** A reference for the property that a test checks. @param section for example `section 5.2` */
+/**
+ * Cites the Raft paper as the source of the property that a test checks.
+ * @param section for example `section 5.2`
+ */
 export function paper(section: string): string {
   return `Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm (2014), ${section}`;
 }
@@ -26,7 +29,7 @@ export function spanner(section: string): string {
   return `Corbett et al., Spanner: Google's Globally-Distributed Database (2012), ${section}`;
 }
 
-/** The resolved timestamps of a feed are low watermarks. */
+/** Cites the MillWheel paper, whose low watermarks correspond to the resolved timestamps of a feed. */
 export function millWheel(subject: string): string {
   return `Akidau et al., MillWheel: Fault-Tolerant Stream Processing at Internet Scale (2013), on ${subject}`;
 }

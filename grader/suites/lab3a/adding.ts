@@ -33,7 +33,10 @@ export const adding = gradedTest('lab3a', 'add-member', {
   },
 });
 
-/** 2 of 3 commit the change, and what was proposed before it is applied; 2 of 4 commit nothing more. */
+/**
+ * Adding a member raises the quorum: 2 of 3 nodes commit the change and the entries proposed before it is applied, but
+ * 2 of 4 commit nothing.
+ */
 async function commitNeedsMore(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   const before = group.status(1).commit;
@@ -85,7 +88,7 @@ async function electionNeedsMore(context: ScenarioContext): Promise<void> {
   await group.elect(2);
 }
 
-/** All nodes have the members in ascending order, in any order of the ids. */
+/** Every node lists the members in ascending order, regardless of the order in which they were added. */
 async function everyNode(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [2, 3, 5], newPeers: [1, 4] });
   for (const [added, members] of [
@@ -106,7 +109,7 @@ async function everyNode(context: ScenarioContext): Promise<void> {
     group.expectCommit(id, commit, PROPERTY, `Node ${id} was added, and the leader sent heartbeats`);
 }
 
-/** The check comes before the new member can respond. */
+/** A new member starts as active, because the next quorum check may come before it can respond. */
 async function startsActive(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.found(context, { founders: [1], newPeers: [2], checkQuorum: true });
   await group.elect(1);
@@ -126,7 +129,7 @@ async function startsActive(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A member that has not responded gets one append, and not one per proposal. */
+/** The leader probes a new member: it sends one append until the member responds, not one per proposal. */
 async function isProbed(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   group.isolate(4);
@@ -146,8 +149,8 @@ async function isProbed(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A leader that hears from nobody proposes to add node 4, directly after a quorum check. The next check must not count
- * that node.
+ * Just after a quorum check, an isolated leader proposes to add node 4. The change is not applied, so the next check
+ * must not count node 4.
  */
 async function notBeforeApplied(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4], checkQuorum: true });
@@ -165,7 +168,7 @@ async function notBeforeApplied(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The second time, the leader knows what the member has. */
+/** Adding a member a second time must not reset the leader's progress for that member. */
 async function sameChangeTwice(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2], newPeers: [3] });
   group.addMember(1, 3);

@@ -49,7 +49,7 @@ function timeoutNow(node: MemberNode): void {
   node.step(MessageType.MsgTimeoutNow, 2, { term: node.status.term });
 }
 
-/** @param ignoring the property of a node that starts no election although it has applied the change */
+/** @param ignoring the property that a node violates if it starts no election after it has applied the change */
 async function waitsForChange(
   context: ScenarioContext,
   trigger: (node: MemberNode) => void,
@@ -58,7 +58,7 @@ async function waitsForChange(
   const node = await MemberNode.found(context, [1, 2, 3]);
   node.receive(TERM, [changeEntry()], START.index);
   node.settled();
-  // The entry is durable: some hosts get only durable entries to apply.
+  // Commit the entry only now that it is durable: some solutions apply only durable entries.
   node.step(MessageType.MsgHeartbeat, 2, { term: TERM, commit: CHANGE });
   const ready = node.ready();
   trigger(node);
@@ -89,7 +89,7 @@ function expectNoElection(node: MemberNode, term: number, when: string): void {
   );
 }
 
-/** @param none the property of a node that requests no vote */
+/** @param none the property that a node violates if it requests no vote */
 function expectRequests(node: MemberNode, expected: string, when: string, none: Property = PROPERTY): void {
   const requests = node.node.takeMessages().filter(({ msgType }) => msgType === MessageType.MsgRequestVote);
   const receivers = [...new Set(requests.map(({ to }) => to))].sort().join();
@@ -101,8 +101,9 @@ function expectRequests(node: MemberNode, expected: string, when: string, none: 
 }
 
 /**
- * The change was persisted with the commit index, and the node crashed before it applied the change.
- * @param before the number of other entries that also wait, before the change
+ * A node persists a committed change, and crashes before applying it. After the restart it must apply the change before
+ * it campaigns.
+ * @param before the number of other unapplied entries that precede the change
  */
 async function afterRestart(context: ScenarioContext, before: number): Promise<void> {
   const storage = foundersStorage([1, 2, 3]);
@@ -122,7 +123,7 @@ async function afterRestart(context: ScenarioContext, before: number): Promise<v
   expectRequests(node, '2,3,4', `Node 1 has applied entry ${change}, which adds node 4`);
 }
 
-/** Other entries may wait. */
+/** Unapplied entries that are not membership changes do not prevent an election. */
 async function otherEntries(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3]);
   node.receive(TERM, [makeEntry(TERM, CHANGE, bytesOf('x'))], CHANGE);
@@ -141,10 +142,11 @@ async function notCommitted(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Otherwise all nodes that wait for a change campaign at the moment at which they have applied it, and split the vote.
+ * A node that may not campaign yet must still reset its election timer. Otherwise all nodes campaign as soon as they
+ * apply the change, and split the vote.
  */
 async function timerRestarts(context: ScenarioContext): Promise<void> {
-  // With one timeout, chance could hide that the timer continues.
+  // Repeat, because a single random timeout could hide a timer that was not reset.
   for (let time = 0; time < 5; time++) {
     const node = await MemberNode.found(context, [1, 2, 3]);
     node.receive(TERM, [changeEntry()], START.index);
@@ -164,8 +166,8 @@ async function timerRestarts(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A node that has two changes in its log must know that the first is committed: otherwise it could campaign with the
- * members before both.
+ * A node that has two changes in its log must know that the first is committed. Otherwise it could campaign with a
+ * configuration that is two changes old.
  */
 async function commitComesWithNextChange(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);

@@ -25,7 +25,9 @@ export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
   },
 });
 
-/** The removal is committed by all but the removed member, and the entry after it by half of the members. */
+/**
+ * Removing a lagging member lowers the quorum, and so commits the next entry, which only half of the old members have.
+ */
 async function removesLagging(context: ScenarioContext, founders: readonly number[], removed: number): Promise<void> {
   const node = await MemberNode.lead(context, founders);
   const change = removeNode(removed);
@@ -52,7 +54,7 @@ async function removesLagging(context: ScenarioContext, founders: readonly numbe
   );
 }
 
-/** The removed member had the entry: the others have no majority. */
+/** Removing a member that has the entry must not commit it: the remaining copies are not a majority. */
 async function removesHolder(context: ScenarioContext, size: number): Promise<void> {
   const node = await MemberNode.lead(
     context,

@@ -7,7 +7,7 @@ import { describeConfChange } from '#kit/raft/message';
 
 import type { MemberGroup } from '#grader/scenarios/raft/member-group';
 
-/** The leader refuses a change: its log stays as it is, and it sends nothing. */
+/** Checks that the leader rejects a change: its log is unchanged, and it sends nothing. */
 export async function expectChangeRefused(
   group: MemberGroup,
   {
@@ -57,7 +57,7 @@ async function expectNothingAppended(
   );
 }
 
-/** A change is accepted. @returns its index */
+/** Checks that the leader accepts a change, and returns the index of its entry. */
 export function expectChangeAccepted(
   group: MemberGroup,
   id: number,
@@ -86,12 +86,12 @@ function expectAccepted(property: Property, what: string, attempt: () => number)
   }
 }
 
-/** The messages of one type that were sent to a node after the first `since`. */
+/** Returns the messages of one type that were sent to a node, skipping the group's first `since` messages. */
 export function sentTo(group: MemberGroup, to: number, msgType: MessageType, since = 0): readonly Message[] {
   return group.sent.slice(since).filter((message) => message.to === to && message.msgType === msgType);
 }
 
-/** Nothing that a node has done since `sent` messages had been sent is a message. */
+/** Checks that no message was sent after the group's first `since` messages. */
 export function expectSilent(group: MemberGroup, since: number, property: Property, when: string): void {
   const found = group.sent.slice(since);
   check(

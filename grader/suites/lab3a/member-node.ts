@@ -8,7 +8,9 @@ import { foundersStorage } from '#grader/scenarios/raft/changes';
 /** With pre-vote, an election has two rounds. */
 const VOTE_ROUNDS_MAX = 2;
 
-/** Node 1 of a group of founders. The test handles its readies, and sends the messages of the other members. */
+/**
+ * Node 1, an initial member of its group. The test handles its readies, and fakes the messages of the other members.
+ */
 export class MemberNode extends ScriptedNode {
   static override async start(context: ScenarioContext, options: ScriptedNodeOptions): Promise<MemberNode> {
     return new MemberNode(await loadCode(context), {
@@ -19,7 +21,7 @@ export class MemberNode extends ScriptedNode {
     });
   }
 
-  /** @param property what the status of the node violates if it is wrong */
+  /** @param property the property that a wrong status of the node violates */
   static found(
     context: ScenarioContext,
     founders: readonly number[],
@@ -28,14 +30,14 @@ export class MemberNode extends ScriptedNode {
     return MemberNode.start(context, { storage: foundersStorage(founders), property });
   }
 
-  /** Node 1 is the leader. The others have its first entry. */
+  /** Starts node 1 as the leader, with its first entry acknowledged by all other members. */
   static async lead(context: ScenarioContext, founders: readonly number[], property?: Property): Promise<MemberNode> {
     const node = await MemberNode.found(context, founders, property);
     node.becomeLeader();
     return node;
   }
 
-  /** Wins an election. The others have its log then. */
+  /** Makes the node win an election, and the other members acknowledge its log. */
   becomeLeader(): void {
     this.win();
     const { lastIndex } = this.status;
@@ -51,23 +53,23 @@ export class MemberNode extends ScriptedNode {
         if (msgType === MessageType.MsgRequestVote) this.step(MessageType.MsgRequestVoteResponse, to, { term });
   }
 
-  /** Node `from` sends a message of the present term. */
+  /** Delivers a message from node `from` in the current term. */
   answer(msgType: MessageType, from: number, fields: Partial<Message> = {}): void {
     this.step(msgType, from, { term: this.status.term, ...fields });
   }
 
-  /** Node `from` has the log up to `index`. */
+  /** Node `from` acknowledges the log up to `index`. */
   acknowledge(from: number, index: number): void {
     this.answer(MessageType.MsgAppendResponse, from, { index });
   }
 
-  /** Node 2, the leader of `term`, sends entries that follow those that the node has, and the commit index. */
+  /** Node 2, the leader of `term`, appends entries to the end of this node's log, and sends its commit index. */
   receive(term: number, entries: readonly Entry[], commit: number): void {
     const { lastIndex } = this.status;
     this.append(term, [lastIndex, this.node.termAt(lastIndex)!], entries, commit);
   }
 
-  /** Handles all readies. @returns the messages */
+  /** Handles all readies and returns their messages. */
   settled(): readonly Message[] {
     return this.settle().flatMap(({ messages }) => messages);
   }

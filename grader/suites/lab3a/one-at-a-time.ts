@@ -49,7 +49,7 @@ async function notCommitted(context: ScenarioContext): Promise<void> {
   expectChangeAccepted(group, 1, addNode(5), PROPERTY, 'The addition of node 4 was applied');
 }
 
-/** The host has the entry of the change to apply. */
+/** A change that is committed but not yet applied still blocks the next change. */
 async function committedNotApplied(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const propose = (id: number): { index: number } => node.node.proposeConfChange(addNode(id), encoded(id));
@@ -97,7 +97,7 @@ async function newLeader(context: ScenarioContext): Promise<void> {
   expectChangeAccepted(group, 2, addNode(5), PROPERTY, 'The new leader has applied the addition of node 4');
 }
 
-/** Its log is applied up to the last entry before its term: so the first change can follow. */
+/** A new leader accepts its first change once it has applied all entries of earlier terms. */
 async function newLeaderAppliesFirst(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   await group.elect(3);
@@ -105,7 +105,7 @@ async function newLeaderAppliesFirst(context: ScenarioContext): Promise<void> {
   expectChangeAccepted(group, 3, addNode(4), PROPERTY, 'The new leader has applied its whole log');
 }
 
-/** The log of a new leader has two changes of the leader before, and its host applies entry by entry. */
+/** A new leader's log has two changes of the previous leader. Applying only the first must not unblock new changes. */
 async function oneOfTwoApplied(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3]);
   const { lastIndex } = node.status;
@@ -124,7 +124,7 @@ async function oneOfTwoApplied(context: ScenarioContext): Promise<void> {
   node.finish(ready);
 }
 
-/** The change of node 1 is replaced in its log. */
+/** Another leader overwrites the change that node 1 proposed. */
 async function overwritten(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   group.connectOnly(1);

@@ -88,14 +88,14 @@ async function groupOfTwo(context: ScenarioContext): Promise<void> {
   group.expectCommit(2, more, PROPERTY, `Entry ${index} has removed node 1. Node 2 is the only member`);
 }
 
-/** Also the leader, and a member that was removed before. */
+/** Checks the changes that must be accepted, including those that concern the leader or a previously removed member. */
 async function possibleChanges(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3, 4] });
   const first = removeNode(4);
   const next = [addNode(4), addNode(7), removeNode(7), removeNode(3)];
   const own = removeNode(1);
   for (const change of [first, ...next, own]) {
-    // The change before it has been applied, and must not block it.
+    // The previous change has been applied, so it must not block this one.
     const property = next.includes(change) ? 'one change at a time' : PROPERTY;
     const after = change === first ? '' : ', and has applied the change before this one';
     expectChangeAccepted(

@@ -110,8 +110,8 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A new peer may be needed for the majority before it knows the members. It does not campaign, but it must not wait for
- * a leader forever.
+ * A new peer's vote may be needed before it knows the members. It does not campaign, but it must forget a silent leader
+ * so that it can vote.
  */
 async function newPeerForgetsLeader(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.found(context, { founders: [1], newPeers: [2] });

@@ -16,7 +16,7 @@ import { transferTargets } from './transfer-targets';
 import { transferring } from './transferring';
 
 export const tests: readonly GradedTest[] = [
-  // Membership.
+  // Membership changes.
   proposing,
   oneAtATime,
   adding,
@@ -25,14 +25,14 @@ export const tests: readonly GradedTest[] = [
   removedLeader,
   removedMembers,
   newMember,
-  // Leader transfer. First what a target does with the message that every transfer needs.
+  // Leadership transfer. The target's handling of MsgTimeoutNow comes first, because every transfer needs it.
   timeoutNow,
   transferring,
-  // Its time limit is part of what the tests of other targets check.
+  // This test comes early, because the tests of other targets rely on the transfer's timeout.
   transferPauses,
   transferTargets,
-  // One way to start an election is MsgTimeoutNow.
+  // This test follows the transfers, because it also starts elections with MsgTimeoutNow.
   campaignAfterApplying,
-  // Both, under faults.
+  // Membership changes and transfers together, under faults.
   simulatedMembership,
 ];

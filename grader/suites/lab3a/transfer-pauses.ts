@@ -49,8 +49,8 @@ async function timeLimit(context: ScenarioContext, checkQuorum: boolean, earlier
     await expectProposalRefused(group, 1, PROPERTY, when);
     for (const id of [2, 4])
       await expectChangeRefused(group, { id: 1, change: addNode(id), code: 'NotLeader' }, 'proposing a change', when);
-    // Requests that are ignored, in the middle of the transfer: to the leader itself, to a node that is no member, and
-    // to the same target.
+    // Halfway through the transfer, send requests that must be ignored: transfers to the leader itself, to a
+    // non-member, and to the same target.
     if (tick === ELECTION_TICKS / 2) for (const target of [1, 9, 3]) group.transfer(1, target);
     await group.run(1, [1]);
   }
@@ -70,7 +70,7 @@ async function timeLimit(context: ScenarioContext, checkQuorum: boolean, earlier
   group.expectLeader(1, PROPERTY, when);
 }
 
-/** The change that was refused during the transfer is not waited for. */
+/** A change that was rejected during a transfer must not block later changes. */
 async function changeAfterTransfer(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   group.isolate(3);
@@ -90,7 +90,7 @@ async function changeAfterTransfer(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A leader without a majority steps down also if it is asked for transfers all the time. */
+/** A leader without a majority steps down even if it keeps receiving transfer requests. */
 async function quorumCheckContinues(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], checkQuorum: true });
   group.connectOnly(1);
@@ -109,7 +109,10 @@ async function quorumCheckContinues(context: ScenarioContext): Promise<void> {
   await expectNoOldTransfer(group);
 }
 
-/** The leadership ended in the middle of a transfer, in the same term: no other leader was elected in between. */
+/**
+ * Checks that a re-elected leader has forgotten the transfer during which it stepped down. No other leader was elected
+ * in between.
+ */
 async function expectNoOldTransfer(group: MemberGroup): Promise<void> {
   const sent = group.sent.length;
   group.isDropped = ({ msgType }) => msgType === MessageType.MsgTimeoutNow;

@@ -9,7 +9,7 @@ import { expectProposalAccepted, expectProposalRefused, expectSilent, sentTo } f
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
 
 const PROPERTY = 'leader transfer';
-/** A part of the time limit. */
+/** A number of ticks that is shorter than the timeout of a transfer. */
 const PART_TICKS = 6;
 
 export const transferTargets = gradedTest('lab3a', 'transfer-targets', {

@@ -63,7 +63,7 @@ async function upToDate(context: ScenarioContext, size: number): Promise<void> {
   );
 }
 
-/** Node 3 lacks entries. The append that brings it up to date goes out with the transfer: no tick follows. */
+/** Node 3 lacks entries. The transfer itself must trigger the append that catches it up, because no tick follows. */
 async function lagging(context: ScenarioContext): Promise<void> {
   for (const heartbeats of [0, 3]) {
     const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
@@ -120,7 +120,10 @@ async function otherFollowersResponse(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The index of a refusal is a hint. The target may have as many entries as the leader, and other ones. */
+/**
+ * The index in a rejection is only a hint, not a match: the target may have as many entries as the leader, but
+ * different ones.
+ */
 async function refusalOfTarget(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   group.isDropped = ({ to }) => to === 3;
@@ -153,7 +156,7 @@ async function needsSnapshot(context: ScenarioContext): Promise<void> {
   await transferToLagging(group, 'Node 3 lacks entries that the leader has discarded');
 }
 
-/** The new member was never sent anything. */
+/** Transfers leadership to a new member that has not received any message yet. */
 async function newMember(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2], newPeers: [3] });
   group.isolate(3);
@@ -165,7 +168,7 @@ async function newMember(context: ScenarioContext): Promise<void> {
   group.expectMembers(3, [1, 2, 3], 'new members', 'Node 3, a new member, leads');
 }
 
-/** Only a leader handles the request. */
+/** The target itself requests the transfer. A follower ignores the request; the leader executes it. */
 async function askedByTarget(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   const { term } = group.status(1);

@@ -1,6 +1,6 @@
 /**
- * Fields that every answer has, whatever the command was. A wrong one matters only later, to the sender of another
- * command.
+ * Checks the fields that every answer has, whatever the command. A wrong value does no harm at once, but misleads the
+ * sender's next command.
  */
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { check } from '#harness/scenario/check';
@@ -8,7 +8,10 @@ import { AdminCmdType, type AdminRequest, type AdminResponse } from '#kit/wire/r
 
 import type { FakeRegionPeer } from './fake-region-peer';
 
-/** Checks an answer that was given without an entry. @param term of the peer when the command arrived */
+/**
+ * Checks an answer that was given without proposing an entry.
+ * @param term the peer's term when the command arrived
+ */
 export function expectAnswerOf({ region }: FakeRegionPeer, term: number, { what, last }: FakeCallback): void {
   const { currentTerm, error } = last?.response.header ?? {};
   if (last === undefined) return;

@@ -65,7 +65,7 @@ function cases(region = makeRegion()): readonly Case[] {
   ];
 }
 
-/** The function alone. */
+/** Calls the function that applies a change directly, without Raft. */
 async function changesRegion(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const awkward = awkwardRanges().map(([start, end], i) => cases(makeRegion({ start, end }))[i % 2]!);
@@ -97,7 +97,10 @@ async function changesRegion(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** An answer that has not left yet can have the old region. It may be changed in place, but only as a whole. */
+/**
+ * Checks that the old region object equals the state before or after the change, never a mix. An unsent answer may
+ * still refer to it.
+ */
 function expectWhole(old: Region, states: readonly [before: Region, after: Region], what: string): void {
   const [found, before, after] = [old, ...states].map(printRegion);
   check(
@@ -118,7 +121,10 @@ function expectChanges(peer: FakeRegionPeer, expected: readonly string[], what: 
   );
 }
 
-/** Ascending ids, as numbers. All stores need the same order, because a split names its new peers by positions. */
+/**
+ * Peers are sorted numerically by id. All stores need the same order, because a split assigns the new peer ids by
+ * position.
+ */
 async function orderOfPeers(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer({ ...makeRegion(), peers: [9, 71].map((id, i) => ({ id, storeId: 2 - i })) });
@@ -146,7 +152,7 @@ async function orderOfPeers(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * After each write, the region on disk is the one as of the applied index on disk: a restart takes the members from
+ * After each write, the region on disk must match the applied index on disk, because a restart reads the members from
  * there.
  */
 async function inOneBatch(context: ScenarioContext): Promise<void> {
@@ -177,7 +183,10 @@ function expectConsistent({ disk }: RegionStore, before: Region): void {
   );
 }
 
-/** Each change starts from the one before. A store that had a peer can have another one. */
+/**
+ * Applies a sequence of changes, each to the result of the previous one. A store whose peer was removed can get a new
+ * one.
+ */
 async function sequence(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());
@@ -198,14 +207,13 @@ async function sequence(context: ScenarioContext): Promise<void> {
   expectChanges(peer, ['add node 74', 'remove node 73', 'add node 700', 'remove node 72'], what);
 }
 
-/** A follower has not proposed the change. */
-/** The two halves can have objects in common. */
+/** A change of one half of a split must not affect the other half, even if their regions share objects. */
 async function afterSplit(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());
   await store.apply(peer, splitAt('g', 8)).finish();
   const [right, before] = [peer.startedRegions[0], peer.started[0]?.region];
-  // Other tests ask for the right half.
+  // If the right half is missing, other tests report it.
   if (before === undefined) return;
   await store.apply(peer, addPeer(peerOf(7, 4))).finish();
   expectRegion(right, before, PROPERTY, 'A split created region 8, and then peer 74 was added to region 7. Region 8');

@@ -42,7 +42,7 @@ export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   },
 });
 
-/** The function alone. */
+/** Calls the function that applies a split directly, without Raft. */
 async function bothHalves(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const regions = [
@@ -117,7 +117,7 @@ function expectResponse(
   expectRegionInAnyOrder(found[1], right, PROPERTY, `${what}. The second region in the response, the right half`);
 }
 
-/** The peer that starts has the state that is on disk. */
+/** Checks that the new peer is started with the same state as is on disk. */
 function expectStarted({ started }: FakeRegionPeer, tree: MemTree, what: string): void {
   const found = printRecords(MemTree.empty().apply(putInitialPeer(started[0]!)), 8);
   for (const [name, onDisk] of Object.entries(printRecords(tree, 8)))
@@ -128,7 +128,10 @@ function expectStarted({ started }: FakeRegionPeer, tree: MemTree, what: string)
     );
 }
 
-/** The id of a new peer is at the position of the old peer on the same store, whatever the order of the numbers is. */
+/**
+ * The new peer ids are assigned by position: the n-th id goes to the store of the n-th old peer, even if the ids are
+ * not sorted.
+ */
 async function positionsOfPeers(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = { ...makeRegion(), peers: [70, 75, 79].map((id, i) => ({ id, storeId: 3 - i })) };
@@ -147,7 +150,7 @@ async function positionsOfPeers(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** After each write, the disk has the region or both halves: the region as of the applied index. */
+/** After each write, the disk must match its applied index: it has either the whole region or both halves. */
 async function inOneBatch(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -180,7 +183,7 @@ function expectRegionOrHalves({ disk }: RegionStore, region: Region, left: Regio
   expectRegion(onDisk, right === undefined ? region : left, PROPERTY, `${what}. The record of region 7`);
 }
 
-/** The second split is of the left half. */
+/** Splits a region, and then splits its left half again. */
 async function splitTwice(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

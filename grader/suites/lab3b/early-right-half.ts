@@ -15,7 +15,8 @@ import { expectInitialLog } from './split-records';
 const PROPERTY = 'early right half';
 
 /**
- * The hard state that the store has for the right half already, and the term and vote with which its new peer starts.
+ * Each case has a hard state that the store already holds for the right half, and the term and vote with which the new
+ * peer must start.
  */
 const CASES: readonly {
   readonly early: HardState;
@@ -64,7 +65,7 @@ export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   },
 });
 
-/** Other regions have hard states too. */
+/** The right half keeps its own earlier vote. The hard states of other regions must not affect it. */
 async function keepsVote(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   for (const { early, expected, what } of CASES) {

@@ -28,12 +28,12 @@ const CURRENT = { version: 4, confVer: 6 };
 interface Kind {
   readonly name: string;
   readonly command: RaftCmdRequest;
-  /** The numbers of the epoch that it depends on. */
+  /** Which fields of the epoch must match for this kind of command. */
   readonly version: boolean;
   readonly confVer: boolean;
 }
 
-/** All keys are in the region. */
+/** The kinds of commands. All their keys are inside the region, so only the epoch can cause a rejection. */
 const KINDS: readonly Kind[] = [
   { name: 'put', command: putFor(REGION, 'e', '1'), version: true, confVer: false },
   { name: 'delete', command: deleteFor(REGION, 'e'), version: true, confVer: false },
@@ -45,7 +45,10 @@ const KINDS: readonly Kind[] = [
   { name: 'compaction', command: adminFor(REGION, compactTo(9)), version: false, confVer: false },
 ];
 
-/** Each number is older, equal or newer; also far away. A sum of both numbers says nothing. */
+/**
+ * Epochs in which each field is older, equal, newer or much newer. They expose a solution that compares the sum of both
+ * fields.
+ */
 const EPOCHS: readonly RegionEpoch[] = [3, 4, 5, 40].flatMap((version) =>
   [1, 5, 6, 7].map((confVer) => ({ version, confVer })),
 );
@@ -68,7 +71,7 @@ async function everyKind(context: ScenarioContext): Promise<void> {
   for (const kind of KINDS) for (const epoch of [CURRENT, ...EPOCHS]) expectChecked(store, kind, epoch);
 }
 
-/** It counts as version 0 and confVer 0. So does a command without a header. */
+/** A command without an epoch, or without a header, counts as version 0 and confVer 0. */
 async function withoutEpoch(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   for (const kind of KINDS) {
@@ -78,7 +81,7 @@ async function withoutEpoch(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Zero is a number like any other: a region of version 0 exists only here. */
+/** Version 0 is compared like any other version. Only this test has a region with version 0. */
 async function initialEpoch(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion({ version: 0, confVer: 0 });

@@ -11,7 +11,7 @@ import type { Region } from '#kit/wire/meta';
 
 import type { FakeRegionPeer } from './fake-region-peer';
 
-/** Two regions with the same content. The peers have to be in the same order. */
+/** Checks that two regions are equal, including the order of their peers. */
 export function expectRegion(found: Region | undefined, expected: Region, property: Property, what: string): void {
   const [foundText, expectedText] = [
     found === undefined ? 'that the field with the region is missing' : printRegion(found),
@@ -38,7 +38,7 @@ function differingFields(one: Region, other: Region): string[] {
   return Object.keys(PRINTED_FIELDS).filter((field) => PRINTED_FIELDS[field]!(one) !== PRINTED_FIELDS[field]!(other));
 }
 
-/** The same, with the peers in any order. */
+/** Like `expectRegion`, but ignores the order of the peers. */
 export function expectRegionInAnyOrder(
   found: Region | undefined,
   expected: Region,
@@ -89,8 +89,8 @@ export const RIGHT_HALF_RECORDS: readonly string[] = [
 ];
 
 /**
- * The batch has exactly these records, in any order: `region of region 7`. No client's data is in it. A record of the
- * same regions may be deleted, because the store may have none.
+ * Checks that the batch writes exactly these records (such as `region of region 7`), in any order, and no client data.
+ * It may also delete other records of the same regions.
  */
 export function expectRecords(batch: WriteBatch, expected: readonly string[], property: Property, what: string): void {
   const regionIds = new Set(expected.map((name) => name.split(' ').at(-1)));
@@ -109,7 +109,7 @@ export function expectRecords(batch: WriteBatch, expected: readonly string[], pr
   );
 }
 
-/** A command was refused or answered without an entry. */
+/** Checks that a command was rejected or answered without proposing an entry. */
 export function expectNothingProposed(
   peer: FakeRegionPeer,
   entriesBefore: number,
@@ -144,7 +144,7 @@ export function expectHostCalls(
   );
 }
 
-/** The error that a sender with another epoch gets: with the region as it is now. */
+/** Expects the error for a sender with a different epoch. It must contain the current region. */
 export function expectOutdated(callback: FakeCallback, current: Region, property: Property, why: string): void {
   callback.expectError('epochNotMatch', why);
   const regions = callback.last?.response.header?.error?.epochNotMatch?.currentRegions ?? [];

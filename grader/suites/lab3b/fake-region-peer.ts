@@ -8,8 +8,7 @@ import { FakeRegionRaft } from './fake-region-raft';
 import { copyRegion } from './regions';
 
 /**
- * The peer on store 1 of a region that changes. In place of the store, the test says what the store has of other
- * regions.
+ * The fake peer on store 1 of a region that changes. The test supplies what the store would know about other regions.
  */
 export class FakeRegionPeer extends FakePeer {
   declare readonly raft: FakeRegionRaft;
@@ -20,11 +19,17 @@ export class FakeRegionPeer extends FakePeer {
   readonly tombstones = new Map<number, Region>();
   /** The arguments of all calls of `startPeer`. */
   readonly started: InitialPeer[] = [];
-  /** The same regions, not copied: what the store keeps and the solution can still modify. */
+  /**
+   * The regions passed to `startPeer`, not copied. The store keeps these objects, so the test can detect if the
+   * solution modifies them later.
+   */
   readonly startedRegions: Region[] = [];
   /** The arguments of all calls of `discard`. */
   readonly discarded: Region[] = [];
-  /** Is called at each call of `startPeer` and `discard`. @param regionId of the region that is started or discarded */
+  /**
+   * Called on each call of `startPeer` and `discard`.
+   * @param regionId the region that is started or discarded
+   */
   onHostCall: (what: 'startPeer' | 'discard', regionId: number) => void = () => undefined;
 
   constructor(region: Region) {
@@ -45,7 +50,7 @@ export class FakeRegionPeer extends FakePeer {
     this.onHostCall('discard', region.id);
   }
 
-  /** The fields and methods of `RegionPeer`. */
+  /** Returns a view that exposes only the members of `RegionPeer`. */
   private regionView(): RegionPeer {
     const more: Omit<RegionPeer, keyof FakePeer['view']> = {
       hardStateOf: (regionId) => ({ ...(this.hardStates.get(regionId) ?? { term: 0, vote: 0, commit: 0 }) }),
@@ -53,7 +58,7 @@ export class FakeRegionPeer extends FakePeer {
       startPeer: (initial) => this.startPeer(initial),
       discard: (region) => this.discard(region),
     };
-    // Accessors stay accessors.
+    // Copy property descriptors, so that getters and setters keep working.
     const members = { ...Object.getOwnPropertyDescriptors(this.view), ...Object.getOwnPropertyDescriptors(more) };
     return Object.freeze(Object.defineProperties({}, members) as RegionPeer);
   }

@@ -14,7 +14,7 @@ import { adminFor, compactTo, headerFor, makeRegion, readFor, splitAt, writeFor 
 import { RegionStore } from './region-store';
 
 const PROPERTY = 'keys of a region';
-/** More than a solution would check if it had a limit. */
+/** Enough keys to expose a solution that checks only the first ones. */
 const MANY = 2_000;
 
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
@@ -70,7 +70,8 @@ async function withoutEnd(context: ScenarioContext): Promise<void> {
 async function binaryKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const keys = awkwardKeys();
-  // A key of one byte below 0x10 has one hexadecimal digit if a solution omits leading zeros.
+  // Add a range with a key below 0x10, which exposes a solution that compares hexadecimal strings without leading
+  // zeros.
   const ranges = [...awkwardRanges(), [Uint8Array.of(0x02), Uint8Array.of(0x80)] as const];
   for (const [start, end] of ranges) {
     const region = makeRegion({ start, end });
@@ -105,7 +106,7 @@ function expectInOrder(
   else expectRefused(store, region, first, describe(region, undefined, what), writeFor(region, ...batch));
 }
 
-/** Only the last key is outside. */
+/** Checks a command with many keys, of which only the last is outside the region. */
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -115,7 +116,7 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
   expectRefused(store, region, 'x', describe(region, undefined, what), command);
 }
 
-/** The key may be in the region of the sender's epoch. */
+/** The epoch is checked before the keys, because the key may have been inside the region in the sender's epoch. */
 async function epochFirst(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();

@@ -107,8 +107,8 @@ async function followerIsRemoved(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A slow peer applies its own removal and the addition of its successor on the same store together. It is not the peer
- * that was added.
+ * In one round, a slow peer applies its own removal and the addition of a successor on the same store. It must not
+ * mistake itself for the added peer.
  */
 async function replacedInOneRound(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
@@ -131,7 +131,7 @@ async function replacedInOneRound(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A crash after `discard` finds the tombstone. */
+/** Checks that the tombstone is on disk before `discard` is called, so that a restart after a crash finds it. */
 function watchDiscard({ disk }: RegionStore, peer: FakeRegionPeer): void {
   peer.onHostCall = (what, regionId) => {
     const record = regionRecord(disk.tree, regionId);

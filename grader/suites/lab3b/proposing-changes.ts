@@ -111,7 +111,7 @@ async function answeredWhenApplied(context: ScenarioContext): Promise<void> {
   expectRegionInAnyOrder(found, expected, 'changing peers', 'Peer 74 was added. The region in the answer');
 }
 
-/** All changes that leave a group of peers on different stores which can work. */
+/** Checks that every valid change is proposed: one that leaves a working group with its peers on different stores. */
 async function possibleChanges(context: ScenarioContext): Promise<void> {
   for (const [stores, request, what] of [
     [[1], addPeer(peerOf(7, 2)), 'an addition to the only peer'],
@@ -131,7 +131,10 @@ async function possibleChanges(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Raft does not know stores. */
+/**
+ * A store must not get a second peer of a region. The solution has to check this, because Raft knows nothing about
+ * stores.
+ */
 async function storeHasPeer(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());
@@ -179,7 +182,7 @@ async function refusedByRaft(context: ScenarioContext): Promise<void> {
   later.expectDone('its entry is applied');
 }
 
-/** The next leader can make the change, and nobody knows yet who it is. */
+/** A change is rejected during a leadership transfer. The next leader can make it, but is not known yet. */
 async function whileTransferring(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

@@ -67,7 +67,7 @@ interface Proposed {
   readonly callback: FakeCallback;
 }
 
-/** The leader of a region gets random commands, of the current epoch and of earlier ones. */
+/** Sends random commands, with current and stale epochs, to the leader of a region. */
 class RandomCommands {
   private peer!: FakeRegionPeer;
   /** The model after each entry. The position in the array is the number of applied entries. */
@@ -133,7 +133,7 @@ class RandomCommands {
       },
       (): RaftCmdRequest => {
         const stores = region.peers.map((peer) => peer.storeId);
-        // Early keys are rare: the left half stays large enough.
+        // Prefer late split keys, so that the left half stays large enough for more splits.
         const splitKey = detail % 3 === 0 ? key : KEYS[KEYS.length - 1 - (detail % 12)]!;
         return adminFor(region, splitAt(splitKey, id, detail % 7 === 0 ? stores.slice(1) : stores));
       },
@@ -160,7 +160,7 @@ class RandomCommands {
     this.proposed.push({ command, callback });
   }
 
-  /** Why a valid admin command cannot be proposed. */
+  /** Returns the reason why a valid admin command cannot be proposed now, if there is one. */
   private adminRefusal({ adminRequest }: RaftCmdRequest): string | undefined {
     const { region } = this.state;
     const split = adminRequest?.split;
@@ -180,7 +180,7 @@ class RandomCommands {
     return region.peers.some(({ id }) => id === target.id) ? undefined : 'the region has no such peer';
   }
 
-  /** The model applies the same entries. */
+  /** Applies the same entries to the model, and compares the results. */
   private expectApplied(): void {
     while (this.states.length - 1 < this.peer.applyState.appliedIndex) {
       const { command, callback } = this.proposed[this.states.length - 1]!;
@@ -226,7 +226,7 @@ class RandomCommands {
     if (outcome !== 'done' && adminRequest === undefined) this.context.cover('a put was stale when it was applied');
   }
 
-  /** The records and the data are those after the applied index. */
+  /** Checks that the records and the data on disk match the applied index. */
   private expectDisk(tree: MemTree, when: string): void {
     const { appliedIndex } = readRegion(tree, 7).applyState;
     const { region, data, rights } = this.stateAt(appliedIndex);
@@ -243,7 +243,7 @@ class RandomCommands {
       );
   }
 
-  /** The model may not have applied the entries yet. */
+  /** Returns the model's state after entry `index`, applying further entries to the model if needed. */
   private stateAt(index: number): ModelState {
     let state = this.states[Math.min(index, this.states.length - 1)]!;
     for (const { command } of this.proposed.slice(this.states.length - 1, index))
@@ -251,7 +251,10 @@ class RandomCommands {
     return state;
   }
 
-  /** All entries are applied. Then a store restarts from the disk as it was after some write, with all entries. */
+  /**
+   * Applies all entries. Then restarts a store from the disk state after an earlier write, and lets it apply the
+   * entries again.
+   */
   async finish(): Promise<void> {
     await this.store.commit(this.peer);
     this.expectApplied();

@@ -18,7 +18,7 @@ export interface ModelState {
   readonly rights: readonly Region[];
 }
 
-/** A region as its commands change it: a few lines, without records, batches and Raft. */
+/** The initial state of the model, which applies commands to a region without records, batches or Raft. */
 export function initialState(region: Region): ModelState {
   return { region: copyRegion(region), data: MemTree.empty(), rights: [] };
 }

@@ -37,7 +37,7 @@ export interface Applied {
   readonly finish: () => Promise<void>;
 }
 
-/** A store with fake peers of changing regions. It calls the functions of the solution as the given host does. */
+/** A store with fake peers whose regions change. It calls the solution's functions as the real host does. */
 export class RegionStore {
   private constructor(readonly scripted: ScriptedStore) {}
 
@@ -49,7 +49,7 @@ export class RegionStore {
     return this.scripted.disk;
   }
 
-  /** A peer whose records are on the disk of this store. It leads term 1. */
+  /** Creates a peer that leads term 1, and writes its records to this store's disk. */
   async peer(region: Region): Promise<FakeRegionPeer> {
     const peer = this.host(new FakeRegionPeer(region));
     await this.scripted.engine.write([putRegion(region), putApplyState(region.id, peer.applyState)], { sync: true });
@@ -63,7 +63,7 @@ export class RegionStore {
     return peer;
   }
 
-  /** The solution gets copies. */
+  /** Calls the solution's `checkEpoch` with copies of the arguments. */
   checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
     return this.load<typeof epochPart>('epoch').checkEpoch(copyRegion(region), command);
   }
@@ -80,7 +80,7 @@ export class RegionStore {
     return this.propose(peer, command, 'transferLeader', new FakeCallback(what, property));
   }
 
-  /** A command arrives at the peer, which leads. */
+  /** Sends a command to the peer, which must be the leader. */
   request(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property?: Property): FakeCallback {
     const callback = new FakeCallback(what, property);
     const refused = this.checkEpoch(peer.region, command);
@@ -116,7 +116,7 @@ export class RegionStore {
     return callback;
   }
 
-  /** Calls the function that applies the command, alone, with an empty batch. */
+  /** Directly calls the solution's function that applies the command, with an empty batch. */
   apply(peer: FakeRegionPeer, request: NonNullable<RaftCmdRequest['adminRequest']>): Applied {
     const command = adminFor(peer.region, request);
     const { notes, engine } = this.scripted;
@@ -163,12 +163,12 @@ export class RegionStore {
     return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
   }
 
-  /** One round: what was proposed is appended. */
+  /** Runs one round of readies, which appends the proposed entries. */
   handle(...peers: readonly FakeRegionPeer[]): Promise<void> {
     return this.scripted.handle(...peers);
   }
 
-  /** Two rounds: what was proposed is committed and applied. */
+  /** Runs two rounds of readies, which commit and apply the proposed entries. */
   async commit(peer: FakeRegionPeer): Promise<void> {
     await this.handle(peer);
     peer.raft.commit();

@@ -37,7 +37,7 @@ export function peerOf(regionId: number, storeId: number): Peer {
   return { id: regionId * 10 + storeId, storeId };
 }
 
-/** A solution may change an object that it got, or replace it. */
+/** Deep-copies a region, because a solution may modify the object that it receives. */
 export function copyRegion({ id, startKey, endKey, regionEpoch, peers }: Region): Region {
   return {
     id,
@@ -65,7 +65,7 @@ export function removePeer(peer: Peer): AdminRequest {
   return changePeer(ConfChangeType.RemoveNode, peer);
 }
 
-/** @param stores those of the new peers. Default 1 to 3 */
+/** @param stores the stores of the new peers. Default: 1 to 3 */
 export function splitAt(key: Data, newRegionId: number, stores: readonly number[] = [1, 2, 3]): AdminRequest {
   const newPeerIds = stores.map((storeId) => peerOf(newRegionId, storeId).id);
   return { cmdType: AdminCmdType.Split, split: { splitKey: dataBytes(key), newRegionId, newPeerIds } };

@@ -27,7 +27,8 @@ export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
 });
 
 /**
- * A tombstone without keys and other peers, as after the deletion; and one that has both. Each names the removed peer.
+ * Two forms of tombstone: one without key range and other peers, as after the data is deleted, and one with both. Each
+ * names the removed peer.
  */
 const TOMBSTONES: readonly Region[] = [
   { id: 8, ...NO_KEYS, regionEpoch: { confVer: 9, version: 5 }, peers: [peerOf(8, 1)] },
@@ -75,8 +76,8 @@ async function tombstone(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * The range of the right half, whose keys are deleted, and the epoch of the removal, at which the region had other
- * peers than at the split.
+ * Checks the tombstone. It needs the right half's range, whose keys are to be deleted, and the epoch of the removal,
+ * not that of the split.
  */
 function expectTombstone(
   found: Region,
@@ -118,7 +119,7 @@ async function throughRounds(context: ScenarioContext): Promise<void> {
   expectHostCalls(peer, { discarded: [8] }, PROPERTY, what);
 }
 
-/** The tombstone of another region means nothing. */
+/** The tombstone of another region must not affect the split. */
 async function otherTombstone(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

@@ -18,7 +18,7 @@ const WHICH = purpose('returning: which store');
 const IS_DOWN = purpose('returning: is it down');
 const AWAY = purpose('returning: how long');
 
-/** So many entries that the store needs snapshots when it returns, in most runs. */
+/** How long the store is away. In most runs, this is long enough that it needs snapshots when it returns. */
 const AWAY_MS = { min: 300, max: 1_500 };
 const AFTER_RETURN_MS = 1_000;
 
@@ -40,7 +40,10 @@ interface ReturningTest {
   readonly afterwards?: (absence: Absence) => Promise<void>;
 }
 
-/** A follower of three is partitioned or down while the others change the region, and returns. */
+/**
+ * Defines a test in which one follower of three is partitioned or down while the others change the region, and then
+ * returns.
+ */
 function returningTest(name: string, { meanwhile, afterwards, ...definition }: ReturningTest): SimulatedTest {
   return gradedTest('lab3b', name, {
     ...STORE_DEFAULTS,
@@ -69,7 +72,7 @@ function returningTest(name: string, { meanwhile, afterwards, ...definition }: R
   });
 }
 
-/** @returns ends the absence */
+/** @returns a function that ends the absence */
 function leave({ context, away }: Absence): () => void {
   if (context.simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0)
     return context.startFault({ kind: 'partition', side: [away.id] });

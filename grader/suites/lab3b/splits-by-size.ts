@@ -12,7 +12,7 @@ import { startRegions } from '#grader/scenarios/regions/simulate-regions';
 
 const KEYS = 60;
 const VALUE_BYTES = 200;
-/** About twelve keys. */
+/** A region of this size holds about twelve keys. */
 const REGION_MAX_BYTES = 2_500;
 const REGIONS_MIN = 4;
 

@@ -141,7 +141,7 @@ async function inLaterRound(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Data does not depend on the confVer: a change of peers keeps the clients' commands. */
+/** A change of peers does not invalidate client commands, because they do not depend on the confVer. */
 async function afterChange(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -177,7 +177,10 @@ async function afterChange(context: ScenarioContext): Promise<void> {
   expectIndex(store.scripted, peer, 3, 'Three entries were applied, and the last one was not valid any more');
 }
 
-/** A change of peers after a split, and Raft's members with it. */
+/**
+ * A change of peers that was proposed before a split is stale once the split is applied. It must not change Raft's
+ * members either.
+ */
 async function adminAfterAdmin(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -231,7 +234,7 @@ async function onFollower(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The follower has the same log. */
+/** Gives the follower the same log as the leader. */
 function follow(follower: FakeRegionPeer, { raft }: FakeRegionPeer): void {
   follower.raft.follow(follower.on(2), raft.term, raft.entries);
 }

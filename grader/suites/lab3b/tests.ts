@@ -19,10 +19,10 @@ import { staleWhenApplied } from './stale-when-applied';
 import { transferring } from './transferring';
 
 export const tests: readonly GradedTest[] = [
-  // Which commands are valid.
+  // Validation of commands.
   epochNumbers,
   keysInRegion,
-  // Peers.
+  // Leadership transfers and changes of peers.
   transferring,
   proposingChanges,
   groupOfTwo,
@@ -33,10 +33,10 @@ export const tests: readonly GradedTest[] = [
   applyingSplits,
   earlyRightHalf,
   removedRightHalf,
-  // All of them.
+  // All kinds of commands together.
   staleWhenApplied,
   randomCommands,
-  // Whole stores, and then under faults.
+  // Real stores, first without and then with faults.
   leadershipMoves,
   splitsBySize,
   sleepsThroughRemoval,

@@ -63,7 +63,10 @@ async function starts(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** The id counts. A peer that was removed may have been on the same store. */
+/**
+ * The target of a transfer is identified by its peer id, not by its store: a removed peer may have been on the same
+ * store.
+ */
 async function unknownPeers(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

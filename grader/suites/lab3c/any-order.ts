@@ -23,7 +23,7 @@ export const anyOrder = gradedTest('lab3c', 'any-order', {
 
 interface History {
   readonly old: readonly SampleOptions[];
-  /** In ascending order of the keys. */
+  /** The heartbeats that the scheduler must end up with, in key order. */
   readonly newest: readonly SampleOptions[];
 }
 
@@ -55,7 +55,10 @@ const TWO_SPLITS: History = {
   ],
 };
 
-/** Wrong counters after one heartbeat belong to another cluster: the tests before have checked one heartbeat. */
+/**
+ * Context for failure messages. Earlier tests have checked single heartbeats, so wrong counters after one heartbeat
+ * must be state left over from another scheduler.
+ */
 const NEW = 'A scheduler has started with nothing in its `cluster`, after others that are loaded from the same files';
 
 function everyOrder(code: ScriptedCode, { old, newest }: History): void {
@@ -63,7 +66,7 @@ function everyOrder(code: ScriptedCode, { old, newest }: History): void {
   const expected = newest.map((options) => sampleInfo(options));
   for (const order of permutations(heartbeats)) {
     const cluster = new ReportedCluster(code);
-    // The first one arrives again at the end: it must not bring back what it says.
+    // Deliver the first heartbeat again. It must not restore outdated information.
     cluster.report(order[0]!);
     cluster.expectCounters(
       'region heartbeats',

@@ -14,7 +14,7 @@ interface BalanceModule {
   readonly balanceRegion: typeof balanceRegion;
 }
 
-/** The decisions of a solution about inputs of the test. */
+/** Calls the solution's balancer with test inputs, and checks its decisions. */
 export class BalanceDecisions {
   private constructor(
     private readonly solution: BalanceModule,
@@ -26,7 +26,7 @@ export class BalanceDecisions {
     return new BalanceDecisions(code.load<BalanceModule>('#labs/lab3c/balance-region'), code.subject('scheduler'));
   }
 
-  /** The solution's move. It must not modify the input. */
+  /** Returns the solution's move, and checks that the solution has not modified the input. */
   decide(input: BalanceInput): RegionMove | undefined {
     const before = describeInput(input);
     this.notes.call(() => `balanceRegion of ${before}`);
@@ -62,7 +62,10 @@ export class BalanceDecisions {
   }
 }
 
-/** Stores 1, 2, … with these sizes. @param notUp those that are not up */
+/**
+ * Creates stores 1, 2, … with these sizes.
+ * @param notUp the ids of the stores that are not up
+ */
 export function storesOf(sizes: readonly number[], notUp: readonly number[] = []): readonly BalanceStore[] {
   return sizes.map((size, i) => ({ id: i + 1, size, isUp: !notUp.includes(i + 1) }));
 }

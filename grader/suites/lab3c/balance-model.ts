@@ -3,7 +3,7 @@ import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/bala
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 
-/** A move that nothing forbids, and what it is preferred for: the smallest list of numbers is the best. */
+/** An allowed move with its rank. Ranks are compared lexicographically, and the smallest is the best. */
 interface PossibleMove {
   readonly move: RegionMove;
   readonly rank: readonly number[];
@@ -11,11 +11,11 @@ interface PossibleMove {
 
 export interface Forbidden {
   readonly property: Property;
-  /** Follows 'although'. */
+  /** A clause for failure messages, printed after the word 'although'. */
   readonly why: string;
 }
 
-/** The obvious version: of all possible moves, the one with the best rank. */
+/** The brute-force model of the balancer: lists all allowed moves and returns the one with the best rank. */
 export function bestMove(input: BalanceInput): RegionMove | undefined {
   const possible = input.stores.flatMap((source) =>
     input.stores.flatMap((target) => movesBetween(input, source, target)),
@@ -41,7 +41,7 @@ function movesBetween(
   });
 }
 
-/** The rule that forbids a move, whichever moves are better; `undefined` if none does. */
+/** Returns the rule that forbids a move, or `undefined` if it is allowed. An allowed move need not be the best one. */
 export function whyForbidden({ stores, regions, maxReplicas }: BalanceInput, move: RegionMove): Forbidden | undefined {
   const { regionId, fromStore, toStore } = move;
   const info = regions.find(({ region }) => region.id === regionId);
@@ -66,7 +66,7 @@ export function whyForbidden({ stores, regions, maxReplicas }: BalanceInput, mov
   return undefined;
 }
 
-/** Pending peers, then followers, then leaders. */
+/** Ranks a store's peer for moving: pending peers first, then followers, then leaders. */
 function groupOf(info: RegionInfo, storeId: number): number {
   const { id } = peerOnStore(info.region, storeId)!;
   return isPending(info, id) ? 0 : id === info.leader.id ? 2 : 1;

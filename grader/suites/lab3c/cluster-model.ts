@@ -3,7 +3,7 @@ import type { StoreCounters } from '#kit/scheduler/cluster-info';
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
 
-/** The obvious version of what the scheduler knows: a list that is searched completely. */
+/** A brute-force model of the scheduler's view of the cluster: a list of regions with linear search. */
 export class ClusterModel {
   private infos: RegionInfo[] = [];
 
@@ -36,7 +36,7 @@ function startsBeforeEnd(left: RegionInfo, { region: { endKey } }: RegionInfo): 
   return endKey.length === 0 || compareBytes(left.region.startKey, endKey) < 0;
 }
 
-/** Sums over the regions, computed from nothing. Stores without peers are missing. */
+/** Recomputes the counters of each store from its regions. Stores without peers are omitted. */
 export function recount(infos: readonly RegionInfo[]): Map<number, StoreCounters> {
   const storeIds = new Set(infos.flatMap(({ region }) => region.peers.map(({ storeId }) => storeId)));
   return new Map([...storeIds].map((storeId) => [storeId, countersOn(storeId, infos)]));

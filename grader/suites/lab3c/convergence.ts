@@ -1,7 +1,6 @@
 /**
- * Goal: the orders of the scheduler, with the solution in it, lead to a balanced cluster, and then there are no more
- * orders. Method: a model of the cluster, without Raft, executes the orders. Each seed has another cluster; its regions
- * report in random order.
+ * Goal: the scheduler, running the solution, balances a cluster and then stops issuing orders. Method: a model of the
+ * cluster, without Raft, executes the orders. Each seed has a different cluster, whose regions report in random order.
  */
 import type { ModelCluster as Cluster, ModelRegion } from '#cluster/scheduler/model-cluster';
 import { gradedTest } from '#grader/catalogue/define-test';
@@ -21,12 +20,12 @@ const REGIONS_MAX = 15;
 /** The maximum number of orders in a message. */
 const ORDERS_SHOWN = 8;
 /**
- * Orders per region until the cluster is balanced: its replicas are corrected, each moves a few times, and leaders are
- * transferred.
+ * The maximum number of orders per region until the cluster is balanced. It allows for repairing replicas, a few moves
+ * of each, and leadership transfers.
  */
 const ORDERS_PER_REGION = 20;
 const ROUNDS_MAX = 500;
-/** So many rounds without orders, and there will be none. */
+/** After this many rounds without an order, the cluster counts as settled. */
 const QUIET_ROUNDS = 5;
 /** A store that is silent for longer than this many steps is down. */
 const STEPS_UNTIL_DOWN = 60;
@@ -79,15 +78,15 @@ class ConvergingCluster {
     );
   }
 
-  /** Random regions report. */
+  /** Lets random regions send heartbeats. */
   report(times: number): void {
     for (let i = 0; i < times; i++) this.step(this.draws.below(this.cluster.regions.length));
     this.expectNoneRefused();
   }
 
   /**
-   * All regions report, in random order, until there are no more orders. The cluster is balanced over these stores
-   * then.
+   * Lets all regions send heartbeats, in random order, until no more orders come. Then checks that the cluster is
+   * balanced over `stores`.
    */
   settle(stores: readonly number[], when: string): void {
     const { cluster } = this;
@@ -118,7 +117,7 @@ class ConvergingCluster {
     check(orders === 0, PROPERTY, () => `${when}. Expected no orders, found ${orders}.\n${this.describe()}`);
   }
 
-  /** A region reports, and follows its order. */
+  /** One region sends a heartbeat, and executes the order that it receives. */
   private step(position: number): void {
     const { cluster } = this;
     const known = cluster.orders.length;
@@ -204,7 +203,10 @@ async function randomPlacement(context: ScenarioContext): Promise<void> {
   converging.expectQuiet(50, `${when}, and is balanced`);
 }
 
-/** All regions have the same size: each store gets the same share, and each move brings one peer. */
+/**
+ * Adds a store to a cluster whose regions have equal sizes. Each store must end with the same share, and each move must
+ * bring one peer to the new store.
+ */
 async function addedStore(context: ScenarioContext): Promise<void> {
   const converging = await ConvergingCluster.start(context, (draws) => {
     const stores = storeIds(draws.between(3, 5));

@@ -33,7 +33,7 @@ async function lowerTerm(context: ScenarioContext): Promise<void> {
   cluster.expectAccepted({ confVer: 2, stores: [2, 1, 3], term: 10, size: 20 }, PROPERTY, 'its term is the same');
 }
 
-/** A region that was split off starts with a low term. */
+/** Terms are compared only within one region: a region that was split off starts with a low term. */
 async function otherRegions(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { id: 1, term: 9 });
   const why = 'terms of different regions have nothing to do with each other';

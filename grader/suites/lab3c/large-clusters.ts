@@ -13,7 +13,7 @@ import { ReportedCluster } from './reported-cluster';
 
 const MANY = 1_200;
 
-/** Each input has one possible move, behind many that are not possible. */
+/** Each input has exactly one allowed move, which comes after many forbidden ones. */
 export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const expect = (input: BalanceInput, expected: RegionMove, why: string): void => {
@@ -43,7 +43,9 @@ export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> 
   );
 }
 
-/** One heartbeat overlaps all regions that are known. Only the last one makes it stale. */
+/**
+ * One heartbeat overlaps all known regions. Only the last of them has a newer epoch, which makes the heartbeat stale.
+ */
 export async function manyReplaced(context: ScenarioContext): Promise<void> {
   const bound = (position: number): string =>
     position === 0 || position === MANY ? '' : String(position).padStart(5, '0');

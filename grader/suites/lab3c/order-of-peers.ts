@@ -49,7 +49,7 @@ async function groups(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** It counts what the peer on the source is. */
+/** Only the role of the peer on the source store counts, not a pending peer on another store. */
 async function pendingElsewhere(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const led = { ...LED, pending: [2, 3] };
@@ -110,7 +110,7 @@ async function nextStore(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The scheduler corrects the number of replicas first. */
+/** A region with the wrong number of replicas is not moved: the scheduler corrects the number first. */
 async function replicas(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const complete = { id: 9, range: ['p', ''], stores: [1, 2, 3] } as const;

@@ -74,7 +74,7 @@ async function similarBounds(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** A restarted scheduler knows none. The stores may have not registered either. */
+/** A restarted scheduler knows no regions, and their stores may not have registered yet. */
 async function unknownRegions(context: ScenarioContext): Promise<void> {
   const first = { id: 77, range: ['g', 'p'], version: 12, confVer: 31, term: 8, stores: [21, 22, 23] } as const;
   await after(context, [], first, [first]);

@@ -1,6 +1,6 @@
 /**
- * Goal: for any input the move is the one that the rules say, and the moves of a cluster end. Method: random inputs,
- * each decision compared with the best of all possible moves; then a random cluster executes the decisions.
+ * Goal: for any input the solution chooses the move that the rules prescribe, and balancing terminates. Method: compare
+ * each decision on random inputs with the best of all allowed moves. Then let a random cluster execute the decisions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
@@ -53,7 +53,7 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
     const draws = new Draws(context, CLUSTERS);
     const decisions = await BalanceDecisions.start(context);
     let regions = drawRegions(draws, 3);
-    // Each peer may move several times, because the stores change with each move.
+    // Each peer may move several times, because each move changes the sizes of the stores.
     const movesMax = 10 * regions.length;
     let last: RegionMove | undefined;
     for (let moves = 0; ; moves++) {
@@ -74,14 +74,14 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
   },
 });
 
-/** Sizes of stores that need not be the sums over the regions. */
+/** Draws an input in which the size of a store need not equal the sum of its regions. */
 function drawInput(draws: Draws): BalanceInput {
   const sizeMax = draws.oneOf([3, 20, 200]);
   const stores = STORES.map((id) => ({ id, size: draws.between(0, sizeMax), isUp: !draws.oneIn(5) }));
   return { stores, regions: drawRegions(draws, undefined), maxReplicas: 3 };
 }
 
-/** @param replicas of each region. Default: mostly 3 */
+/** @param replicas the number of replicas of each region. Default: random, mostly 3 */
 function drawRegions(draws: Draws, replicas: number | undefined): readonly RegionInfo[] {
   const sizeMax = draws.oneOf([2, 8, 30]);
   return Array.from({ length: draws.between(1, 12) }, (_, i) => {
@@ -92,7 +92,7 @@ function drawRegions(draws: Draws, replicas: number | undefined): readonly Regio
   });
 }
 
-/** All stores are up, and have the sizes of their regions. */
+/** Builds an input in which all stores are up, and each store's size is the sum of its regions. */
 function inputFor(regions: readonly RegionInfo[]): BalanceInput {
   const sizeOn = (id: number): number =>
     regions.reduce((sum, info) => sum + (peerOnStore(info.region, id) ? info.approximateSize : 0), 0);

@@ -1,7 +1,7 @@
 /**
- * Goal: after any history of a cluster, the scheduler knows what the newest heartbeats say. Method: random splits,
- * changes of members, elections and sizes. Their heartbeats are delayed and repeated. Each is compared with a list that
- * is searched completely.
+ * Goal: after any history of a cluster, the scheduler's view matches the newest heartbeats. Method: random splits,
+ * membership changes, elections and size changes, whose heartbeats are delayed and duplicated. Each result is compared
+ * with a brute-force model.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';

@@ -10,7 +10,7 @@ const REGIONS_MAX = 8;
 /** The keys at which regions can be split. */
 const SPLIT_KEYS: readonly Uint8Array[] = [...'bcdefghijklmnopqrstuvwxy'].map(bytesOf);
 
-/** The regions of a cluster as they are, whatever the scheduler knows. They change at random, as real regions do. */
+/** The true state of a cluster's regions, independent of the scheduler's view. The regions change at random. */
 export class RandomRegions {
   private infos: readonly RegionInfo[] = [sampleInfo({ size: 50 })];
   private nextId = 2;
@@ -23,8 +23,8 @@ export class RandomRegions {
   }
 
   /**
-   * A random change.
-   * @returns the heartbeats that leaders send because of it, maybe also one of a leader that was deposed by it
+   * Makes a random change.
+   * @returns the heartbeats that it causes, possibly including one from a leader that it deposed
    */
   change(): readonly RegionInfo[] {
     const info = this.draws.oneOf(this.infos);
@@ -83,7 +83,7 @@ export class RandomRegions {
     return this.replace(info, { ...next, pendingPeers: this.drawPending(next) });
   }
 
-  /** The deposed leader still sends a heartbeat. */
+  /** Elects a new leader. The result includes a heartbeat of the deposed leader. */
   private elect(info: RegionInfo): readonly RegionInfo[] {
     const leader = this.draws.oneOf(info.region.peers);
     const deposed = { ...info, approximateSize: this.draws.between(1, 99) };

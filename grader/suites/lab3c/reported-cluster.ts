@@ -35,15 +35,15 @@ export function heartbeatOf({ range: [start, end] = ['', ''], ...options }: Hear
   };
 }
 
-/** The cluster as a scheduler knows it. The test sends the heartbeats; the solution handles them. */
+/** The scheduler's view of a cluster. The test sends heartbeats, and the solution handles them. */
 export class ReportedCluster {
   private readonly cluster = new ClusterInfo();
   private readonly solution: HeartbeatModule;
   private readonly notes: SubjectNotes;
-  /** The names of the regions that were known once. */
+  /** The names of all regions that the report has shown so far. */
   private readonly shown = new Map<string, string>();
 
-  /** @param name in messages */
+  /** @param name identifies the scheduler in messages */
   constructor(code: ScriptedCode, name = 'scheduler') {
     this.solution = code.load<HeartbeatModule>('#labs/lab3c/region-heartbeat');
     this.notes = code.subject(name);
@@ -61,7 +61,7 @@ export class ReportedCluster {
     return cluster;
   }
 
-  /** What a scheduler knows that has accepted these heartbeats, without any call of the solution. */
+  /** Sets the view as if these heartbeats had been accepted, without calling the solution. */
   preload(infos: readonly RegionInfo[]): void {
     for (const info of infos) this.cluster.regions.put(info);
     for (const [storeId, counters] of recount(infos)) this.cluster.counters.set(storeId, counters);
@@ -97,7 +97,9 @@ export class ReportedCluster {
     return result;
   }
 
-  /** A field per region and store. The field of one that is gone becomes empty. */
+  /**
+   * Describes the view for the report, with one field per region and store. The field of a removed one becomes empty.
+   */
   private describe(): Readonly<Record<string, string>> {
     for (const { region } of this.cluster.regions.all()) this.shown.set(`region ${region.id}`, '');
     const regions = this.cluster.regions.all().map((info) => [`region ${info.region.id}`, describeContent(info)]);
@@ -120,7 +122,7 @@ export class ReportedCluster {
     );
   }
 
-  /** The heartbeat is refused, and changes nothing. */
+  /** Checks that the heartbeat is rejected and changes nothing. */
   expectRefused(options: HeartbeatOptions, property: Property, why: string): void {
     const [info, known, counters] = [heartbeatOf(options), this.regions, this.counters];
     const refused = (): string => `because ${why}:\n${indented(describeInfo(info))}\n${knew(known)}`;
@@ -150,7 +152,7 @@ export class ReportedCluster {
     );
   }
 
-  /** The counters are the sums over the known regions. */
+  /** Checks that the counters equal the sums over the known regions. */
   expectCounters(property: Property, when: string): void {
     const [wanted, found] = [describeCounters(recount(this.cluster.regions.all())), this.counters];
     check(
@@ -162,7 +164,7 @@ export class ReportedCluster {
     );
   }
 
-  /** The counters of one store. */
+  /** Checks the counters of one store. */
   expectStore(storeId: number, counters: string, property: Property, when: string): void {
     const found = describeCounters(new Map([...this.cluster.counters].filter(([id]) => id === storeId)));
     const wanted = `store ${storeId}: ${counters}`;
@@ -170,7 +172,7 @@ export class ReportedCluster {
   }
 }
 
-/** A text that ends with a list of lines needs no period. */
+/** Appends a period, unless the text ends with a list of lines. */
 function sentence(when: string): string {
   return when.endsWith('\n') ? when : `${when}. `;
 }

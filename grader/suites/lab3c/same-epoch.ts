@@ -20,7 +20,7 @@ export const sameEpoch = gradedTest('lab3c', 'same-epoch', {
   },
 });
 
-/** Each changes some fields of the heartbeat before it. */
+/** A sequence of heartbeats, each of which changes some fields of the previous one. */
 const CHANGES: readonly (readonly [string, SampleOptions])[] = [
   ['another leader in a higher term', { stores: [2, 1, 3], term: 2 }],
   ['a larger size', { size: 30 }],

@@ -137,7 +137,7 @@ function countsOf(group: StoreGroup): readonly number[] {
   return group.stores.map(({ id }) => on(id));
 }
 
-/** No move from the fullest to the emptiest store would make them more even. */
+/** Whether the stores are balanced: no move from the fullest to the emptiest store would make them more even. */
 function isEven(counts: readonly number[]): boolean {
   return Math.max(...counts) - Math.min(...counts) < 2;
 }
@@ -146,7 +146,7 @@ function isComplete(group: StoreGroup): boolean {
   return group.newestRegions().every(({ peers }) => peers.length === 3);
 }
 
-/** A move is one addition and one removal, and each increases the confVer, which begins at 1. */
+/** Counts the moves so far. A move is one addition and one removal; each increments the confVer, which starts at 1. */
 function movesOf(group: StoreGroup): number {
   return group.newestRegions().reduce((sum, { regionEpoch }) => sum + (regionEpoch!.confVer - 1) / 2, 0);
 }

@@ -61,7 +61,10 @@ async function sameSize(context: ScenarioContext): Promise<void> {
   decisions.expectMove(inputOf(storesOf(many), { id: 7, stores: [11, 10, 9] }), moveOf(7, 9, 1), PROPERTY, why);
 }
 
-/** The sizes include the operators in progress, and their regions are missing. */
+/**
+ * The solution must use the store sizes in its input. They account for operators in progress, whose regions are not in
+ * the input.
+ */
 async function sizesOfTheInput(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const input = inputOf(

@@ -21,7 +21,7 @@ async function lowerVersion(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { range: ['', 'm'], version: 3, confVer: 3 });
   const why = 'its version is lower';
   cluster.expectRefused({ version: 2, confVer: 3, size: 99 }, PROPERTY, why);
-  // One field is higher at a time, so that a failure tells which one decides.
+  // Raise one field at a time, so that a failure shows which field the solution relied on.
   cluster.expectRefused({ version: 2, confVer: 3, term: 9 }, PROPERTY, why);
   cluster.expectRefused({ version: 2, confVer: 4, stores: [1, 2, 4] }, PROPERTY, why);
   cluster.expectRefused({ range: ['', 'm'], version: 1, confVer: 9, stores: [4, 5, 6], pending: [5] }, PROPERTY, why);
@@ -36,7 +36,7 @@ async function lowerConfVer(context: ScenarioContext): Promise<void> {
   cluster.expectRefused({ version: 9, confVer: 1, stores: [4, 5, 6], pending: [5] }, PROPERTY, why);
 }
 
-/** The two ranges have no key in common. */
+/** Epochs of the same region are compared even if its old and new key ranges do not overlap. */
 async function elsewhere(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { range: ['m', ''], version: 3, confVer: 3 });
   const why = 'its region is known with a higher epoch, also if the ranges do not overlap';
@@ -49,7 +49,7 @@ async function notLower(context: ScenarioContext): Promise<void> {
   const why = 'neither its version nor its confVer is lower';
   cluster.expectAccepted({ version: 9, confVer: 9, size: 20 }, PROPERTY, why);
   cluster.expectAccepted({ version: 9, confVer: 10, stores: [1, 2] }, PROPERTY, why);
-  // As text, 10 would be lower than 9.
+  // This exposes a solution that compares epochs as strings, where 10 sorts before 9.
   cluster.expectAccepted({ range: ['m', ''], version: 10, confVer: 10, stores: [1, 2] }, PROPERTY, why);
   cluster.expectRefused(
     { range: ['m', ''], version: 9, confVer: 11, stores: [1, 2] },

@@ -33,7 +33,7 @@ async function beforeSplit(context: ScenarioContext): Promise<void> {
   changed.expectRefused({ id: 1, version: 3, confVer: 2 }, PROPERTY, 'it overlaps region 2, whose confVer is higher');
 }
 
-/** One of three regions has the higher epoch: each of them once. */
+/** A heartbeat overlaps three regions, one of which has a higher epoch. Each of the three takes that role once. */
 async function everyNeighbour(context: ScenarioContext): Promise<void> {
   for (const newest of [1, 2, 3]) {
     for (const field of ['version', 'confVer'] as const) {
@@ -50,7 +50,7 @@ async function everyNeighbour(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** The region itself has the higher epoch, and an overlapped one has not. */
+/** A heartbeat is stale if its own region has a higher epoch, even if another overlapped region does not. */
 async function ownRegionToo(context: ScenarioContext): Promise<void> {
   const known = [
     { id: 1, range: ['', 'g'], version: 3 },

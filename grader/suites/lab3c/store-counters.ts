@@ -56,7 +56,7 @@ async function lostPeers(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The old size is that of both halves. The size of the half that reports first replaces the old one. */
+/** After a split, the size of the half that reports first replaces the old size, which covered both halves. */
 async function splitSizes(context: ScenarioContext): Promise<void> {
   const [left, right] = [
     { id: 2, range: ['', 'm'], version: 2, size: 60 },

@@ -31,9 +31,9 @@ export const tests: readonly GradedTest[] = [
   tolerance,
   noBackAndForth,
   randomBalance,
-  // Both, in a cluster that follows the orders.
+  // Heartbeats and balance together, in a model cluster that executes the orders.
   convergence,
-  // Whole stores.
+  // Real stores.
   newStore,
   downStore,
   mixed,

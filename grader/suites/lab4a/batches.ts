@@ -22,8 +22,8 @@ import {
 import { type MvccFunctions, ScriptedTransaction } from './scripted-transaction';
 
 /**
- * A call with its name in messages, and the operation that it adds: column family, key and value as hexadecimal digits.
- * No value: a delete.
+ * A call of the solution: its name in messages, and the operation that it must add (column family, key and value in
+ * hexadecimal). An operation without a value is a delete.
  */
 type Call = readonly [
   name: string,
@@ -188,7 +188,7 @@ export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
       'batch of a request',
       `The batch had ${batch.length} operations, and deleteValue "k" was called`,
     );
-    // The disk may have an older lock of the key.
+    // The delete must be in the batch, because the disk may have an older lock of the key.
     functions.deleteLock(transaction, other);
     all.push({ type: 'delete', cf: 'lock', key: lockKey(other) });
     expectBatch(
@@ -211,7 +211,7 @@ function expectBatch(found: WriteBatch, expected: WriteBatch, property: Property
   );
 }
 
-/** All bytes of a batch: equal texts mean equal batches. */
+/** Formats all bytes of a batch, so that batches can be compared as texts. */
 function printBytesOf(batch: WriteBatch): string {
   const print = (operation: WriteOperation): string =>
     `${operation.type} ${operation.cf} ` +

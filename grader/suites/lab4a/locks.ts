@@ -34,7 +34,7 @@ export const locks = gradedTest('lab4a', 'locks', {
   },
 });
 
-/** Locks of earlier and later transactions, on keys that begin with each other. */
+/** Locks of earlier and later transactions, on keys that are prefixes of each other. */
 const LOCKS: readonly (readonly [Data, Lock])[] = [
   ['', { primary: bytesOf(''), startTimestamp: 7n, ttlMs: 3000, kind: WriteKind.Put }],
   ['a', { primary: bytesOf('a'), startTimestamp: 5n, ttlMs: 0, kind: WriteKind.Delete }],
@@ -46,7 +46,7 @@ const LOCKS: readonly (readonly [Data, Lock])[] = [
   ],
 ];
 
-/** Each key is locked by another transaction. */
+/** Checks locks on binary keys. Each key is locked by a different transaction. */
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const all = awkwardUserKeys().map((key, i): Lock => ({
     primary: key,

@@ -50,7 +50,7 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
   },
 });
 
-/** The disk fails while a function reads it. */
+/** Checks that a function closes its iterators if a disk read fails. */
 async function readFails(region: MvccRegion): Promise<void> {
   const error = new TypeKVError('DiskError', 'injected by the test');
   const { functions, transaction } = new ScriptedTransaction(region, 9n);

@@ -31,7 +31,7 @@ const HISTORY = purpose('random histories');
 const TRANSACTIONS = 30;
 const READERS = 12;
 
-/** Keys that begin with each other, and keys at the borders of an encoded group. */
+/** Keys that are prefixes of each other, and keys whose lengths are near the group size of the key encoding. */
 const KEYS = [
   EMPTY_BYTES,
   bytesOf('a'),
@@ -74,7 +74,10 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
   },
 });
 
-/** Transactions that overlap: each one is committed or rolled back while later ones have begun, or stays locked. */
+/**
+ * Builds a region from overlapping transactions. Each commits or rolls back after later ones have begun, or keeps its
+ * locks.
+ */
 function randomRegion(draws: Draws, base: bigint): { model: RegionModel; end: bigint } {
   let model = EMPTY_REGION;
   let now = base;

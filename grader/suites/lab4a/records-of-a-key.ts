@@ -75,7 +75,7 @@ async function similarKeysApart(
   }
 }
 
-/** The record of the transaction is the last one that it finds. */
+/** The key has many newer records, so the transaction's own record is the last one that a search reaches. */
 async function manyNewer(context: ScenarioContext): Promise<void> {
   const newer = Array.from({ length: MANY }, (_, i) => rolledBack('k', BigInt(100 + i)));
   const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...newer]);
@@ -85,7 +85,7 @@ async function manyNewer(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Between the start and the commit there can be any time: the client may have waited, or another one finished its
+ * A commit can come any time after the start: the client may have waited, or another client may have resolved the
  * transaction.
  */
 async function committedLongAfter(context: ScenarioContext): Promise<void> {
@@ -118,7 +118,7 @@ async function ownRecords(context: ScenarioContext, base: bigint): Promise<void>
     await transaction.expectCurrentWrite('k', { kind, startTimestamp: base + start, commitTimestamp: base + commit });
     transaction.end();
   }
-  // The timestamps of commits, and transactions that did not write the key.
+  // No record must be found for commit timestamps, or for transactions that did not write the key.
   for (const start of [2n, 4n, 7n, 9n, 20n, 22n, 30n]) {
     const transaction = new ScriptedTransaction(region, base + start);
     await transaction.expectCurrentWrite('k', undefined);

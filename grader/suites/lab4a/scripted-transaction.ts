@@ -41,7 +41,7 @@ export class ScriptedTransaction {
     this.expect('getLock', key, 'locks', printLock(expected), printLock(found));
   }
 
-  /** @param property that a wrong value violates */
+  /** @param property the property that a wrong value violates */
   async expectValue(key: Data, expected: Data | undefined, property: Property = 'visible version'): Promise<void> {
     const found = await this.functions.getValue(this.transaction, dataBytes(key));
     this.expect(
@@ -79,7 +79,7 @@ export class ScriptedTransaction {
   }
 }
 
-/** Texts of what a solution returned, which may be anything. Equal texts mean equal results. */
+/** These functions format a solution's results for comparison as texts. They accept any value. */
 function printLock(lock: Lock | undefined): string {
   return printFound(lock, describeLock);
 }

@@ -20,7 +20,7 @@ export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
     for (const base of [0n, LARGE]) {
       const versions = [
         ...committedPut('k', 'first', base + 3n, base + 5n),
-        // The later start timestamp has the earlier value.
+        // The transaction with the later start timestamp has written the earlier version.
         ...committedPut('k', 'second', base + 7n, base + 10n),
         ...committedPut('k', '', base + 11n, base + 12n),
       ];
@@ -46,7 +46,7 @@ export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
   },
 });
 
-/** The versions of a key are beside those of others that begin with it. */
+/** A key's versions must not be confused with those of adjacent keys that have it as a prefix. */
 async function otherKeys(context: ScenarioContext): Promise<void> {
   const region = await MvccRegion.start(context, [
     ...committedPut('', 'of the empty key', 3n, 5n),

@@ -17,7 +17,7 @@ const START_BALANCE = 10;
 const TOTAL = START_BALANCE * ACCOUNTS.length;
 const TRANSFERS = 3;
 const AUDITS = 4;
-/** Before a client tries again. */
+/** The backoff before a client retries. */
 const PAUSE_MS = 1;
 
 interface Transfer {
@@ -27,8 +27,8 @@ interface Transfer {
 }
 
 /**
- * Accounts in a region. Each client is a transaction client without lab4c: nobody crashes, so each lock goes away by
- * itself.
+ * Bank accounts in one region. The clients need no recovery (lab4c): none crashes, so every lock is released by its
+ * owner.
  */
 export class Bank {
   private now = 2n;
@@ -66,7 +66,7 @@ export class Bank {
     }
   }
 
-  /** @returns false if another transaction was in the way. Then nothing was written. */
+  /** @returns false if the transfer conflicted with another transaction; then nothing was written */
   private async transfer(requests: TransactionRequests, transfer: Transfer): Promise<boolean> {
     const { from, to, amount } = transfer;
     const start = ++this.now;
@@ -88,7 +88,7 @@ export class Bank {
     return true;
   }
 
-  /** Waits while the account is locked. */
+  /** Reads a balance, and retries while the account is locked. */
   private async balance(requests: TransactionRequests, account: string, timestamp: bigint): Promise<number> {
     for (;;) {
       const { error, value } = await requests.kvGet(getAt(timestamp, account));
@@ -123,7 +123,7 @@ export class Bank {
     return balances;
   }
 
-  /** After all transfers: each one that has committed is in the balances. */
+  /** Checks that the final balances reflect exactly the committed transfers. */
   async checkBalances(): Promise<void> {
     const balances = await this.balances(this.region.client(), ++this.now);
     for (const [i, account] of ACCOUNTS.entries()) {

@@ -25,10 +25,13 @@ const CLIENTS = 3;
 const TRANSACTIONS = 3;
 const KEYS = ['a', 'b'];
 
-/** A request, or a look at the disk after all of them. */
+/** A request, or the final inspection of the disk. */
 type Input = AnyRequest | { readonly kind: 'disk' };
 
-/** The region as one object: a request can use several keys. Responses are texts. */
+/**
+ * The sequential model treats the whole region as one object, because a request can use several keys. Responses are
+ * texts.
+ */
 const regionModel: SequentialModel<RegionModel, Input, string> = {
   name: 'region of transactions',
   initial: () => EMPTY_REGION,
@@ -83,7 +86,7 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
   },
 });
 
-/** The requests up to the first response that fits no order of them. */
+/** Describes the requests up to the first response that no sequential order explains. */
 function describeIllegal({ longestPrefix, stuck }: IllegalExplanation<Input, string>): string {
   const lines = [...longestPrefix, ...stuck].map(({ client, input, output }) =>
     input.kind === 'disk'
@@ -96,7 +99,10 @@ function describeIllegal({ longestPrefix, stuck }: IllegalExplanation<Input, str
   );
 }
 
-/** Transactions one after another: reads, a prewrite that may be repeated, and the commit of what was locked. */
+/**
+ * Runs one client's transactions in sequence. Each reads, prewrites (sometimes twice), and commits the keys that it
+ * locked.
+ */
 async function runClient(
   context: ScenarioContext,
   region: MvccRegion,

@@ -89,7 +89,7 @@ export const prewriteConflicts = gradedTest('lab4b', 'prewrite-conflicts', {
 
 async function conflicts(context: ScenarioContext, base: bigint): Promise<void> {
   const region = await CheckedRegion.start(context, [
-    // It began before transaction 7 and committed after it had begun.
+    // This transaction started before transaction 7, and committed after transaction 7 had started.
     ...committedPut('overlapping', 'v', base + 5n, base + 9n),
     ...committedPut('at the start', 'v', base + 5n, base + 7n),
     ...committedPut('just after', 'v', base + 5n, base + 8n),
@@ -171,7 +171,7 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
     );
     const conflicts = MANY_KEYS.map((key) => conflict(key, 7n, 9n));
     await many.expectPrewriteRefused(prewriteOf(7n, MANY_KEYS.map(remove)), conflicts, 'all or nothing');
-    // Each key has a conflict at another timestamp, so a message shows whose error is missing.
+    // Each key conflicts at a different timestamp, so a failure message shows which key's error is missing.
     const keys = awkwardUserKeys();
     const similar = await CheckedRegion.start(
       context,

@@ -28,7 +28,7 @@ import { RandomTransactions } from './random-transactions';
 
 const REQUESTS = purpose('random requests');
 const STEPS = 60;
-/** More than a read looks back. */
+/** The first timestamp in runs with small timestamps. It is large enough that reads in the past stay above zero. */
 const SMALL = 10n;
 const KEYS = ['a', 'ab', ''];
 

@@ -14,7 +14,7 @@ interface RandomTransaction {
 /** How many transactions have requests at the same time. */
 const OPEN = 4;
 
-/** Requests of a few transactions on a few keys, also repeated, late and in the wrong order. */
+/** Generates the requests of a few transactions on a few keys, including duplicated, late and reordered ones. */
 export class RandomTransactions {
   private readonly open: RandomTransaction[] = [];
 
@@ -65,7 +65,7 @@ export class RandomTransactions {
     return committed?.commitTimestamp ?? ++this.now;
   }
 
-  /** A key of a transaction that has neither committed nor rolled it back; `undefined` if there is none now. */
+  /** Picks a key that a transaction has neither committed nor rolled back; `undefined` if there is none. */
   toRollBack(region: RegionModel): { key: Uint8Array; start: bigint } | undefined {
     const { start, mutations } = this.draws.oneOf(this.open);
     const key = this.draws.oneOf(mutations).key;

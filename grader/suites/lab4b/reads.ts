@@ -78,7 +78,7 @@ async function lockedReads(context: ScenarioContext, base: bigint): Promise<void
     lockedBy('new', base + 7n, { ...lock, kind: WriteKind.Delete }),
     ...committedPut('n', 'not locked', base + 2n, base + 4n),
   ]);
-  // The reader can be the transaction that has the lock, too.
+  // The lock also blocks a read at its own start timestamp.
   for (const version of [7n, 8n, 99n]) {
     await region.expectLocked(base + version, 'k', lock);
     await region.expectLocked(base + version, 'new', lock);

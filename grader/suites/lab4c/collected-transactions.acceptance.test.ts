@@ -9,7 +9,7 @@ import { runScenario } from '#harness/scenario/run-scenario';
 
 import { collectedTransactions } from './collected-transactions';
 
-/** The reference, as jest loads it. */
+/** Loads the reference solution through jest. */
 // eslint-disable-next-line @typescript-eslint/no-require-imports
 const code: CodeSource = { instance: () => ({ load: <Exports>(name: string) => require(name) as Exports }) };
 

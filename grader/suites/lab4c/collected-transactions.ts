@@ -15,15 +15,18 @@ import { runTransactions } from './whole-transactions';
 
 const UNTIL_MS = 4_000;
 
-/** One collection takes more than two lifetimes. Several collectors do no harm, and together they collect often. */
+/**
+ * One garbage collection takes more than two transaction lifetimes. Several concurrent collectors are safe, and make
+ * collections frequent.
+ */
 const COLLECTORS = 5;
 
-/** Short, so that a run has several collections. */
+/** The maximum lifetime of a transaction. It is short, so that a run has several collections. */
 const LIFETIME_MS = 800;
 
 /**
- * Reads a key that is often written, most of its lifetime. All reads must find the same version, although there are
- * newer ones.
+ * Reads a frequently written key repeatedly, for most of the transaction's lifetime. All reads must return the same
+ * version, although newer ones exist.
  */
 const readAgain: TransactionKind = {
   name: 'read a list again and again',
@@ -38,8 +41,9 @@ const readAgain: TransactionKind = {
 const KINDS = [...ALL_KINDS, readAgain, readAgain, readAgain, readAgain];
 
 /**
- * Whole transactions, while old versions are deleted again and again. Not graded: all of it is given code.
- * @param faults without any, there are many more transactions in a run
+ * Runs transactions while garbage collection keeps deleting old versions. It is not graded, because it tests only given
+ * code.
+ * @param faults the faults to inject; a run without faults completes many more transactions
  */
 export function collectedTransactions(faults: readonly FaultKind[]): Scenario {
   return { ...STORE_DEFAULTS, id: 'lab4c/collected-transactions', faults, run };

@@ -14,15 +14,15 @@ const DESCRIPTIONS: Readonly<Record<RequestName, (response: never) => string>> =
   kvGet: describeGetResponse,
   kvPrewrite: describePrewriteResponse,
   kvCommit: describeCommitResponse,
-  // These have the same fields as a commit.
+  // The responses to these requests have the same fields as a commit response.
   kvBatchRollback: describeCommitResponse,
   kvResolveLock: describeCommitResponse,
-  // `map` would skip the empty places of a list.
+  // Use `Array.from`, because `map` would skip the holes of a sparse array.
   kvScan: ({ pairs }: ScanResponse) => Array.from(pairs, describePair).join('; ') || 'no pairs',
   kvCheckTxnStatus: describeStatus,
 };
 
-/** The response to any request in words. Equal texts mean equal responses. A solution may have returned anything. */
+/** Formats the response to any request for comparison as text. It accepts any value that a solution may return. */
 export function describeAnswer(name: RequestName, response: unknown): string {
   try {
     return DESCRIPTIONS[name](response as never);
@@ -31,7 +31,7 @@ export function describeAnswer(name: RequestName, response: unknown): string {
   }
 }
 
-/** `"a"="1"`, or `"b" is locked by transaction 5, primary key "a", TTL 3000 ms`. */
+/** Formats one result of a scan: `"a"="1"`, or `"b" is locked by transaction 5, primary key "a", TTL 3000 ms`. */
 function describePair({ key, value, error }: KvPair): string {
   const pair = `${printBytes(key)}=${printBytes(value)}`;
   if (error === undefined) return pair;

@@ -46,7 +46,7 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
     for (const [records, response, why] of CASES)
       await context.part(async () => {
         const region = await CheckedRegion.start(context, records);
-        // A client asks long after the transaction, or at the same time.
+        // The status must be the same whether the client asks right after the transaction or much later.
         for (const currentTs of [26n, 1n << 40n])
           await expectRequest(
             region,
@@ -59,7 +59,7 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
   },
 });
 
-/** Each key is the primary key of another transaction. */
+/** Checks binary keys. Each is the primary key of a different transaction. */
 async function anyPrimaryKey(context: ScenarioContext): Promise<void> {
   const keys = awkwardUserKeys();
   const region = await CheckedRegion.start(

@@ -18,11 +18,14 @@ export interface ExpectedAnswer {
   readonly response: string;
   /** All records of the region after the request. Default: the same as before. */
   readonly after?: WriteBatch;
-  /** Why the contract requires it: a sentence. */
+  /** A sentence for the failure message that explains the expected result. */
   readonly why: string;
 }
 
-/** Sends a request, and compares its response and what the region has afterwards. @param send default: to the region */
+/**
+ * Sends a request, and checks its response and the region's records afterwards.
+ * @param send sends the request. Default: directly to the region
+ */
 export function expectRequest<Name extends RequestName>(
   region: CheckedRegion,
   name: Name,

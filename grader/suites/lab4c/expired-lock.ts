@@ -42,7 +42,10 @@ async function aroundTheTtl(context: ScenarioContext, startMs: number): Promise<
       await expectStatus(context, { startMs, ttlMs, passedMs });
 }
 
-/** Whole timestamps differ by more, or by less, than their physical parts. */
+/**
+ * Expiry depends only on the physical parts of timestamps. Here the logical parts make the full timestamps differ by
+ * more or by less.
+ */
 async function logicalParts(context: ScenarioContext, startMs: number): Promise<void> {
   await expectStatus(context, { startMs, ttlMs: 10, passedMs: 10, logical: [0, LAST] });
   await expectStatus(context, { startMs, ttlMs: 10, passedMs: 11, logical: [LAST, 0] });

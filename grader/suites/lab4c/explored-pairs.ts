@@ -5,7 +5,7 @@ export interface ExploredPair {
   readonly programs: readonly [Program, Program];
   /** The keys of each region. */
   readonly keys: readonly (readonly string[])[];
-  /** Their values before the transactions. */
+  /** The values of the keys before the transactions. */
   readonly before: Values;
 }
 
@@ -22,7 +22,7 @@ const readAll: Program = { name: 'reads all keys', writes: () => ({}) };
 /** Both read the same keys and write them: only one can commit, unless the second one has seen the first. */
 export const transfers: ExploredPair = { ...TWO_KEYS, programs: [transfer, transfer] };
 
-/** Each writes a key that the other one only reads: write skew is possible. */
+/** Each transaction writes a key that the other only reads, so write skew is possible. */
 export const skewed: ExploredPair = {
   ...TWO_KEYS,
   programs: [

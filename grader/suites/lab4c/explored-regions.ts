@@ -9,8 +9,8 @@ import type { WriteBatch } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
 
 /**
- * Runs each request of an exploration with the handlers of the solution, on a store that gets the data of the region
- * first.
+ * Returns a function that runs one request of an exploration: it loads the region's data into a store, and calls the
+ * solution's handler.
  */
 export async function regionRunner(context: ScenarioContext): Promise<RunRequest> {
   const region = await MvccRegion.start(context);

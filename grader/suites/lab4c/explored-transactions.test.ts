@@ -1,4 +1,4 @@
-/** The numbers of states of the reference with all disturbances are in tests/grader/two-sided.acceptance.test.ts. */
+/** tests/grader/two-sided.acceptance.test.ts records how many states the reference reaches with all disturbances. */
 import type { TransactionExploration } from '#harness/exploration/transactions/explore-transactions';
 import type { Disturbances } from '#harness/exploration/transactions/group-steps';
 import { printPath } from '#harness/exploration/transactions/step';
@@ -15,7 +15,7 @@ const [NOTHING] = DISTURBANCES as [Disturbances, Disturbances];
 // machine.
 type Modules = Readonly<Record<string, object>>;
 
-/** @param replaced modules with a bug */
+/** @param replaced buggy modules that replace those of the reference */
 async function explore(
   pair: ExploredPair,
   disturbances: Disturbances,
@@ -36,7 +36,7 @@ async function explore(
 test('the number of states equals a count by hand', async () => {
   const program = { name: 'reads x', writes: () => ({}) };
   const { states } = await explore({ programs: [program, program], keys: [['x']], before: { x: '1' } }, NOTHING);
-  // A client has not started, has a timestamp, or has read x. If both have started, either can have the first
+  // Each client has not started, has a timestamp, or has read x. If both have started, either can have the earlier
   // timestamp.
   expect(states).toBe(1 + 2 + 2 + 2 * 2 * 2);
 });

@@ -18,10 +18,10 @@ import { violation } from '#harness/scenario/verdict';
 import { type ExploredPair, PAIRS } from './explored-pairs';
 import { regionRunner, regionWith } from './explored-regions';
 
-/** The numbers of states of the reference are lower: see tests/grader/two-sided.acceptance.test.ts. */
+/** The state limit. The reference reaches fewer states: see tests/grader/two-sided.acceptance.test.ts. */
 const STATES_MAX = 50_000;
 
-/** First only the steps of the clients, because a failure is easier to understand without anything else. */
+/** The first exploration has no disturbances, because its failures are the easiest to understand. */
 export const DISTURBANCES: readonly Disturbances[] = [
   { expirations: 0, copies: 0 },
   { expirations: 1, copies: 1 },

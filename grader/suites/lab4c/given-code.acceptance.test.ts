@@ -21,7 +21,7 @@ interface OpenCommit {
 const commits = TwoPhaseCommit.prototype as unknown as OpenCommit;
 const { run, commit } = commits;
 
-/** The reference, as jest loads it. */
+/** Loads the reference solution through jest. */
 // eslint-disable-next-line @typescript-eslint/no-require-imports
 const code: CodeSource = { instance: () => ({ load: <Exports>(name: string) => require(name) as Exports }) };
 
@@ -42,7 +42,7 @@ const BUGS = {
     });
     return crashedClients;
   },
-  /** The timestamps count from the start of the process. */
+  /** The bug: timestamps count from the start of the scheduler's process. */
   'a restarted scheduler allocates the same timestamps again'() {
     const started = new WeakMap<object, TimestampParts>();
     jest.spyOn(TimestampOracle.prototype, 'allocate').mockImplementation(function (

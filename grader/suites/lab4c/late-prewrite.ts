@@ -45,7 +45,7 @@ async function afterExpiry(context: ScenarioContext): Promise<void> {
   await expectLate(region, 'kvCheckTxnStatus has rolled back transaction 20, because its lock was expired.');
 }
 
-/** Nothing of transaction 20 may take effect on the key any more. */
+/** Checks that a late prewrite of transaction 20 has no effect on the key. */
 async function expectLate(region: CheckedRegion, why: string): Promise<void> {
   const after: WriteBatch = [rolledBack('a', 20n)];
   const prewrite = prewriteOf(20n, [put(KEY, 'late')]);

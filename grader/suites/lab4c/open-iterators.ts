@@ -1,6 +1,6 @@
 /**
- * Goal: no request leaves an iterator open. The store closes them with the snapshot at the end, so nobody would notice.
- * Method: the requests get a store that counts the open iterators when their function returns.
+ * Goal: no request leaves an iterator open. The store closes iterators with their snapshot, which would hide such a
+ * leak. Method: give the handlers a store that counts the iterators that are still open when a handler returns.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { committed, committedPut, lockedBy } from '#grader/scenarios/mvcc/records';

@@ -14,7 +14,7 @@ import { expectRequest } from './expect-request';
 import { describeAnswer } from './describe-answer';
 
 const SCANS = purpose('transactions: scans');
-/** Some are the beginning of others. */
+/** Some of these keys are prefixes of others. */
 const KEYS = ['', 'a', 'aa', 'ab', 'b', 'c'] as const;
 const LAST_VERSION = 60;
 

@@ -30,7 +30,7 @@ export async function sendRandomRequests(
     if (!context.shouldRun(clientId, i)) continue;
     await context.untilDue(clientId, i);
     const draws = new Draws(context, REQUESTS, clientId * 1000 + i);
-    // Later requests are for later transactions. Otherwise most of them would meet newer records, and fail.
+    // Later requests belong to later transactions. Otherwise most would fail with a conflict on newer records.
     const transaction = 1 + Math.floor((i * (options.transactions - 1)) / options.requests) + draws.below(2);
     await new RandomRequest(context, draws, options, transaction).send(client);
   }
@@ -47,7 +47,7 @@ class RandomRequest {
     private readonly transaction: number,
   ) {
     this.start = BigInt(10 * transaction);
-    // The last digit differs from those of all other timestamps. Some transactions overlap with the next ones.
+    // The last digit makes the commit timestamp unique. Some transactions commit after the next ones have started.
     this.commit = BigInt(10 * transaction + 10 * (transaction % 3) + transaction);
   }
 
@@ -67,7 +67,7 @@ class RandomRequest {
     });
   }
 
-  /** Now, or so late that the lock is expired. */
+  /** Asks for the transaction's status, either at the current time or after its lock has expired. */
   private async askStatus(client: TransactionRequests): Promise<void> {
     const currentTs = this.draws.oneIn(2) ? this.start + 1n : 1n << 40n;
     const { action } = await client.kvCheckTxnStatus({ primaryKey: this.primary(), lockTs: this.start, currentTs });

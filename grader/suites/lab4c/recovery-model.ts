@@ -1,4 +1,4 @@
-/** All requests of transactions on the plain model of a region: those of lab4b, and here those of lab4c. */
+/** Runs any transaction request on the model of a region. This file adds the requests of lab4c to those of lab4b. */
 import type { RequestName, TransactionRequests } from '#grader/scenarios/mvcc/transaction-requests';
 import { type RegionModel, commit, lockOf, rollback, valueAt, writeOf } from '#grader/scenarios/mvcc/region-model';
 import { type Executed, executeOnModel } from '#grader/scenarios/transactions/any-request';

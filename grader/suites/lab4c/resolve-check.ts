@@ -19,8 +19,8 @@ import type { ResolveLockRequest } from '#kit/wire/kvrpc';
 import { lockedKeys, resolveKeys } from './recovery-model';
 
 /**
- * The expected writes of a request that ended the transaction on the keys without its lock.
- * @param after the data after its write
+ * Returns the expected writes of a resolve request, given which keys have lost the transaction's lock.
+ * @param after the data after the request's write
  */
 export function resolveWritten(before: RegionModel, after: MemTree, request: ResolveLockRequest): Executed {
   const isLocked = (key: Uint8Array): boolean => {
@@ -34,14 +34,17 @@ export function resolveWritten(before: RegionModel, after: MemTree, request: Res
 export interface ResolveAnswer {
   readonly request: ResolveLockRequest;
   readonly found: string;
-  /** The data that the request can have read: from its begin to its answer. */
+  /** All states of the region that the request may have read, from its start to its response. */
   readonly seen: readonly RegionModel[];
   readonly property: Property;
-  /** The message for a problem. */
+  /** Builds the failure message for a problem. */
   readonly fail: (problem: string) => string;
 }
 
-/** Each key that had the lock when the request began must have lost it, in whatever way. */
+/**
+ * Checks that each key that had the transaction's lock when the request began has lost it, through this request or
+ * another.
+ */
 export function checkResolved({ request, found, seen, property, fail }: ResolveAnswer): void {
   const { startVersion } = request;
   if (found === REFUSED && seen.some((region) => isContradicted(region, request))) return;

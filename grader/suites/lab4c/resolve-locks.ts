@@ -26,7 +26,7 @@ const OTHERS: WriteBatch = [
 
 const VALUES: WriteBatch = [storedValue('', 'first', 20n), storedValue('a', 'a2', 20n), storedValue('g', 'g2', 20n)];
 
-/** Transaction 20 has locked five keys, the first and the last one of the region among them. */
+/** Transaction 20 has locked five keys, including the first and the last key of the region. */
 const LOCKS: WriteBatch = [
   lockedBy('', 20n, { primary: 'f' }),
   lockedBy('a', 20n, { primary: 'f' }),
@@ -104,7 +104,7 @@ async function rollsBack(context: ScenarioContext): Promise<void> {
   await expectResolved(context, [...others, ...VALUES, ...LOCKS], 0n, [...others, ...rollbacks], why);
 }
 
-/** Locks of another transaction are between them. */
+/** Resolves many locks that are interleaved with the locks of another transaction. */
 async function manyLocks(context: ScenarioContext): Promise<void> {
   const kind = WriteKind.Delete;
   const others = MANY_KEYS.map((key) => lockedBy(`${key}, another`, 30n));

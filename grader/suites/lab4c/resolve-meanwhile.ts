@@ -40,7 +40,7 @@ export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
 
 interface Meanwhile {
   readonly commitVersion: bigint;
-  /** The writes of another request to "a" in between. They remove the lock. */
+  /** The writes to "a" that another request makes in between. They remove the lock. */
   readonly changes: WriteBatch;
   readonly why: string;
 }

@@ -12,7 +12,7 @@ import { expectRequest } from './expect-request';
 
 const LOCKS: WriteBatch = [
   ...committedPut('a', 'a1', 1n, 2n),
-  // Written for the first time: only a lock and a value.
+  // A new key: it has only a lock and a value, and no write record.
   lockedBy('b', 10n, { primary: 'a' }),
   storedValue('b', 'b1', 10n),
   ...committedPut('c', 'c1', 1n, 2n),

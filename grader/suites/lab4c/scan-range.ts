@@ -37,7 +37,7 @@ async function starts(context: ScenarioContext): Promise<void> {
   for (const key of OTHER_STARTS) for (const limit of [1, 2, 1000]) await scan(region, key, limit);
 }
 
-/** As many keys that were deleted are before those that exist. */
+/** Scans many existing keys that are preceded by as many deleted keys. */
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const deleted = MANY_KEYS.map((key) => committed(`deleted ${key}`, WriteKind.Delete, 10n, 11n));
   const region = await CheckedRegion.start(context, [
@@ -58,7 +58,7 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Each key was put twice: a scan must not return it twice. */
+/** Starts a region in which each key has two versions. A scan must return each key only once. */
 function start(context: ScenarioContext): Promise<CheckedRegion> {
   const records = ENTRIES.flatMap(({ key, value }) => [
     ...committedPut(key, 'old', 10n, 11n),

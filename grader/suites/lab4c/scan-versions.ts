@@ -20,7 +20,7 @@ const HISTORY: WriteBatch = [
   ...committedPut('c', 'c1', 19n, 40n),
   // Only rolled back.
   rolledBack('d', 12n),
-  // Written, then rolled back and locked by others, which change nothing.
+  // Written, and then followed by a rollback record and a lock-only record, which do not change the value.
   ...committedPut('e', 'e1', 10n, 11n),
   rolledBack('e', 16n),
   committed('e', WriteKind.Lock, 17n, 18n),
@@ -28,7 +28,7 @@ const HISTORY: WriteBatch = [
   ...committedPut('f', 'f1', 1n, 2n),
   committed('f', WriteKind.Delete, 3n, 4n),
   ...committedPut('f', 'f2', 5n, 6n),
-  // An empty value exists. Committed exactly at 20.
+  // Committed exactly at 20, with an empty value. An empty value is not a deletion.
   ...committedPut('g', '', 13n, 20n),
   // Deleted only after 20.
   ...committedPut('h', 'h1', 7n, 8n),

@@ -25,22 +25,21 @@ interface Running {
   readonly request: never;
   readonly what: string;
   readonly beganAt: number;
-  /** The first of the versions that it can have read. */
+  /** The index of the first version of the region that the request may have read. */
   readonly firstVersion: number;
   /** The requests that ran at the same time. */
   readonly others: Set<string>;
-  /** The response that belongs to what it has written; `undefined` if it has written nothing. */
+  /** The response that matches the request's write; `undefined` if it has written nothing. */
   response?: string;
 }
 
 /**
- * Checks that each request answers and writes what it would if it ran alone, at one moment between its begin and its
- * answer. So requests that run at the same time have the effects of some order. No search for the order is needed,
- * because the order of the writes on the disk is known.
+ * Checks that requests are linearizable: each responds and writes as if it ran alone, at one instant between its start
+ * and its response. No search for an order is needed, because the order of the writes on the disk is known.
  */
 export class SerialCheck implements RequestObserver {
   private region: MvccRegion | undefined;
-  /** The data of the region, from write to write. */
+  /** The state of the region after each write. */
   private readonly versions: RegionModel[] = [EMPTY_REGION];
   /** The disk after the last write. */
   private disk = MemTree.empty();
@@ -137,7 +136,10 @@ function hasRecords(tree: MemTree, puts: WriteBatch): boolean {
   return tree.size === puts.length && puts.every(isThere);
 }
 
-/** The legal responses of a request that writes nothing: those at the moments at which there is nothing to write. */
+/**
+ * The legal responses of a request that wrote nothing: the model's responses in those states in which it writes nothing
+ * either.
+ */
 function responsesWithoutWrite(seen: readonly RegionModel[], { name, request }: Running): string[] {
   return seen.flatMap((before) => {
     const { region, response } = execute(before, name, request);
@@ -145,7 +147,7 @@ function responsesWithoutWrite(seen: readonly RegionModel[], { name, request }: 
   });
 }
 
-/** @param seen the data while it ran; after writes of other requests, it was another one at the end */
+/** @param seen the states of the region while the request ran; there are several if other requests wrote meanwhile */
 function circumstances({ others }: Running, seen: readonly RegionModel[]): string {
   const list = (region: RegionModel): string => indented(describeModel(region).join('\n') || 'nothing');
   return [

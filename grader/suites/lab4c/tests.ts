@@ -26,12 +26,12 @@ export const tests: readonly GradedTest[] = [
   // Rollback.
   rollback,
   committedStays,
-  // Status.
+  // Checking the status of a transaction.
   expiredLock,
   endedTransaction,
   missingLock,
   latePrewrite,
-  // Resolving.
+  // Resolving locks.
   resolveLocks,
   resolveMeanwhile,
   openIterators,

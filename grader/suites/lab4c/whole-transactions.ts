@@ -20,10 +20,10 @@ const REFERENCES =
   'Peng & Dabek, Large-scale Incremental Processing Using Distributed Transactions and Notifications (2010), ' +
   'section 2.2; Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
 
-/** Four regions, each with keys of every sort. */
+/** The bounds of four regions. Each region holds keys of every kind that the workload uses. */
 const BOUNDS = ['e', 'm', 't'];
 
-/** The keys at which regions are split. They are inside of a region, also between two of its keys. */
+/** The keys at which regions are split. Each lies inside a region, and some lie between two keys of the workload. */
 const SPLIT_KEYS = ['a/list', 'c', 'e/row 2', 'm/m', 't/row 1', 'z'].map((key) => lockKey(bytesOf(key)));
 
 type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'coveragePoints'> &
@@ -46,7 +46,7 @@ export interface TransactionsRun {
   readonly changesRegions?: boolean;
   /** The options of the clients. */
   readonly options?: TransactionCluster['options'];
-  /** Default: what is graded. */
+  /** The storage options of the stores. Default: those of the graded tests. */
   readonly storage?: StoreGroupOptions['storage'];
   /** Runs at the same time as the transactions. */
   readonly background?: (cluster: TransactionCluster) => Promise<void>;

@@ -19,7 +19,7 @@ const LOG = [1, 4, 4] as const;
 
 interface Question {
   readonly term: number;
-  /** The last entry of the node that asks: index and term. */
+  /** The index and term of the last entry of the node that requests the pre-vote. */
   readonly log: readonly [index: number, term: number];
   readonly agrees: boolean;
 }
@@ -48,7 +48,9 @@ export const answering = gradedTest('lab5a', 'answer-pre-votes', {
   },
 });
 
-/** The node that answers has its whole log, or has discarded it after a snapshot. */
+/**
+ * Checks the response to each kind of pre-vote request, from a voter with a full log and from one with a compacted log.
+ */
 async function eachQuestion(context: ScenarioContext): Promise<void> {
   for (const discarded of [0, LOG.length]) {
     const storage = () => compactTo(storageWith(LOG, { term: TERM, vote: 2 }), discarded);
@@ -57,7 +59,7 @@ async function eachQuestion(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Sends the question of node `from` to node 1. */
+/** Sends a pre-vote request from node `from` to node 1, and checks the response. */
 function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, logTerm], agrees }: Question): void {
   const { role, term: own, vote, leader } = group.status(1);
   const responses = group.responsesTo(1, preVote({ from, to: 1, term }, { index, logTerm }));
@@ -100,7 +102,7 @@ function expectFields(
   );
 }
 
-/** A vote is given once per term; an agreement is no vote. */
+/** A node may grant several pre-votes in one term, unlike real votes. */
 async function severalAgreements(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, {
     size: 5,
@@ -110,8 +112,8 @@ async function severalAgreements(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Otherwise nodes that ask could keep another one from it, although only that one can win. Node 1 campaigns without
- * asking.
+ * A pre-vote request must not reset the election timer. Otherwise nodes that cannot win could keep the only possible
+ * winner from campaigning. Node 1 campaigns without a pre-vote here.
  */
 async function timerContinues(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random: () => 0 });
@@ -136,10 +138,13 @@ async function candidateAnswers(context: ScenarioContext): Promise<void> {
   expectAnswer(group, 3, { term, log: [3, 4], agrees: false });
 }
 
-/** Its leader is silent, and its own election timeout, the longest one, has not elapsed. */
+/**
+ * Answering a pre-vote does not make a node forget its leader. Here the leader is silent, but the node's own (maximal)
+ * election timeout has not elapsed.
+ */
 async function keepsLeader(context: ScenarioContext): Promise<void> {
   const storage = () => storageWith(LOG, { term: TERM, vote: 2 });
-  // Which random number gives a long timeout is up to the solution.
+  // Try both extremes, because the solution decides which random number gives a long timeout.
   for (const random of [(bound: number): number => bound - 1, (): number => 0]) {
     const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random, storage });
     group.responsesTo(1, heartbeat({ from: 2, to: 1, term: TERM }));

@@ -25,8 +25,8 @@ export const asking = gradedTest('lab5a', 'ask-first', {
 });
 
 /**
- * It has voted for node 2 in its term. Its log has all of its entries, some, or none: a snapshot has replaced the
- * others.
+ * A node that has voted for node 2 requests pre-votes from the others. Its log is complete, partly compacted, or fully
+ * compacted.
  */
 async function asksOthers(context: ScenarioContext): Promise<void> {
   for (const [size, discarded] of [
@@ -76,7 +76,7 @@ function expectRequest({ term, index, logTerm, context }: Message, what: string)
   );
 }
 
-/** Its leader is silent. */
+/** A follower forgets its silent leader when it starts a pre-vote. */
 async function forgetsLeader(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   group.step(1, heartbeat({ from: 2, to: 1, term: 4 }));
@@ -151,7 +151,7 @@ async function asksAgain(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The votes of its election were lost. */
+/** A candidate whose votes were lost starts again with a pre-vote. */
 async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   group.becomeCandidate(1);
@@ -167,7 +167,7 @@ async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Each round restarts the election timer, and a yes without a majority does not. */
+/** Each pre-vote round resets the election timer. A granted pre-vote that completes no majority does not. */
 async function onTime(context: ScenarioContext): Promise<void> {
   for (const random of [() => 0, (bound: number) => bound - 1]) {
     const group = await PreVoteGroup.start(context, { size: 5, random });

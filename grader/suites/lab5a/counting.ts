@@ -25,7 +25,7 @@ export const counting = gradedTest('lab5a', 'count-answers', {
   },
 });
 
-/** Node 1 asks. @returns its requests, by receiver */
+/** Makes node 1 start a pre-vote round, and returns its requests, ordered by receiver. */
 function ask(group: PreVoteGroup): readonly Message[] {
   const requests = ofType(group.tickUntilItSends(1), MessageType.MsgPreVote);
   check(
@@ -36,7 +36,7 @@ function ask(group: PreVoteGroup): readonly Message[] {
   return requests;
 }
 
-/** Delivers answers that are not enough for an election, and then one that is. */
+/** Delivers responses that must not start an election, and then one that must. */
 function expectStillAsking(group: PreVoteGroup, answers: readonly Message[], what: string, enough?: Message): void {
   const { term } = group.status(1);
   for (const answer of answers) group.step(1, answer);
@@ -78,7 +78,7 @@ async function earlierRound(context: ScenarioContext): Promise<void> {
   expectStillAsking(group, [yesTo(three), yesTo(two), yesTo(four)], what, yesTo(five));
 }
 
-/** Meanwhile node 1 has entered a later term. */
+/** Pre-vote responses do not count if node 1 has entered a later term since its request. */
 async function earlierTerm(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   const [two] = ask(group) as [Message];
@@ -117,7 +117,9 @@ async function leaderHeard(context: ScenarioContext): Promise<void> {
   group.expect(1, { leader: 3 }, PROPERTY, 'Node 1 asked, then heard from node 3, the leader of its term');
 }
 
-/** Node 1 follows until its own election timeout, the longest one, has elapsed. Then it asks again. */
+/**
+ * Node 1 follows a leader until its own (maximal) election timeout has elapsed. Then it starts a new pre-vote round.
+ */
 async function silentLeader(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, random: (bound) => bound - 1 });
   group.step(1, heartbeat({ from: 3, to: 1, term: 1 }));
@@ -137,7 +139,7 @@ async function silentLeader(context: ScenarioContext): Promise<void> {
   expectStillAsking(group, [yesTo(two)], 'Node 1 has asked again. Node 2 agrees to its first question', yesTo(again));
 }
 
-/** The election has begun: it must not begin again. */
+/** Pre-vote responses that arrive after the election has begun must not start another election. */
 async function lateAnswers(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 5 });
   const requests = ask(group);
@@ -147,7 +149,8 @@ async function lateAnswers(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Part 3a forbids the election: between the question and the answers, the node has learned that a change is committed.
+ * Between its pre-vote request and the responses, the node learns that a membership change is committed. Part 3a
+ * forbids an election until it is applied.
  */
 async function unappliedChange(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
@@ -159,8 +162,8 @@ async function unappliedChange(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A node that may not campaign does not ask again when its election timeout has elapsed. It forgets its leader, and its
- * old question.
+ * A node that may not campaign starts no new pre-vote round at its election timeout. It still forgets its leader and
+ * its previous round.
  */
 async function silentLeaderAndChange(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
@@ -175,7 +178,7 @@ async function silentLeaderAndChange(context: ScenarioContext): Promise<void> {
   expectStillAsking(group, [yesTo(two), yesTo(three)], `${what}. Nodes 2 and 3 agree to the question from before`);
 }
 
-/** A round begins with some members and ends with others. */
+/** The members change during a pre-vote round. */
 async function removedMeanwhile(context: ScenarioContext): Promise<void> {
   const five = await PreVoteGroup.start(context, { size: 5 });
   const [two, three, four] = ask(five) as [Message, Message, Message];

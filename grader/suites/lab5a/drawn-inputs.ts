@@ -1,9 +1,7 @@
 /**
- * Goal: the rules of the page hold in every state of a node, not only in the states of the scripted tests. Method: one
- * node of a drawn group gets drawn inputs: ticks, messages of members and of other nodes, changes of members, and
- * transfers. Each input has its own check.
- *
- * A test checks only the inputs of its subject. The other inputs lead the node into many states.
+ * Goal: the rules of the lab page hold in every state of a node, not only in those of the scripted tests. Method: one
+ * node of a random group gets random inputs: ticks, messages from members and non-members, membership changes and
+ * transfers. Each test checks only the inputs of its own subject; the other inputs drive the node into many states.
  */
 import { awkwardKeys } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
@@ -51,7 +49,7 @@ const PROPERTIES = {
 export function checkDrawnInputs(context: ScenarioContext, subject: Subject): Promise<void> {
   return drawnRuns(context, INPUTS, RUNS, async (draws) => {
     const members = draws.some(NODE_IDS, draws.between(2, 6));
-    // Only the test of counting needs a node that asks.
+    // Only the test that counts pre-votes needs the node to request them.
     const asks = subject === 'counting' || (subject !== 'ignoring' && draws.oneIn(2));
     const ticks = { electionTicks: draws.oneOf([3, 5, 12]), heartbeatTicks: draws.between(1, 2) };
     const config = {
@@ -69,19 +67,19 @@ export function checkDrawnInputs(context: ScenarioContext, subject: Subject): Pr
   });
 }
 
-/** The round of pre-votes whose answers count. */
+/** The current pre-vote round. Only its responses count. */
 interface Round {
   readonly requests: readonly Message[];
-  /** The answer of each node, the asking one included. */
+  /** Whether each node has granted its pre-vote, including the requesting node. */
   readonly answers: Map<number, boolean>;
-  /** Whether a majority has been impossible at some time. Then a node may end the round. */
+  /** Whether a majority was out of reach at any time in this round. If so, the node may give up the round. */
   isLost: boolean;
 }
 
 class DrawnInputs {
   private readonly property: Property;
   private round: Round | undefined;
-  /** The questions of all rounds. */
+  /** The pre-vote requests of all rounds. */
   private readonly asked: Message[] = [];
   /** The nodes that have never been members. */
   private readonly unused: number[];
@@ -155,7 +153,10 @@ class DrawnInputs {
     this.round = undefined;
   }
 
-  /** A group keeps at least two members. Rarely a follower applies its own removal. */
+  /**
+   * Applies a random membership change that leaves at least two members. Occasionally a follower applies its own
+   * removal.
+   */
   private changeMembers(): void {
     const { node, draws, unused } = this;
     const removed =
@@ -169,7 +170,7 @@ class DrawnInputs {
     this.noteLostRound();
   }
 
-  /** A candidate wins, and a leader begins a transfer. */
+  /** Lets a candidate win its election, or a leader begin a transfer. */
   private lead(): void {
     const { node, draws } = this;
     const { role, term } = node.state;
@@ -180,12 +181,12 @@ class DrawnInputs {
       for (const from of node.peers) node.receive(vote({ from, to: node.id, term }), this.property);
   }
 
-  /** A pre-vote, or a vote request that is not of a transfer. */
+  /** Sends a pre-vote request, or a vote request that is not caused by a transfer. */
   private request(): void {
     const { node, draws, subject } = this;
     const { role, term, leader, electionElapsed, config } = node.state;
     const isProtected = role === 'leader' || (leader !== 0 && electionElapsed < config.electionTicks);
-    // The test of answering comes first, when `ignoresCampaign` may still return false.
+    // The test of responses runs before the student has written `ignoresCampaign`, so it may still return false.
     if (isProtected && subject !== 'ignoring' && subject !== 'transferring') return;
     const from = leader !== 0 && leader !== node.id && draws.oneIn(4) ? leader : this.anySender();
     const context = draws.oneOf([
@@ -241,7 +242,7 @@ class DrawnInputs {
     return sent;
   }
 
-  /** Also from a node whose addition this node has not applied. */
+  /** Sends the vote request of a transfer, possibly from a node whose addition this node has not applied. */
   private requestOfTransfer(): void {
     const { id, state } = this.node;
     this.expectVote({
@@ -272,7 +273,7 @@ class DrawnInputs {
     );
   }
 
-  /** An answer to the latest question, or to an earlier one. */
+  /** Sends a response to a pre-vote request of the current round or of an earlier one. */
   private answer(): void {
     const { draws, round, asked, node } = this;
     if (asked.length === 0) return;
@@ -280,7 +281,7 @@ class DrawnInputs {
     const isCurrent = round?.requests.includes(request) === true;
     if (draws.oneIn(10)) return this.refusalOfLaterTerm(request);
     if (draws.oneIn(4)) return this.count(this.distorted(yesTo(request)), false);
-    // A node gives the same answer each time.
+    // Within a round, a node always gives the same response.
     const agrees = (isCurrent ? round.answers.get(request.to) : undefined) ?? !draws.oneIn(5);
     const isNew = isCurrent && !round.answers.has(request.to) && node.peers.includes(request.to);
     if (isCurrent) round.answers.set(request.to, agrees);
@@ -288,7 +289,7 @@ class DrawnInputs {
     this.count(agrees ? yesTo(request) : noTo(request), isNew && agrees);
   }
 
-  /** A yes that must not count. */
+  /** Alters a granted pre-vote so that it must not be counted. */
   private distorted(yes: Message): Message {
     const context = yes.context ?? EMPTY_BYTES;
     const contexts = [undefined, context.slice(0, -1), concatBytes(context, bytesOf('0'))].map((other) => ({
@@ -297,7 +298,7 @@ class DrawnInputs {
     return { ...yes, ...this.draws.oneOf([{ from: STRANGER }, { term: this.node.state.term + 2 }, ...contexts]) };
   }
 
-  /** @param counts whether it is the first yes of a member in the latest round */
+  /** @param counts whether this is the member's first granted pre-vote in the current round */
   private count(answer: Message, counts: boolean): void {
     const { node, round } = this;
     const { role, term, members } = node.state;

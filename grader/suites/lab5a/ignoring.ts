@@ -27,10 +27,10 @@ export const ignoring = gradedTest('lab5a', 'ignore-requests', {
   },
 });
 
-/** All campaign without asking, so that this test needs nothing else of the part. */
+/** All nodes campaign without a pre-vote, so that this test depends on no other task of the part. */
 const GROUP: PreVoteOptions = { size: 3, onlyAnswering: [1, 2, 3] };
 
-/** Requests of later terms than that of the node. */
+/** Builds requests whose terms are later than the receiver's. */
 function requests(group: PreVoteGroup, from: number, to: number): readonly Message[] {
   const { term } = group.status(to);
   return [1, 7].flatMap((later) => [
@@ -58,7 +58,7 @@ function expectIgnored(group: PreVoteGroup, from: number, to: number, why: strin
   }
 }
 
-/** It leads for many election timeouts: the others respond. */
+/** A leader whose followers keep responding still ignores the requests after many election timeouts. */
 async function leaderForALongTime(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.led(context, GROUP);
   const { term } = group.status(1);
@@ -72,7 +72,7 @@ async function leaderForALongTime(context: ScenarioContext): Promise<void> {
 
 async function silentLeader(context: ScenarioContext): Promise<void> {
   for (const position of [0, 1, 2, 3]) {
-    // The longest timeout, so that node 2 does not ask itself.
+    // Use the longest timeout, so that node 2 does not start its own pre-vote.
     const group = await PreVoteGroup.led(context, { ...GROUP, random: (bound) => bound - 1 });
     group.tick(2, ELECTION_TICKS);
     expectAnswered(

@@ -9,7 +9,7 @@ const PROPERTY = 'mixed groups';
 const WITHIN_TICKS = 40 * ELECTION_TICKS;
 const AWAY_TICKS = 6 * ELECTION_TICKS;
 
-/** Size of the group, and the members that campaign without asking. */
+/** The size of each group, and its members that campaign without a pre-vote. */
 const GROUPS: readonly (readonly [size: number, onlyAnswering: readonly number[]])[] = [
   [3, [3]],
   [3, [2, 3]],
@@ -40,7 +40,7 @@ async function losesLeaders(context: ScenarioContext, size: number, onlyAnswerin
     await group.expectLeader(WITHIN_TICKS, PROPERTY, `${who}. Node ${leader}, the ${time} leader, is cut off`, others);
     await group.run(AWAY_TICKS);
     group.heal();
-    // What the returning node causes, if anything, happens now.
+    // Run long enough for any disruption by the returning node to happen.
     await group.run(2 * ELECTION_TICKS);
   }
 }

@@ -22,7 +22,7 @@ export const otherTerms = gradedTest('lab5a', 'nodes-in-other-terms', {
   },
 });
 
-/** Storages of logs whose entries have these terms, and the present term of each node. */
+/** Builds each node's storage from the terms of its entries and its current term. */
 function storages(
   ...nodes: readonly (readonly [term: number, log: readonly number[]])[]
 ): (id: number) => MemoryRaftStorage {
@@ -54,7 +54,10 @@ async function eachInItsTerm(context: ScenarioContext): Promise<void> {
   await group.expectLeader(WITHIN_TICKS, PROPERTY, what);
 }
 
-/** Node 3 rejects what the leader sends. So either the leader learns the later term, or node 3 never follows again. */
+/**
+ * Node 3 is in a later term and rejects the leader's messages. The leader must learn that term, or node 3 never follows
+ * again.
+ */
 async function leaderInEarlierTerm(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, storage: storages([2, [1, 2]], [2, [1, 2]], [9, [1]]) });
   group.isolate(3);

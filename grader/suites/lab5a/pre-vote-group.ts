@@ -19,7 +19,7 @@ import type { CommittedEntry } from '#kit/wire/raft-server';
 export const PRE_VOTE_CONFIG = { checkQuorum: true, changesMembers: true, preVote: 'asks' } as const;
 
 export interface PreVoteOptions extends GroupOptions {
-  /** The nodes that campaign without asking. Default: none. */
+  /** The nodes that answer pre-votes but campaign without one. Default: none. */
   readonly onlyAnswering?: readonly number[];
 }
 
@@ -45,7 +45,7 @@ export class PreVoteGroup extends ScriptedGroup {
     return new PreVoteGroup(context, members);
   }
 
-  /** Node `leader` leads, and all others have heard from it. */
+  /** Starts a group in which `leader` is elected and all others have heard from it. */
   static async led(context: ScenarioContext, options: PreVoteOptions, leader = 1): Promise<PreVoteGroup> {
     const group = await PreVoteGroup.start(context, options);
     await group.elect(leader);
@@ -54,8 +54,8 @@ export class PreVoteGroup extends ScriptedGroup {
   }
 
   /**
-   * Ticks a node until it sends something, at most for two election timeouts.
-   * @returns what it sends, by receiver: their order is free
+   * Ticks a node until it sends messages, for at most two election timeouts.
+   * @returns the messages, sorted by receiver, because a solution may send them in any order
    */
   tickUntilItSends(id: number): readonly Message[] {
     for (let ticks = 0; ticks < 2 * ELECTION_TICKS && this.inFlight.length === 0; ticks++) this.tick(id);
@@ -66,7 +66,7 @@ export class PreVoteGroup extends ScriptedGroup {
     this.call(id, `learnCommitted: entry ${entry.index}@${entry.term}`, (node) => node.learnCommitted(entry));
   }
 
-  /** The host of a node applies what is committed, also membership changes. */
+  /** Applies a node's committed entries, including membership changes, as its host would. */
   applyCommitted(id: number): void {
     const driver = this.driver(id);
     this.call(id, 'ready and advance, until nothing is left to apply', () => driver.settle());
@@ -110,7 +110,7 @@ export class PreVoteGroup extends ScriptedGroup {
   }
 }
 
-/** Entry 1 of node 1 adds a member. */
+/** Starts a group in which entry 1 of node 1 adds a member. */
 export function withChange(context: ScenarioContext): Promise<PreVoteGroup> {
   const storage = new MemoryRaftStorage();
   const data = ConfChange.encode(addNode(4)).finish();
@@ -119,7 +119,10 @@ export function withChange(context: ScenarioContext): Promise<PreVoteGroup> {
   return PreVoteGroup.start(context, { size: 3, storage: (id) => (id === 1 ? storage : undefined) });
 }
 
-/** A fake pre-vote. @param term of the election that would follow */
+/**
+ * Builds a fake pre-vote request.
+ * @param term the term of the election that would follow
+ */
 export function preVote(
   { from, to, term }: { readonly from: number; readonly to: number; readonly term: number },
   log = { index: 0, logTerm: 0 },
@@ -131,12 +134,12 @@ export function preVote(
 /** The context of fake pre-votes. */
 export const ROUND: Uint8Array = Uint8Array.of(7, 0, 255);
 
-/** The answer yes to a pre-vote. */
+/** Builds the response that grants a pre-vote. */
 export function yesTo({ from, to, term, context }: Message): Message {
   return makeMessage(MessageType.MsgPreVoteResp, from, { from: to, term, context });
 }
 
-/** The answer no of a voter whose term is that of the sender. */
+/** Builds the rejection of a pre-vote by a voter that is in the same term as the requester. */
 export function noTo({ from, to, term, context }: Message): Message {
   return makeMessage(MessageType.MsgPreVoteResp, from, { from: to, term: term - 1, reject: true, context });
 }
@@ -145,7 +148,7 @@ export function ofType(messages: readonly Message[], msgType: MessageType): read
   return messages.filter((message) => message.msgType === msgType);
 }
 
-/** `1, 2`, or `none`. */
+/** Formats the receivers of messages: `1, 2`, or `none`. */
 export function receivers(messages: readonly Message[]): string {
   return (
     messages

@@ -21,7 +21,7 @@ export const returning = gradedTest('lab5a', 'node-returns', {
   },
 });
 
-/** The group continues without the highest `away` nodes, and they return. */
+/** Partitions away the `away` nodes with the highest ids while the group continues, and then lets them return. */
 async function cutOff(context: ScenarioContext): Promise<void> {
   for (const [size, away] of [
     [3, 1],
@@ -55,7 +55,7 @@ async function restarts(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Time passes with the fault; then it ends, and all nodes follow the leader that they had. The log grows before and
+ * Runs with the fault, ends it, and checks that all nodes still follow the same leader. Entries are appended before and
  * after.
  */
 async function expectUndisturbed(group: PreVoteGroup, what: string): Promise<void> {

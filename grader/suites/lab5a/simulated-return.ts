@@ -1,6 +1,6 @@
 /**
- * Goal: no follower deposes a leader that a majority hears from, whatever happens to that follower. Method: a minority
- * of the nodes is partitioned, hears nobody, is not heard, is paused or restarts, for random times. All other nodes
+ * Goal: no follower deposes a leader that has a majority, whatever happens to that follower. Method: for random
+ * periods, a minority of the nodes is partitioned (in one or both directions), paused or restarted. All other nodes
  * work.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
@@ -83,7 +83,7 @@ async function expectUndisturbed(
   await poll(context, WITHIN_MS, `All nodes follow node ${leader.id}`, () => group.agreedLeader() === leader.id);
 }
 
-/** Something happens to a node for a while. */
+/** Injects a fault into one node for a while, and then ends it. */
 async function leaveAndReturn(
   context: ScenarioContext,
   group: SimulatedRaftGroup,

@@ -25,7 +25,7 @@ export const simulatedPreVote = gradedTest('lab5a', 'simulated-pre-vote', {
   network: NETWORK,
   async run(context) {
     const { choices } = context.simulation;
-    // In half of the runs all nodes ask. In the others, each node asks with probability 1/2.
+    // In half of the runs all nodes use pre-vote. In the others, each node uses it with probability 1/2.
     const isMixed = choices.choose(ONLY_ANSWERS, 0, 0, 2) === 1;
     const asks = (node: number): boolean => !isMixed || choices.choose(ONLY_ANSWERS, node, 1, 2) === 0;
     await simulateMembership(context, {

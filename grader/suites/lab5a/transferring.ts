@@ -67,7 +67,7 @@ async function marksRequests(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Otherwise every election could depose a leader. */
+/** Only the vote requests of a transfer may be marked as such. Otherwise any election could depose a leader. */
 async function marksNoOther(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   const requests = ofType(group.becomeCandidate(1), MessageType.MsgRequestVote);
@@ -82,8 +82,8 @@ async function marksNoOther(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A host takes messages when it has time: an answer, an earlier campaign and a heartbeat response still wait when the
- * transfer begins.
+ * A transfer must not mark messages that are already queued: here a response, an earlier vote request and a heartbeat
+ * response that the host has not taken yet.
  */
 async function marksNoWaiting(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [2] });
@@ -107,7 +107,7 @@ async function marksNoWaiting(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The rules of part 3a hold for this election, too. */
+/** The rules of part 3a about who may campaign also apply to the election of a transfer. */
 async function mayNotCampaign(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
   group.step(1, heartbeat({ from: 3, to: 1, term: 1 }, 1));

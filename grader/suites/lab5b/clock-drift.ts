@@ -1,7 +1,7 @@
 /**
- * Goal: students see what a lease depends on. Method: a leader gets a lease, and is cut off. The others elect the next
- * leader as early as their clocks allow, and it commits an entry. All this time the old leader is asked for reads. Only
- * the speed of the clocks differs.
+ * Goal: show students that a lease depends on bounded clock drift. Method: a leader gets a lease and is partitioned
+ * away. The others elect a new leader as early as their clocks allow, and it commits an entry. Meanwhile the old leader
+ * keeps receiving reads. The cases differ only in the speed of the clocks.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
@@ -14,7 +14,7 @@ import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, MAX_DRIFT, TICK_MS } from './le
 
 const PROPERTY = 'clock drift';
 
-/** What a clock counts in one real second, in milliseconds. */
+/** The speeds of the clocks, in milliseconds counted per real second. */
 interface Clocks {
   readonly leader: number;
   readonly others: number;
@@ -54,7 +54,10 @@ async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<vo
   check(!isOld, PROPERTY, message);
 }
 
-/** This is what a lease means, and no mistake of the solution: the clock of the leader says that the lease lasts. */
+/**
+ * With more drift than allowed, the old leader serves a stale read. This is a limit of leases, not a bug in the
+ * solution: by its own clock the lease is still valid.
+ */
 async function leaseFails(context: ScenarioContext): Promise<void> {
   const { isOld, what, leaderMs } = await readWhileReplaced(context, ABOVE, true);
   check(
@@ -73,7 +76,7 @@ async function leaseFails(context: ScenarioContext): Promise<void> {
 interface Replacement {
   /** Whether node 1 answered a read after the next leader had committed an entry that node 1 does not have. */
   readonly isOld: boolean;
-  /** When the next leader had committed this entry: the time since the round, on the clock of node 1. */
+  /** When the new leader committed that entry: milliseconds since the lease's round began, on the clock of node 1. */
   readonly leaderMs: number;
   readonly what: string;
 }
@@ -86,8 +89,8 @@ async function readWhileReplaced(
   const group = await LeaseGroup.led(context, {
     size: 3,
     rateOf: (id) => (id === 1 ? leader : others) / 1000,
-    // One follower draws the shortest election timeout, and the other the longest. Which one does is up to the
-    // solution.
+    // Give two followers opposite random numbers, so that one gets the shortest election timeout and the other the
+    // longest. The solution decides which.
     configOf: (id) => ({ random: (bound) => (id === 3 ? bound - 1 : 0), ...(!hasLeases && { lease: null }) }),
   });
   await group.extendLease('first');

@@ -4,18 +4,21 @@ import { EMPTY_BYTES } from '#kit/bytes';
 import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
 import type { LeaseClock } from '#kit/raft/reads';
 
-/** More than the rounding error of any formula for the length of a lease. */
+/** A safety margin that exceeds the rounding error of any formula for the duration of a lease. */
 const MARGIN_MS = 0.01;
 
-/** The clock of one node, with drawn settings. The test moves it. */
+/** The clock of one node, with random settings. The test advances it. */
 export class DrawnClock {
   ms: number;
   readonly electionTicks: number;
   readonly lease: LeaseClock;
   readonly promiseMs: number;
-  /** Every correct lease still lasts at this time after its round began. */
+  /** A time after the start of a round at which every correct lease is still valid. */
   readonly leaseLastsMs: number;
-  /** Every correct lease is over at this time. Without drift it is exactly the end of the promises. */
+  /**
+   * A time after the start of a round at which every correct lease has expired. Without drift, the followers' promises
+   * end exactly then.
+   */
   readonly leaseOverMs: number;
 
   constructor(draws: Draws) {
@@ -34,7 +37,10 @@ export class DrawnClock {
   }
 }
 
-/** A host may choose any bytes as the context of a read, also those of a round. */
+/**
+ * Contexts for reads. A host may choose any bytes, including those that a solution uses to identify its heartbeat
+ * rounds.
+ */
 export function readContexts(): readonly Uint8Array[] {
   return [EMPTY_BYTES, contextOf(1), contextOf(2), contextOf(10), TRANSFER_CONTEXT, ...awkwardKeys()];
 }

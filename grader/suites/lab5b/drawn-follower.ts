@@ -1,6 +1,7 @@
 /**
- * Goal: a follower reads and keeps its promises in every state, whoever its leader is. Method: one node of a drawn
- * group gets drawn inputs, and the test checks what it sends, which reads it returns, and which messages it ignores.
+ * Goal: in every state and under any leader, a follower serves reads correctly and keeps its promise not to vote during
+ * a lease. Method: one node of a random group gets random inputs. The test checks what it sends, which reads it
+ * returns, and which messages it ignores.
  */
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
@@ -41,7 +42,7 @@ interface LeaseCode {
   ignoresForPromise(state: RaftState, message: Message): boolean;
 }
 
-/** The inputs that both tests have. */
+/** Generates the random inputs that both follower tests share. */
 class DrawnFollower {
   constructor(
     readonly node: NodeAmongFakes,
@@ -64,12 +65,12 @@ class DrawnFollower {
     );
   }
 
-  /** The leader can be a new member, whose addition this node has not applied. */
+  /** Draws a sender. It may be a new member whose addition this node has not applied. */
   anySender(): number {
     return this.draws.oneIn(5) ? STRANGER : this.draws.oneOf(this.node.peers);
   }
 
-  /** A heartbeat of the leader, or of a new one. The response must have its context. */
+  /** Sends a heartbeat from the current leader or a new one, and checks that the response echoes its context. */
   heartbeat(): void {
     const { node, draws, property } = this;
     const { role, leader, term, log } = node.state;
@@ -95,7 +96,7 @@ class DrawnFollower {
     node.expect(node.id, { role: 'follower', leader: envelope.from, term: envelope.term }, property, what);
   }
 
-  /** The node campaigns, or enters a later term. */
+  /** Makes the node forget its leader, by campaigning or by entering a later term. */
   forgetLeader(): void {
     const { node } = this;
     if (this.draws.oneIn(2)) node.campaign(node.id);
@@ -146,14 +147,17 @@ class FollowerReads {
     private readonly property: Property,
   ) {}
 
-  /** A new read, or one whose question was lost. A context is used again after its read was answered. */
+  /**
+   * Starts a new read, or repeats one whose request to the leader was lost. A context is reused after its read was
+   * answered.
+   */
   ask(): void {
     const { node, asked, property } = this;
     const free = readContexts().filter((context) => !this.confirmed.some((read) => equalBytes(read.context, context)));
     if (free.length === 0) return;
     const context = this.draws.oneOf(free);
     const { role, leader } = node.state;
-    // A node need not repeat a question that still waits to be sent.
+    // A node need not repeat a request that is still queued.
     const isRepeated = asked.some((other) => equalBytes(other, context));
     if (isRepeated) node.flush();
     const sent = node.handle(`readIndex ${printDistinctly(context)}`, property, (raft) => raft.readIndex(context));
@@ -166,7 +170,10 @@ class FollowerReads {
     if (leader !== 0 && !isRepeated) asked.push(context);
   }
 
-  /** The index can be below the applied one, above the commit index, and after the end of the log. */
+  /**
+   * Delivers a read index from the leader. It can be below the applied index, above the commit index, or beyond the end
+   * of the log.
+   */
   receiveIndex(): void {
     const { node, draws, asked } = this;
     const { leader, term, log } = node.state;
@@ -216,7 +223,10 @@ const OTHER_MESSAGES = [
   MessageType.MsgReadIndexResp,
 ];
 
-/** Calls `ignoresForPromise` itself: nodes that handle pre-votes need part 5a. */
+/**
+ * Checks a follower's promises by calling `ignoresForPromise` directly, because delivering pre-votes would need part
+ * 5a.
+ */
 export function checkDrawnPromises(context: ScenarioContext, property: Property): Promise<void> {
   return drawnRuns(context, PROMISES, RUNS, async (draws) => {
     const { ignoresForPromise } = (await loadCode(context)).load<LeaseCode>('#labs/lab5b/lease');
@@ -261,7 +271,7 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
   });
 }
 
-/** A request of the node's own term matters, too: the node may have entered this term after its promise. */
+/** Draws a message, possibly of the node's own term: the node may have entered that term after it gave its promise. */
 function drawMessage(follower: DrawnFollower, draws: Draws): Message {
   const { id, state } = follower.node;
   const msgType = draws.oneOf(draws.oneIn(4) ? OTHER_MESSAGES : REQUESTS);

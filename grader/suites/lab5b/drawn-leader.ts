@@ -1,8 +1,8 @@
 /**
- * Goal: a leader gives each read its index at the right moment, in any order of events. Method: the leader of a drawn
- * group gets drawn inputs: reads of all members, responses of all rounds, ticks, commits, compactions, changes of
- * members, and transfers. After each input, the reads that got an index are compared with a model. The clock skips the
- * times at which a correct lease may or may not last.
+ * Goal: in any order of events, a leader gives each read its index at the right time. Method: the leader of a random
+ * group gets random inputs: reads of all members, responses of all rounds, ticks, commits, compactions, membership
+ * changes and transfers. After each input, the reads that got an index are compared with a model. The clock skips the
+ * times at which a correct lease may or may not be valid.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { printDistinctly } from '#grader/scenarios/awkward-data';
@@ -35,7 +35,7 @@ const STEPS = 120;
 
 export interface LeaderFeatures {
   readonly hasLeases: boolean;
-  /** Changes of members and transfers. Together with leases they need part 5a. */
+  /** Whether the inputs include membership changes and transfers. Combined with leases, these need part 5a. */
   readonly changesMembers: boolean;
 }
 
@@ -74,7 +74,7 @@ interface Round {
   readonly commit: number;
   readonly beganAt: number;
   readonly answered: Set<number>;
-  /** That of its heartbeats; `undefined` if the leader is the only member. */
+  /** The context of the round's heartbeats; `undefined` if the leader is the only member. */
   context?: Uint8Array | undefined;
 }
 
@@ -86,7 +86,7 @@ interface Due extends ReadRequest {
 class DrawnLeader {
   private waiting: ReadRequest[] = [];
   private round: Round | undefined;
-  /** When the latest round that has ended began. */
+  /** The start time of the last completed round, from which the lease is measured. */
   private leaseBeganAt = -Infinity;
   private hasTransferred = false;
   /** The heartbeats of all rounds. */
@@ -133,7 +133,7 @@ class DrawnLeader {
     if (draws.oneIn(2)) node.flush();
   }
 
-  /** A node uses a context again only after its read was answered. */
+  /** Starts a read. A node reuses a context only after the earlier read with it was answered. */
   private read(): void {
     const { node, draws } = this;
     const from = draws.oneOf([node.id, ...node.state.members]);
@@ -147,7 +147,7 @@ class DrawnLeader {
     else this.receive(makeMessage(MessageType.MsgReadIndex, node.id, { from, term: node.state.term, context }));
   }
 
-  /** Mostly a response to a recent heartbeat. Its sender may have been removed. */
+  /** Delivers a heartbeat response, usually to a recent heartbeat. Its sender may have been removed. */
   private respond(): void {
     const { node, draws, heartbeats, round } = this;
     if (heartbeats.length === 0) return;
@@ -183,7 +183,7 @@ class DrawnLeader {
       if (clock.ms > beganAt + clock.leaseLastsMs) clock.ms = Math.max(clock.ms, beganAt + clock.leaseOverMs);
   }
 
-  /** Responses without a context keep the leader in its quorum check. */
+  /** Ticks the leader. Responses without a context let it pass its quorum check without completing a round. */
   private tick(): void {
     const { node } = this;
     const { electionElapsed, config, term } = node.state;
@@ -214,8 +214,8 @@ class DrawnLeader {
   }
 
   /**
-   * The page leaves open whether a lease survives a change, and whether a removed node gets an answer. So neither is
-   * tested.
+   * Changes the members. The lab page does not say whether a lease survives a change, or whether a removed node gets an
+   * answer, so neither is tested.
    */
   private changeMembers(): void {
     const { node, draws } = this;
@@ -247,7 +247,7 @@ class DrawnLeader {
     this.compare(what, () => this.node.handle(what, this.property, action));
   }
 
-  /** The node handles an event, and so does the model. */
+  /** Gives an event to both the node and the model, and compares the results. */
   private compare(event: string, handle: () => readonly Message[]): void {
     const { node, round: before } = this;
     const { length } = node.state.reads.confirmed;
@@ -265,7 +265,7 @@ class DrawnLeader {
     );
   }
 
-  /** The model. @returns the reads that get their index */
+  /** Advances the model, and returns the reads that must get their index now. */
   private continueReads(): readonly Due[] {
     const { id, state } = this.node;
     const due = this.endRound();
@@ -321,7 +321,7 @@ class DrawnLeader {
   }
 
   /**
-   * A new round sends heartbeats with a new context to all other members. The heartbeats of a round in flight have its
+   * Checks the heartbeats. A new round sends a new context to all other members; heartbeats during a round repeat its
    * context.
    */
   private expectHeartbeats(before: Round | undefined, sent: readonly Message[], situation: () => string): void {
@@ -357,7 +357,7 @@ class DrawnLeader {
     return [...(this.round?.reads ?? []), ...this.waiting];
   }
 
-  /** The state of the model before it handles the event. The text is made only for a failure. */
+  /** Captures the model's state before an event. The text is built lazily, only on failure. */
   private describe(event: string): () => string {
     const { node, round, clock, leaseBeganAt, hasTransferred } = this;
     const ago = (ms: number): string => `${(clock.ms - ms).toFixed(2)} ms ago`;

@@ -63,7 +63,7 @@ async function asksLeader(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Node 3 gets answers, and no entries. */
+/** Node 3 receives read indexes but no entries, so its reads must wait. */
 async function behind(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   group.isDropped = ({ to, msgType }) => to === 3 && msgType !== MessageType.MsgReadIndexResp;
@@ -108,7 +108,7 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
   group.expectWaiting(['a'], PROPERTY, 'Node 2 has started, and knows no leader');
 }
 
-/** Raft counts the entries of a snapshot as applied before the store has its data. */
+/** A read must wait until a snapshot is installed: Raft counts its entries as applied before the store has the data. */
 async function snapshotFirst(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   const { term } = group.status(1);
@@ -124,7 +124,10 @@ async function snapshotFirst(context: ScenarioContext): Promise<void> {
   group.expectSees('a', 20, PROPERTY, `${what}. Then it has installed the snapshot`);
 }
 
-/** A host takes messages when it has time. Only the response to the heartbeat has the context of the heartbeat. */
+/**
+ * A read request is still queued when a heartbeat arrives. Only the heartbeat response may carry the heartbeat's
+ * context.
+ */
 async function waitingQuestion(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   group.read(1, 'a');
@@ -139,7 +142,7 @@ async function waitingQuestion(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['a', 'b'], PROPERTY, what);
 }
 
-/** Only the heartbeats of a round have its context. */
+/** A response to a read is still queued when a round begins. Only the heartbeats may carry the round's context. */
 async function waitingAnswer(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   group.read(2, 'a');
@@ -156,7 +159,7 @@ async function waitingAnswer(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['a', 'b'], PROPERTY, `${what}. Then all messages arrived`);
 }
 
-/** Each host numbers its own reads. */
+/** Reads of different nodes can have equal contexts, because each host numbers its own reads. */
 async function equalContexts(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   group.read(1, 'first');
@@ -169,7 +172,7 @@ async function equalContexts(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['of node 1', 'of node 2', 'of node 3'], PROPERTY, what);
 }
 
-/** The answers of the leader overtake each other. */
+/** The leader's responses are reordered, so a lower read index arrives after a higher one. */
 async function lowerIndexLater(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   const { term, applied } = group.status(3);

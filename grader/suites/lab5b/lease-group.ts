@@ -7,7 +7,7 @@ import { ReadGroup, type ReadGroupOptions, startMembers } from './read-group';
 export const TICK_MS = 10;
 export const MAX_DRIFT = 0.1;
 
-/** On the clock of the node that gives it. */
+/** How long a follower promises not to vote after a heartbeat, measured on its own clock. */
 export const PROMISE_MS = (ELECTION_TICKS - 1) * TICK_MS;
 /** The longest safe lease, on the leader's clock: a little more than 73 ms. */
 export const LEASE_MS_MAX = (PROMISE_MS / (1 + MAX_DRIFT)) * (1 - MAX_DRIFT);
@@ -15,7 +15,7 @@ export const LEASE_MS_MAX = (PROMISE_MS / (1 + MAX_DRIFT)) * (1 - MAX_DRIFT);
 export const LEASE_MS_MIN = LEASE_MS_MAX - TICK_MS;
 
 export interface LeaseOptions extends ReadGroupOptions {
-  /** What the clock of a node counts in one real millisecond. Default: 1. */
+  /** The speed of a node's clock, relative to real time. Default: 1. */
   readonly rateOf?: (id: number) => number;
 }
 
@@ -27,7 +27,7 @@ interface Clock {
   nextTickMs: number;
 }
 
-/** A group whose leaders have leases. The test lets time pass. */
+/** A group whose leaders use leases. The test advances the clocks. */
 export class LeaseGroup extends ReadGroup {
   private constructor(
     context: ScenarioContext,
@@ -52,7 +52,7 @@ export class LeaseGroup extends ReadGroup {
     return new LeaseGroup(context, members, clocks);
   }
 
-  /** Node 1 leads, and has no lease yet. No node has promised anything. */
+  /** Starts a group in which node 1 leads without a lease, and no follower has an active promise. */
   static override async led(context: ScenarioContext, options: LeaseOptions): Promise<LeaseGroup> {
     const group = await LeaseGroup.start(context, options);
     group.wait(2 * PROMISE_MS);
@@ -66,7 +66,7 @@ export class LeaseGroup extends ReadGroup {
     for (const clock of this.clocks.values()) clock.ms += realMs * clock.rate;
   }
 
-  /** Time passes, and one node ticks. Its clock is right. */
+  /** Advances time and ticks one node, whose clock has no drift. */
   passTicks(id: number, ticks: number): void {
     for (let i = 0; i < ticks; i++) {
       this.wait(TICK_MS);
@@ -74,7 +74,7 @@ export class LeaseGroup extends ReadGroup {
     }
   }
 
-  /** The leader has a lease, which began now. All others have promised to vote for nobody else. */
+  /** Gives the leader a lease that begins now. All followers then have promised not to vote for another node. */
   async extendLease(name: string): Promise<void> {
     this.read(1, name);
     await this.settle();
@@ -82,8 +82,8 @@ export class LeaseGroup extends ReadGroup {
   }
 
   /**
-   * Lets time pass, in which nodes tick by their clocks, and all messages are delivered. The first tick comes at once.
-   * @param each called after each real millisecond. True: stop
+   * Advances time. Each node ticks by its own clock, starting immediately, and all messages are delivered.
+   * @param each is called after each real millisecond, and returns true to stop
    */
   async pass(realMs: number, ids: readonly number[], each: (ms: number) => boolean | void): Promise<void> {
     for (const id of ids) this.clocks.get(id)!.nextTickMs = this.clocks.get(id)!.ms;

@@ -12,11 +12,9 @@ import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
 
 const PROPERTY = 'leases';
 
-/** Every correct lease still lasts at this time after its round began. */
+/** A time after the start of a round at which every correct lease is still valid. */
 const LAST_MS = Math.ceil(LEASE_MS_MIN) - 1;
-/**
- * Every correct lease is over at this time. It is not a whole number, so that a lease that was rounded up still lasts.
- */
+/** A time at which every correct lease has expired. It is fractional, to expose a solution that rounds its lease up. */
 const OVER_MS = Math.ceil(10 * LEASE_MS_MAX) / 10;
 const LENGTH = `A lease must last between ${LEASE_MS_MIN.toFixed(2)} and ${LEASE_MS_MAX.toFixed(2)} ms`;
 
@@ -87,7 +85,7 @@ async function slowResponses(context: ScenarioContext): Promise<void> {
   expectLeaseUntil(group, halfMs, what);
 }
 
-/** The promises of the first heartbeats are not renewed by heartbeats that are lost. */
+/** Lost heartbeats do not renew the followers' promises, so the lease counts from the round's first heartbeats. */
 async function repeatedHeartbeats(context: ScenarioContext): Promise<void> {
   for (const repetitions of [1, 3]) {
     const group = await LeaseGroup.led(context, { size: 3 });
@@ -111,7 +109,7 @@ async function repeatedHeartbeats(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** They share the next round, and do not belong to this one. */
+/** Reads that arrive during a round share the next round. They do not belong to the current one. */
 async function readsDuringRound(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
   group.read(1, 'first');
@@ -125,7 +123,9 @@ async function readsDuringRound(context: ScenarioContext): Promise<void> {
   expectLeaseUntil(group, halfMs, what);
 }
 
-/** The lease ends between `LAST_MS` and `OVER_MS` after the round began, which was `passedMs` ago. */
+/**
+ * Checks that the lease expires between `LAST_MS` and `OVER_MS` after the start of the round, which was `passedMs` ago.
+ */
 function expectLeaseUntil(group: LeaseGroup, passedMs: number, what: string): void {
   group.wait(LAST_MS - passedMs);
   group.read(1, 'a');
@@ -157,7 +157,7 @@ async function ofFollowers(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The read of a follower gets the present commit index, too. */
+/** During a lease, a follower's read also gets the leader's current commit index. */
 async function followerIsBehind(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
   await group.extendLease('first');
@@ -175,7 +175,7 @@ async function followerIsBehind(context: ScenarioContext): Promise<void> {
   group.expectSees('a', index, PROPERTY, `${what}. Then it has applied the entry`);
 }
 
-/** One response of five is no majority. */
+/** One response in a group of five is not a majority, and gives no lease. */
 async function minority(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 5 });
   group.read(1, 'a');

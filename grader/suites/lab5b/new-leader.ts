@@ -10,8 +10,8 @@ import { ReadGroup } from './read-group';
 const PROPERTY = 'reads of a new leader';
 
 /**
- * The nodes that read, in this order. Node 2 is the new leader. A read that must wait can hide another one that would
- * not, so each also reads alone.
+ * The sequences of nodes that read; node 2 is the new leader. Each node also reads alone, because a read that waits can
+ * hide another that wrongly would not.
  */
 const READERS: readonly (readonly number[])[] = [[2], [3], [2, 3], [3, 2]];
 

@@ -23,7 +23,10 @@ export const promises = gradedTest('lab5b', 'promises', {
   },
 });
 
-/** Node 3 sends node 2 a vote request that deserves a vote. @returns whether it gets one */
+/**
+ * Node 3 sends node 2 a vote request that it would normally grant.
+ * @returns whether node 2 grants it
+ */
 function asksForVote(group: LeaseGroup): boolean {
   const { lastIndex: index, term } = group.status(2);
   const logTerm = group.driver(2).node.termAt(index)!;
@@ -31,7 +34,7 @@ function asksForVote(group: LeaseGroup): boolean {
   return responses.some(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
 }
 
-/** The promise of node 2 has just begun. */
+/** Checks that node 2 keeps a promise that has just begun. */
 function expectPromise(group: LeaseGroup, what: string): void {
   const steps = [0, Math.round(PROMISE_MS / 2), PROMISE_MS - 1];
   for (const [i, ms] of steps.entries()) {

@@ -13,11 +13,11 @@ import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import { describeConfChange } from '#kit/raft/message';
 import { type ConfChange, type Message, MessageType } from '#kit/wire/raft';
 
-/** The configuration of a node that reads without the log, and has no part of lab3 or later besides this one. */
+/** The configuration of a node that reads without the log, and uses no other part from lab3 onwards. */
 export const READ_CONFIG = { checkQuorum: true, readsWithoutLog: true } as const;
 
 export interface ReadGroupOptions extends GroupOptions {
-  /** What differs on one node. */
+  /** Overrides of the configuration for one node. */
   readonly configOf?: (id: number) => Partial<MemberConfig>;
 }
 
@@ -42,7 +42,7 @@ export class ReadGroup extends ScriptedGroup {
     return new ReadGroup(context, await startMembers(context, options));
   }
 
-  /** Node 1 leads. All others have its log, and know what is committed. */
+  /** Starts a group in which node 1 leads, and all others have its log and commit index. */
   static async led(context: ScenarioContext, options: ReadGroupOptions): Promise<ReadGroup> {
     const group = await ReadGroup.start(context, options);
     await group.lead();
@@ -79,7 +79,11 @@ export class ReadGroup extends ScriptedGroup {
     read.applied = applied;
   }
 
-  /** A node wants to read. @param name no other read has it @param context no other read of this node has it */
+  /**
+   * Starts a read on a node.
+   * @param name must be unique among all reads
+   * @param context must be unique among the reads of this node
+   */
   read(id: number, name: string, context = bytesOf(name)): void {
     this.reads.push({ name, id, context, applied: undefined });
     this.call(id, `readIndex "${name}"`, (node) => node.readIndex(context));
@@ -120,7 +124,7 @@ export class ReadGroup extends ScriptedGroup {
     );
   }
 
-  /** The read can be answered, and sees the entry at `index`. */
+  /** Checks that the read can be answered, and sees the entry at `index`. */
   expectSees(name: string, index: number, property: Property, when: string): void {
     this.expectAnswered([name], property, when);
     const applied = this.appliedFor(name)!;
@@ -133,12 +137,12 @@ export class ReadGroup extends ScriptedGroup {
     );
   }
 
-  /** The read waits, or sees the entry at `index`. */
+  /** Checks that the read is still waiting, or sees the entry at `index`. */
   expectSeesIfAnswered(name: string, index: number, property: Property, when: string): void {
     if (this.appliedFor(name) !== undefined) this.expectSees(name, index, property, when);
   }
 
-  /** Delivers the heartbeats in flight. @returns the responses to them, which are not delivered */
+  /** Delivers the heartbeats in flight, and returns the responses without delivering them. */
   answerHeartbeats(): readonly Message[] {
     for (let left = this.inFlight.length; left > 0; left--) this.deliver();
     const responses = this.takeInFlight(({ msgType }) => msgType === MessageType.MsgHeartbeatResponse);
@@ -146,7 +150,7 @@ export class ReadGroup extends ScriptedGroup {
     return responses.toSorted((left, right) => left.from - right.from);
   }
 
-  /** The messages of a type that were sent since `since` messages were sent. */
+  /** Returns the messages of one type, skipping the group's first `since` messages. */
   sentSince(since: number, msgType: MessageType): readonly Message[] {
     return this.sent.slice(since).filter((message) => message.msgType === msgType);
   }
@@ -170,13 +174,13 @@ export async function startMembers(
   return members;
 }
 
-/** `read "a"`, `reads "a", "b"`. */
+/** Formats the names of reads: `read "a"`, or `reads "a", "b"`. */
 function quoted(names: readonly string[]): string {
   return `${names.length === 1 ? 'read' : 'reads'} ${names.map((name) => `"${name}"`).join(', ')}`;
 }
 
 /**
- * How the leaders of a simulation confirm reads. A failure says it, because a stale read has other causes with leases.
+ * Says how leaders confirm reads. Failure messages include this, because a stale read has different causes with leases.
  */
 export function describeReadMode(hasLeases: boolean): string {
   return hasLeases

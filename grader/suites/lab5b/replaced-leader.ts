@@ -51,7 +51,9 @@ async function doesNotKnowIt(context: ScenarioContext): Promise<void> {
   for (const name of ['a', 'b', 'c', 'd']) group.expectSeesIfAnswered(name, index, PROPERTY, what);
 }
 
-/** The heartbeats of the new term must not confirm the commit index of the old one. */
+/**
+ * A leader is deposed and re-elected. The heartbeats of its new term must not confirm a read index from its old term.
+ */
 async function electedAgain(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 5 });
   group.read(1, 'first');
@@ -83,7 +85,7 @@ async function electedAgain(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A read that only waits until its entry is applied has nothing to do with who leads. */
+/** A read that already has its index survives a change of leader: it only waits until that entry is applied. */
 async function keepsIndexes(context: ScenarioContext): Promise<void> {
   for (const returns of [false, true]) {
     const group = await ReadGroup.led(context, { size: 3 });

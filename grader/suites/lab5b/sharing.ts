@@ -36,7 +36,10 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
   },
 });
 
-/** The responses to the first round do not tell whether node 1 led when the later reads began. */
+/**
+ * Reads that arrive during a round need the next round: responses to the first do not prove that node 1 still led when
+ * they began.
+ */
 async function nextRound(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   const since = group.sent.length;
@@ -58,7 +61,10 @@ async function nextRound(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Node 1 of 5 has ended a round with the responses of nodes 2 and 3. @returns those of nodes 4 and 5 */
+/**
+ * Completes a round of node 1, in a group of five, with the responses of nodes 2 and 3.
+ * @returns the undelivered responses of nodes 4 and 5
+ */
 async function afterFirstRound(group: ReadGroup): Promise<readonly Message[]> {
   group.read(1, 'a');
   const [two, three, ...late] = group.answerHeartbeats();
@@ -146,7 +152,7 @@ async function lostHeartbeats(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['a'], PROPERTY, 'The heartbeats for a read were lost, and the next ones arrived');
 }
 
-/** A round begins with some members and ends with others. */
+/** The members change during a round. */
 async function removedMembers(context: ScenarioContext): Promise<void> {
   const storage = (size: number) => () => foundersStorage(Array.from({ length: size }, (_, i) => i + 1));
   const four = await ReadGroup.led(context, { size: 4, changesMembers: true, storage: storage(4) });

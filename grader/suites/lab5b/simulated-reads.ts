@@ -25,7 +25,7 @@ const PAUSE = purpose('reads: pause between requests');
 const WHERE = purpose('reads: node of a read');
 
 const CONFIG = { ...READ_CONFIG, electionTicks: 10, heartbeatTicks: 2 } as const;
-/** That of the fault `clock`. */
+/** The maximum clock drift that the fault `clock` injects. */
 const MAX_DRIFT = 0.01;
 const LENGTH_MS = { min: 3000, max: 6000 } as const;
 const READERS = 3;
@@ -96,7 +96,7 @@ function startGroup(context: ScenarioContext, hasLeases: boolean): SimulatedRaft
   return group;
 }
 
-/** A client does something again and again. */
+/** Repeats an action of a client. */
 async function repeat(
   context: ScenarioContext,
   client: SimulatedClient,

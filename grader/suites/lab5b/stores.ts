@@ -56,9 +56,8 @@ export const linearizableReads = gradedTest('lab5b', 'linearizable-reads', {
 });
 
 /**
- * Random faults seldom leave a leader that does not know of its successor: its quorum check ends its term first. A
- * paused leader does not check. So after the random faults, the leader is paused and replaced. It resumes without a
- * connection to the other stores, and a client reads there.
+ * Pauses the leader until it is replaced, resumes it in isolation, and reads from it. Random faults rarely produce such
+ * a stale leader, because its quorum check makes it step down first. A paused leader runs no check.
  */
 async function readAtReplacedLeader(context: ScenarioContext, group: StoreGroup): Promise<void> {
   const newClient = (): StoreClient => new StoreClient(context.simulation, context.client(), group);

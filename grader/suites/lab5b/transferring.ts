@@ -27,7 +27,7 @@ export const transferring = gradedTest('lab5b', 'leases-and-transfers', {
   },
 });
 
-/** Node 1 has a lease, and hears from nobody while node 2 replaces it. */
+/** Node 1 has a lease, and receives no messages while node 2 replaces it through a transfer. */
 async function replacedAtOnce(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, GROUP);
   await group.extendLease('first');
@@ -57,7 +57,7 @@ async function roundsDuringTransfer(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** The transfer has ended for the leader, and it has begun a round since then. */
+/** The vote requests of a transfer arrive late: the leader has given up the transfer, and has begun a new round. */
 async function lateVoteRequests(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, GROUP);
   group.transfer(1, 2);

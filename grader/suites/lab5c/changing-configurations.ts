@@ -1,6 +1,6 @@
 /**
- * Goal: a change leads to the right next configuration. Method: sequences of changes, each with the configuration that
- * must follow, and drawn changes that are compared with a model.
+ * Goal: each change produces the right next configuration. Method: scripted sequences of changes with their expected
+ * configurations, and random changes that are compared with a model.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
@@ -34,7 +34,7 @@ export function configurationOf(code: ScriptedCode): ConfigurationCode {
   return code.load<ConfigurationCode>('#labs/lab5c/configuration');
 }
 
-/** A change, and the configuration after it by its fields that are not empty; `refused` if there is none. */
+/** A change, and the non-empty fields of the resulting configuration; `refused` if the change must be rejected. */
 type Step = readonly [ConfChangeV2, Partial<ConfStateV2> | 'refused'];
 
 interface Sequence {
@@ -90,7 +90,7 @@ const TRANSITIONS: Sequence = {
   ],
 };
 
-/** A voter that becomes a learner is not one before the group leaves the joint configuration. */
+/** A demoted voter becomes a learner only when the group leaves the joint configuration. */
 const LEARNERS_NEXT: Sequence = {
   voters: [1, 2, 3],
   steps: [
@@ -107,7 +107,7 @@ const LEARNERS_NEXT: Sequence = {
   ],
 };
 
-/** The last change of a node counts. */
+/** If a change names a node twice, the last mention wins. */
 const SAME_NODE_TWICE: Sequence = {
   voters: [1, 2],
   steps: [
@@ -168,7 +168,10 @@ async function drawnChanges(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** @param next `undefined` if the change must be refused @returns the configuration afterwards */
+/**
+ * @param next the expected configuration; `undefined` if the change must be rejected
+ * @returns the configuration afterwards
+ */
 async function expectChange(
   code: ConfigurationCode,
   confState: ConfStateV2,

@@ -1,7 +1,7 @@
 /**
- * Goal: two nodes whose configurations are one change apart never decide without each other. Method: all changes of up
- * to two nodes, in all orders, from all groups of up to four voters; for each change, all ways to divide the nodes in
- * two.
+ * Goal: the quorums of two configurations that are one change apart always intersect. Method: try all changes of up to
+ * two nodes, in all orders, from all groups of up to four voters. For each change, try all ways to divide the nodes
+ * into two sides.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
@@ -44,7 +44,7 @@ export const commonMajorities = gradedTest('lab5c', 'common-majorities', {
     const states = new Map<string, ConfStateV2>();
     const found = (confState: ConfStateV2): void => void states.set(describeConfState(confState), confState);
     for (const voters of SIDES.slice(1)) found(newConfState(voters));
-    // The iteration includes the states that are added meanwhile.
+    // This loop also visits the states that are added to the map while it runs.
     for (const [name, before] of states) {
       for (const change of CHANGES) {
         const after = afterChange(code, before, change);
@@ -63,7 +63,7 @@ export const commonMajorities = gradedTest('lab5c', 'common-majorities', {
   },
 });
 
-/** `undefined` if the change is refused. */
+/** Returns the configuration after a change, or `undefined` if the solution rejects it. */
 function afterChange(
   { changeConfiguration }: ConfigurationCode,
   before: ConfStateV2,

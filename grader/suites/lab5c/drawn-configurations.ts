@@ -1,4 +1,4 @@
-/** Drawn configurations and changes, and a model of `configuration.ts` with which tests compare a solution. */
+/** Random configurations and changes, and a model of `configuration.ts` that tests compare a solution with. */
 import type { Draws } from '#grader/scenarios/draws';
 import { NODE_IDS } from '#grader/scenarios/raft/node-among-fakes';
 import { ascending } from '#kit/raft/conf-state';
@@ -8,7 +8,7 @@ import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
 
 const { Auto, Implicit, Explicit } = ConfChangeTransition;
 
-/** Half of the configurations are joint. */
+/** Draws a configuration, which is joint with probability 1/2. */
 export function drawConfiguration(draws: Draws): ConfStateV2 {
   const nodes = draws.some(NODE_IDS, draws.between(1, 8));
   const drawGroup = (): number[] => ascending(draws.some(nodes, draws.between(1, nodes.length)));
@@ -23,7 +23,7 @@ export function drawConfiguration(draws: Draws): ConfStateV2 {
   };
 }
 
-/** A change may be impossible, may have no effect, and may name a node several times. */
+/** Draws a change. It may be invalid, have no effect, or name a node several times. */
 export function drawChange(draws: Draws, confState: ConfStateV2): ConfChangeV2 {
   if (draws.oneIn(confState.votersOutgoing.length > 0 ? 2 : 10)) return LEAVE;
   const nodes = [...confState.voters, ...confState.learners, ...draws.some(NODE_IDS, 2)];
@@ -34,8 +34,8 @@ export function drawChange(draws: Draws, confState: ConfStateV2): ConfChangeV2 {
 }
 
 /**
- * The configuration after a change; `undefined` if the change must be refused. The last change of each node decides
- * what it is.
+ * The model's configuration after a change; `undefined` if the change must be rejected. If it names a node twice, the
+ * last mention wins.
  */
 export function configurationAfter(
   before: ConfStateV2,
@@ -71,7 +71,7 @@ function splitLearners(
   };
 }
 
-/** The voters of both groups. */
+/** The voters of both the incoming and the outgoing configuration. */
 export function votersOf({ voters, votersOutgoing }: ConfStateV2): number[] {
   return ascending(new Set([...voters, ...votersOutgoing]));
 }

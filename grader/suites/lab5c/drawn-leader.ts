@@ -1,7 +1,7 @@
 /**
- * Goal: elections, commits and changes follow the page in any configuration and in any order of events. Method: one
- * voter of a drawn configuration campaigns and leads. It gets drawn inputs, and after each of them it is compared with
- * a model. Its host is slow: an entry can be committed for some time before it is applied.
+ * Goal: elections, commits and changes follow the lab page in any configuration and any order of events. Method: one
+ * voter of a random configuration campaigns and leads. After each random input it is compared with a model. Its host is
+ * slow, so an entry can stay committed but unapplied for a while.
  */
 import { drawValue, printDistinctly } from '#grader/scenarios/awkward-data';
 import type { Draws } from '#grader/scenarios/draws';
@@ -31,7 +31,7 @@ const MAJORITIES: Property = 'joint majorities';
 const JOINT_CHANGES: Property = 'joint changes';
 const LEAVING: Property = 'leaders that leave';
 
-/** Elections and commits. The configuration stays the same, so `maybeLeaveJoint` may still do nothing. */
+/** Checks only elections and commits. The configuration never changes, so `maybeLeaveJoint` need not be written yet. */
 export function checkDrawnDecisions(context: ScenarioContext): Promise<void> {
   return drawnRuns(context, DECISIONS, RUNS, async (draws) => {
     const leader = await DrawnLeader.start(context, draws, { ...drawConfiguration(draws), autoLeave: false });
@@ -66,12 +66,12 @@ export function checkDrawnChanges(context: ScenarioContext): Promise<void> {
 }
 
 class DrawnLeader {
-  /** What the other members have acknowledged. */
+  /** The highest index that each other member has acknowledged. */
   private readonly matches = new Map<number, number>();
   private commit: number = START.index;
   /** The index of the last entry that the test has seen. */
   private lastIndex = 0;
-  /** The last entry that may be a change. */
+  /** The last entry that may be a pending membership change. */
   private pending: { readonly index: number; readonly change?: ConfChangeV2 } = { index: 0 };
 
   private constructor(
@@ -80,7 +80,7 @@ class DrawnLeader {
     private confState: ConfStateV2,
   ) {}
 
-  /** The log ends with two entries of an earlier term that are not committed. */
+  /** Starts a node whose log ends with two uncommitted entries of an earlier term. */
   static async start(context: ScenarioContext, draws: Draws, confState: ConfStateV2): Promise<DrawnLeader> {
     const storage = storageWithConfiguration(ConfStateV2.fromPartial(confState));
     storage.append(entriesOf([START.term, START.term], START.index + 1));
@@ -98,7 +98,7 @@ class DrawnLeader {
     return this.node.state.role === 'leader';
   }
 
-  /** The members answer in a drawn order, until the election is decided. */
+  /** Runs an election in which the members respond in random order until it is decided. */
   campaign(grants: () => boolean): void {
     const { node, confState } = this;
     const term = node.state.term + 1;
@@ -121,7 +121,7 @@ class DrawnLeader {
       node.step(node.id, vote({ from, to: node.id, term }, !isGranted));
     }
     if (!this.leads()) return;
-    // The last entry before the term, or the first one of it: lab3a allows both.
+    // Take the index from the solution: lab3a allows both the last entry before the term and the term's first entry.
     this.pending = { index: node.state.pendingConfIndex };
     this.lastIndex = node.status(node.id).lastIndex;
     this.compare('was elected');
@@ -143,12 +143,12 @@ class DrawnLeader {
     this.compare(`learned that node ${from} has the entries up to ${index}`);
   }
 
-  /** Most members get the whole log. */
+  /** Lets most members acknowledge the whole log. */
   replicate(): void {
     for (const from of this.node.peers) if (!this.draws.oneIn(5)) this.acknowledge(from, this.lastIndex);
   }
 
-  /** All members respond first, so that the leader passes its quorum check. */
+  /** Ticks the leader. All members respond first, so that it passes its quorum check. */
   tick(): void {
     const { node } = this;
     for (const from of node.peers) node.step(node.id, heartbeatResponse({ from, to: node.id, term: node.state.term }));
@@ -194,7 +194,7 @@ class DrawnLeader {
     this.compare(`handled ${call}`);
   }
 
-  /** The next entry of the log is this change. */
+  /** Checks that the next entry of the log is this change. */
   private expectChange(change: ConfChangeV2, what: string, describe = describeConfChangeV2): void {
     const index = ++this.lastIndex;
     const entry = this.node.state.log.entries.find((each) => each.index === index);
@@ -245,7 +245,7 @@ class DrawnLeader {
     this.compare(event);
   }
 
-  /** What a leader knows of a member stays, also if a learner becomes a voter. */
+  /** Checks that the leader keeps its progress for each remaining member, even when a learner becomes a voter. */
   private expectProgress(before: ReadonlyMap<number, string>, what: string): void {
     const { node, matches } = this;
     for (const id of new Set([...before.keys(), ...node.peers])) {
@@ -275,7 +275,7 @@ class DrawnLeader {
       `${what}. It does not vote any more`,
     );
     for (const to of node.peers) {
-      // A heartbeat tells a member only of entries that it has.
+      // The commit index in a heartbeat is capped at the receiver's match index.
       const expected = Math.min(commit, matches.get(to) ?? 0);
       const found = sent.findLast(
         (message) => message.to === to && message.msgType === MessageType.MsgHeartbeat,
@@ -290,7 +290,10 @@ class DrawnLeader {
     }
   }
 
-  /** After each event: whether the leader has proposed to leave, and what it has committed. */
+  /**
+   * Compares the leader with the model after an event: its commit index, and whether it has proposed to leave the joint
+   * configuration.
+   */
   private compare(event: string): void {
     const { node, confState } = this;
     const { transferTarget, log } = node.state;

@@ -65,7 +65,7 @@ async function entry(context: ScenarioContext): Promise<void> {
   group.expectConfiguration([1], BEFORE, PROPERTY, `Entry ${index}, which replaces node 3 by node 4, is not committed`);
 }
 
-/** Other proposals are accepted meanwhile. */
+/** Only one change can be in progress at a time. Ordinary proposals are still accepted. */
 async function oneAfterTheOther(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: BEFORE, size: 4 });
   group.connectOnly(1, 3);
@@ -87,7 +87,7 @@ async function oneAfterTheOther(context: ScenarioContext): Promise<void> {
   group.expectCommit(1, index, PROPERTY, 'Nodes 1 and 2, a majority of both groups, are connected');
 }
 
-/** The leader has applied entry `entered`, and nothing was proposed since then but by itself. */
+/** Checks that the leader, having applied entry `entered`, has itself proposed to leave the joint configuration. */
 function expectLeaving(group: JointGroup, entered: number): void {
   const added = group
     .driver(1)
@@ -145,7 +145,7 @@ async function explicit(context: ScenarioContext): Promise<void> {
   group.expectConfiguration([1, 2, 4], AFTER, PROPERTY, `${what}, and has proposed it`);
 }
 
-/** The leader accepts no proposals during a transfer, also not its own. */
+/** During a transfer the leader accepts no proposals, not even its own proposal to leave the joint configuration. */
 async function duringTransfer(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: BEFORE, size: 4 });
   group.change(1, ...REPLACE);
@@ -159,7 +159,10 @@ async function duringTransfer(context: ScenarioContext): Promise<void> {
   group.expectConfiguration([1, 2, 4], AFTER, PROPERTY, `${what}. Then the transfer ended`);
 }
 
-/** The target does not vote any more: it is no member, or a learner, at once or after a joint configuration. */
+/**
+ * A transfer ends when its target stops being a voter: it is removed or demoted, directly or through a joint
+ * configuration.
+ */
 async function endsTransfer(context: ScenarioContext): Promise<void> {
   const joint = confStateOf({ voters: [1, 2], votersOutgoing: [1, 2, 3], learnersNext: [3] });
   for (const [before, change, after] of [
@@ -192,7 +195,7 @@ async function keepsTransfer(context: ScenarioContext): Promise<void> {
   await group.expectRefused(1, changeOf([add(4)]), PROPERTY, what, 'NotLeader');
 }
 
-/** They had no time to answer. */
+/** New voters count as active in the next quorum check, because they have had no time to respond. */
 async function newVotersAreActive(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1] }), size: 3 });
   while (group.driver(1).node.inspect().electionElapsed < ELECTION_TICKS - 1) group.tick(1);
@@ -201,7 +204,7 @@ async function newVotersAreActive(context: ScenarioContext): Promise<void> {
   group.expectLeader(1, PROPERTY, 'Node 1 made voters of nodes 2 and 3, and one tick later it checked its quorum');
 }
 
-/** Otherwise the leader compacts its log too late. */
+/** The leader drops its progress for removed members. Otherwise their match index would hold back log compaction. */
 async function forgetsRemoved(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: BEFORE, size: 4 });
   group.isolate(3);
@@ -213,8 +216,8 @@ async function forgetsRemoved(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Only a leader decides whether a change is possible, and only a leader has more to do than to change its
- * configuration.
+ * A follower only updates its configuration when it applies a change. Validating changes and reacting to them is the
+ * leader's job.
  */
 async function onFollowers(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1, 2, 3], learners: [4] }) });

@@ -6,7 +6,7 @@ import type { ConfChangeSingle } from '#kit/wire/raft';
 import { add, changeOf, learn, remove } from './joint-changes';
 import { JOINT_CONFIG } from './joint-group';
 
-/** Three nodes, of which `voters` vote at first. Each leader proposes the change. */
+/** A group of three nodes in which `voters` are the initial voters. Every elected leader proposes the change. */
 function groupOf(
   voters: readonly number[],
   ...changes: readonly ConfChangeSingle[]
@@ -20,9 +20,9 @@ function groupOf(
 }
 
 /**
- * In the first group, a new configuration can decide while a node with the old one is elected: twelve steps are enough
- * to see the result. In the second one, a leader leaves the group. The numbers of states of the reference are in
- * tests/grader/two-sided.acceptance.test.ts.
+ * In the first group, the new configuration can commit while a node with the old one is elected; twelve steps are
+ * enough to show the result. In the second, a leader leaves the group. tests/grader/two-sided.acceptance.test.ts
+ * records how many states the reference reaches.
  */
 const GROUPS: readonly ExploredGroup[] = [
   {

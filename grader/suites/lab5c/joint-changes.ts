@@ -17,5 +17,5 @@ export function changeOf(changes: readonly ConfChangeSingle[], transition = Conf
   return { transition, changes: [...changes], context: EMPTY_BYTES };
 }
 
-/** Leaves a joint configuration. */
+/** The empty change, which leaves a joint configuration. */
 export const LEAVE = changeOf([]);

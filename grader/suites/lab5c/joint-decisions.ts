@@ -14,13 +14,10 @@ import { JointGroup, confStateOf } from './joint-group';
 
 const PROPERTY = 'joint majorities';
 
-/**
- * Nodes 1 and 2 are a majority of no group, with node 3 of the old one, with node 4 or 5 of both. The host leaves the
- * joint configuration.
- */
+/** A joint configuration whose two voter sets share only node 1. The leader does not leave it automatically. */
 const CONFIGURATION = confStateOf({ voters: [1, 4, 5, 6, 7], votersOutgoing: [1, 2, 3] });
 
-/** The nodes that agree with node 1, and whether they are a majority of both groups. */
+/** The nodes that agree with node 1, and whether they form a majority of both voter sets. */
 const CASES: readonly (readonly [readonly number[], boolean])[] = [
   [[2, 3], false],
   [[4, 5, 6, 7], false],
@@ -62,8 +59,8 @@ async function commits(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * The last entry that a majority of both groups has is the last one of an old voter. Nobody else has exactly the
- * entries up to it.
+ * The old voters lag behind the new ones, so the commit index must be the match index of an old voter, which no other
+ * node shares.
  */
 async function slowOldVoters(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: CONFIGURATION });
@@ -77,7 +74,10 @@ async function slowOldVoters(context: ScenarioContext): Promise<void> {
   group.expectCommit(1, index + 1, PROPERTY, what);
 }
 
-/** Figure 8 of the paper: such an entry can still be replaced. */
+/**
+ * An entry of an earlier term is not committed by counting replicas, because it can still be replaced (figure 8 of the
+ * Raft paper).
+ */
 async function earlierTerms(context: ScenarioContext): Promise<void> {
   const earlier = START.index + 1;
   const prepare = (storage: MemoryRaftStorage): void =>

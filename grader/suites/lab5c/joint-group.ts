@@ -27,19 +27,19 @@ export const JOINT_CONFIG = { checkQuorum: true, changesMembers: true, jointCons
 
 const SNAPSHOTS: Property = 'restored configurations';
 
-/** A configuration by the fields that are not empty. */
+/** Builds a configuration from its non-empty fields. */
 export function confStateOf(fields: Partial<ConfStateV2>): ConfStateV2 {
   return { ...newConfState([]), ...fields };
 }
 
-/** Voters 1, 2 and 3 go over to 1, 2 and 4. */
+/** The joint configuration that replaces voters 1, 2 and 3 with 1, 2 and 4. */
 export const REPLACING: ConfStateV2 = confStateOf({ voters: [1, 2, 4], votersOutgoing: [1, 2, 3], autoLeave: true });
 
 export interface JointGroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members'>> {
   /** The configuration at the beginning. */
   readonly confState: ConfStateV2;
   /**
-   * There are nodes 1 to `size`. Those that are not in the configuration have no log. Default: the highest id in the
+   * The number of nodes, with ids from 1. Nodes outside the configuration have no log. Default: the highest id in the
    * configuration.
    */
   readonly size?: number;
@@ -49,12 +49,12 @@ export interface JointGroupOptions extends Partial<Omit<MemberConfig, 'id' | 'me
 
 /** All nodes of a configuration. */
 export function nodesOf({ voters, votersOutgoing, learners }: ConfStateV2): number[] {
-  // A node can be in two of them.
+  // A node can be in two of these lists.
   const nodes = [voters, votersOutgoing, learners].flat();
   return ascending(new Set(nodes));
 }
 
-/** `voters 1 2, learners 3; members 1 2 3` */
+/** Formats a configuration and the members: `voters 1 2, learners 3; members 1 2 3`. */
 export function describeWithMembers(confState: ConfStateV2, members: readonly number[]): string {
   return `${describeConfState(confState)}; members ${members.join(' ')}`;
 }
@@ -68,8 +68,8 @@ export function storageWithConfiguration(confState: ConfStateV2): MemoryRaftStor
 }
 
 /**
- * A group whose nodes have this part. They handle readies at once, and so apply a change as soon as they know that it
- * is committed.
+ * A group whose nodes use joint consensus. They handle readies immediately, so they apply a change as soon as they know
+ * that it is committed.
  */
 export class JointGroup extends MemberGroup {
   static async of(
@@ -94,7 +94,7 @@ export class JointGroup extends MemberGroup {
     return new JointGroup(context, members);
   }
 
-  /** Node `leader` leads, and all others have heard from it. */
+  /** Starts a group in which `leader` is elected and all others have heard from it. */
   static async ledBy(leader: number, context: ScenarioContext, options: JointGroupOptions): Promise<JointGroup> {
     const group = await JointGroup.of(context, options);
     await group.elect(leader);
@@ -121,7 +121,7 @@ export class JointGroup extends MemberGroup {
     return this.proposeV2(leader, changeOf(changes));
   }
 
-  /** The leader refuses a change, and appends nothing. */
+  /** Checks that the leader rejects a change and appends nothing. */
   async expectRefused(
     leader: number,
     change: ConfChangeV2,
@@ -140,12 +140,12 @@ export class JointGroup extends MemberGroup {
     );
   }
 
-  /** The leader accepts proposals. */
+  /** Checks that the leader accepts proposals. */
   expectAccepts(leader: number, property: Property, when: string): void {
     checkAccepted(property, `${when}: a proposal to node ${leader}`, () => this.propose(leader, bytesOf('accepted')));
   }
 
-  /** A voter of one group, the old or the new one, may campaign: a rule of this part. */
+  /** Attributes a failed election to this part if it concerns the rule that any old or new voter may campaign. */
   protected override failedElection(id: number, since: number): Property {
     const property = super.failedElection(id, since);
     return property === 'campaigns of members' ? 'joint majorities' : property;
@@ -188,8 +188,8 @@ export class JointGroup extends MemberGroup {
 }
 
 /**
- * A node has just handled an event. The snapshots that it sends have its configuration, and it has that of a snapshot
- * that it received. Otherwise it would decide with wrong voters, and the test would fail far from the cause.
+ * Checks after each event that a node's outgoing snapshots carry its configuration, and that it has adopted that of a
+ * received snapshot. Otherwise it would use the wrong voters, and the test would fail far from the cause.
  */
 function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }: Readonly<RaftState>): void {
   const own = describeConfState(confState);
@@ -208,8 +208,8 @@ function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }
 }
 
 /**
- * A leader that proposes to leave after each event never runs out of readies. Without this check, the failure would
- * point to lab2a.
+ * Checks that a leader does not propose to leave the joint configuration repeatedly. It would produce readies forever,
+ * and the failure would wrongly point to lab2a.
  */
 function checkOneChange({ config: { id }, role, term, log }: Readonly<RaftState>): void {
   if (role !== 'leader') return;
@@ -226,7 +226,7 @@ function checkOneChange({ config: { id }, role, term, log }: Readonly<RaftState>
   );
 }
 
-/** Without `v2`, all nodes vote. */
+/** Describes the configuration in a snapshot. If the snapshot has no `v2` field, all its nodes are voters. */
 function configurationIn({ metadata }: Snapshot): string {
   const { nodes, v2 } = metadata!.confState!;
   return describeConfState(v2 ?? newConfState(nodes));

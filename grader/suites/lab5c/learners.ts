@@ -130,7 +130,7 @@ async function neverLeads(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** It can be a voter and not know it yet. */
+/** A learner grants votes, because it may have been promoted without knowing it yet. */
 async function votes(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.of(context, { confState: CONFIGURATION });
   const { term, lastIndex } = group.status(4);
@@ -139,7 +139,7 @@ async function votes(context: ScenarioContext): Promise<void> {
   check(response?.reject === false, PROPERTY, () => 'Node 2 asks learner 4 for its vote. Expected a vote, found none.');
 }
 
-/** The learner has the log already. */
+/** Promotes a learner that already has the whole log. */
 async function promoted(context: ScenarioContext): Promise<void> {
   const group = await led(context);
   group.change(1, add(4));
@@ -155,7 +155,7 @@ async function promoted(context: ScenarioContext): Promise<void> {
   group.expectCommit(1, index, PROPERTY, `Three of four voters, among them the former learner 4, have entry ${index}`);
 }
 
-/** The only voter needs nobody. */
+/** A single voter needs no responses from learners. */
 async function alone(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.of(context, { confState: confStateOf({ voters: [1], learners: [2, 3] }) });
   group.isolate(1);

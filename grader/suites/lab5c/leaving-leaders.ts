@@ -69,7 +69,7 @@ async function leaves(
   group.expectConfiguration([2, 3, 4], after, PROPERTY, left);
 }
 
-/** A leader without a vote in the new configuration is no part of its majority. */
+/** A leader that is not a voter in the new configuration does not count towards its majority. */
 async function doesNotCount(context: ScenarioContext): Promise<void> {
   const confState = confStateOf({ voters: [2, 3], votersOutgoing: [1, 2, 3] });
   const group = await JointGroup.ledBy(1, context, { confState });
@@ -85,7 +85,10 @@ async function doesNotCount(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The others need the vote of node 1, and its log is longer than theirs. */
+/**
+ * The last heartbeats of the leaving leader, node 1, are lost. The others then need its vote, although its log is
+ * longer than theirs.
+ */
 export async function lastHeartbeatsLost(
   context: ScenarioContext,
   options: Partial<JointGroupOptions> = {},

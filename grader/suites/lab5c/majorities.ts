@@ -39,7 +39,7 @@ export const majorities = gradedTest('lab5c', 'majorities', {
   },
 });
 
-/** @param sides each has the nodes that agree */
+/** @param sides each side lists the nodes that agree */
 function expectAnswers(
   { hasMajority, isVoter, membersOf }: ConfigurationCode,
   confState: ConfStateV2,

@@ -20,7 +20,7 @@ import { JOINT_CONFIG, JointGroup, confStateOf, describeWithMembers, nodesOf } f
 const PROPERTY = 'restored configurations';
 const SNAPSHOTS = purpose('joint: drawn snapshots');
 
-/** Has all kinds of nodes. */
+/** A configuration with every kind of node: incoming and outgoing voters, and learners. */
 const CONFIGURATION = confStateOf({ voters: [1, 2, 4], votersOutgoing: [1, 2, 3], learners: [5], learnersNext: [3] });
 
 export const restoring = gradedTest('lab5c', 'restore-configuration', {
@@ -69,7 +69,7 @@ async function byRestart(context: ScenarioContext): Promise<void> {
   const leader = await group.expectElection(group.ids, PROPERTY, 'All nodes have crashed and restarted');
   group.change(leader);
   await group.run(2 * HEARTBEAT_TICKS, [leader]);
-  // Node 3 could lead: it becomes a learner, and steps down.
+  // Elect again: if node 3 was the leader, it stepped down when it became a learner.
   const next = await group.expectElection(group.ids, PROPERTY, 'The group has left the joint configuration');
   await group.run(2 * ELECTION_TICKS, [next]);
   const after: ConfStateV2 = confStateOf({ voters: [1, 2, 4], learners: [3, 5] });
@@ -81,7 +81,7 @@ async function byRestart(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The snapshot of a node that does not have this part yet. Nothing of the configuration before it stays. */
+/** Restores a snapshot from a node without joint consensus. It must replace the previous configuration completely. */
 async function withoutVoters(context: ScenarioContext): Promise<void> {
   for (const before of [confStateOf({ voters: [1, 2] }), { ...CONFIGURATION, autoLeave: true }]) {
     const group = await JointGroup.of(context, { confState: before, size: 3 });
@@ -99,7 +99,7 @@ interface SnapshotCode {
   saveConfState(state: RaftState): ConfState;
 }
 
-/** A node receives one snapshot after the other. Their `nodes` have any order. */
+/** A node receives a sequence of random snapshots, whose `nodes` are in any order. */
 async function drawnSnapshots(context: ScenarioContext, draws: Draws): Promise<void> {
   const { saveConfState } = (await loadCode(context)).load<SnapshotCode>('#labs/lab5c/joint-consensus');
   const node = await NodeAmongFakes.of(context, {

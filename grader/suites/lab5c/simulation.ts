@@ -52,7 +52,7 @@ export const simulatedJoint = gradedTest('lab5c', 'simulated-joint-changes', {
   },
 });
 
-/** @param more what the configuration of each node has besides that of this part */
+/** @param more additional configuration for each node */
 export async function simulateJoint(context: ScenarioContext, more: Partial<RaftConfig> = {}): Promise<void> {
   await simulateMembership(context, {
     configOf: () => ({ ...JOINT_CONFIG, ...more }),

@@ -29,7 +29,7 @@ export const tests: readonly GradedTest[] = [
   lostLeaders,
   replacing,
   restoring,
-  // All orders, and all faults.
+  // Exhaustive exploration, and simulation with all faults.
   explored,
   simulatedJoint,
 ];

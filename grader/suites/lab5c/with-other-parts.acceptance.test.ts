@@ -1,6 +1,6 @@
 /**
- * Goal: joint consensus works together with PreVote and with reads without the log. Method: the graded simulation with
- * these parts switched on, and single nodes of drawn configurations.
+ * Goal: joint consensus works together with PreVote and with reads without the log.
+ * Method: the graded simulation with these parts enabled, and single nodes with random configurations.
  */
 import { START } from '#grader/scenarios/raft/changes';
 import type { Draws } from '#grader/scenarios/draws';
@@ -65,7 +65,7 @@ test('a candidate that learns of its own removal does not win with votes that co
 
 const INPUTS = purpose('joint: drawn inputs with other parts');
 
-/** Runs `run` on one voter of each of many drawn configurations. */
+/** Runs `run` on one voter of each of many random configurations. */
 async function failureOfVoters(
   more: Partial<MemberConfig>,
   run: (node: NodeAmongFakes, draws: Draws) => void,
@@ -89,7 +89,7 @@ async function failureOfVoters(
   return (await runScenario(scenario, { seed: 1, code, keepEvents: false })).failure;
 }
 
-/** Applies a drawn change if it is possible, and the node still votes after it. */
+/** Applies a random change, provided that it is valid and the node remains a voter. */
 function maybeChange(node: NodeAmongFakes, draws: Draws): void {
   const change = drawChange(draws, node.state.confState);
   const after = configurationAfter(node.state.confState, change);

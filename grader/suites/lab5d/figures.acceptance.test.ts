@@ -13,7 +13,7 @@ import { FIGURE_LIMITS } from './figures';
 
 type ReplicatorClass = Parameters<typeof codeWith>[0];
 
-/** Several figures are of one load. */
+/** Caches the runs, because several figures are measured under the same load. */
 const runs = new Map<string, Promise<Measured>>();
 
 function measured({ load }: FigureLimit, Replicator: ReplicatorClass): Promise<Measured> {

@@ -1,7 +1,7 @@
 /**
- * Goal: a good design earns its points, whatever it is. Method: clients load three stores that have no faults. The host
- * counts messages and syncs, and measures virtual time. Each limit is between the figure of a naive solution and that
- * of the reference.
+ * Goal: any efficient design earns the points. Method: clients put load on three stores without faults. The host counts
+ * messages and syncs, and measures virtual time. Each limit lies between the results of a naive solution and of the
+ * reference.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -14,7 +14,7 @@ const CLIENTS: Load = { clients: 16, commands: 1_000 };
 const SLOW_MACHINE: Load = { clients: 64, commands: 1_000, speed: { applyCommandMs: 0.2 } };
 const BURST: Load = { clients: 500, commands: 500, speed: { applyCommandMs: 0.1, maxPending: 32 } };
 
-/** By the name of the test. */
+/** The performance limits, keyed by test name. */
 export const FIGURE_LIMITS = {
   'few-messages': {
     property: 'messages per command',
@@ -84,7 +84,7 @@ function figureTest(name: keyof typeof FIGURE_LIMITS, definition: Definition): S
     recordsName: true,
     async run(context) {
       const line = checkFigure(await measure(context, FIGURE_LIMITS[name].load), FIGURE_LIMITS[name]);
-      // A grade of one seed prints the output of its run.
+      // Record the result as output, which the grader prints when it runs a single seed.
       context.simulation.record('test', 'output', { line });
     },
   });

@@ -14,7 +14,7 @@ import { PEOPLE, sampleTable } from './sample-table';
 type Definition = Pick<SimulatedTest, 'title' | 'points' | 'docsAnchor'>;
 type Part = (table: CheckedTable) => Promise<void>;
 
-/** Two equal prices or marks can be different objects. */
+/** A table whose prices and marks are objects, so equal values need not be identical. */
 const GOODS = sampleTable({
   name: 'goods',
   columns: {
@@ -27,7 +27,7 @@ const GOODS = sampleTable({
   indexes: { by_price: ['price'], by_mark: ['mark', 'day'], unique_mark: ['mark'] },
 });
 
-/** The handles and the keys of the entries contain any bytes. */
+/** A table with binary columns, so its handles and index keys can contain any bytes. */
 const FILES = sampleTable({
   name: 'files',
   columns: {
@@ -45,7 +45,10 @@ interface OtherParts {
   readonly files: (table: CheckedTable, one: Uint8Array, other: Uint8Array) => Promise<void>;
 }
 
-/** Each part begins with an empty table. @param parts with the table PEOPLE */
+/**
+ * Defines a test whose steps each begin with an empty table.
+ * @param parts the steps that use the table PEOPLE
+ */
 function changesTest(
   name: string,
   definition: Definition,
@@ -83,7 +86,7 @@ export const inserts = changesTest(
     async (people) => {
       await people.insert(people.row(1n, 'ann@x.org', 'Oslo', 150n));
       await people.insert(people.row(2n, 'ann@x.org', 'Rome', 118n));
-      // The last index finds it. Until then, nothing may be written.
+      // Only the last index detects this duplicate. Nothing may be written before that check.
       await people.insert(people.row(3n, 'eve@x.org', 'Oslo', 150n));
     },
     async (people) => {
@@ -93,7 +96,7 @@ export const inserts = changesTest(
     async (people) => {
       await people.insert(people.row(1n, 'ann@x.org', 'Oslo', 150n));
       await people.insert(people.row(2n, 'bob@x.org', 'Rome', 118n));
-      // Three rows are in the way.
+      // This row conflicts with three existing rows.
       await people.insert(people.row(1n, 'bob@x.org', 'Rome', 118n));
       await people.insert(people.row(3n, 'ann@x.org', 'Rome', 118n));
     },
@@ -101,7 +104,7 @@ export const inserts = changesTest(
   {
     async files(files, one, other) {
       await files.insert(files.row(other, other, other));
-      // Only the unique index is in the way.
+      // This row conflicts only in the unique index.
       await files.insert(files.row(one, other, one));
       await files.insert(files.row(one, one, one));
     },
@@ -124,7 +127,7 @@ export const deletes = changesTest(
       ];
       for (const person of [ann, bob, eve]) await people.insert(person);
       for (const person of [bob, ann]) await people.delete(person);
-      // The values are free again.
+      // The unique values can now be used again.
       await people.insert(people.row(4n, 'ann@x.org', 'Oslo', 150n));
     },
   ],
@@ -154,7 +157,7 @@ export const updates = changesTest(
       await people.insert(people.row(2n, 'ann@x.org', 'Oslo', 150n));
     },
     async (people) => {
-      // Another primary key: the unique entries keep their keys, and lead to the new handle.
+      // Change the primary key: the unique entries keep their keys, but must point to the new handle.
       const ann = people.row(1n, 'ann@x.org', 'Oslo', 150n);
       await people.insert(ann);
       await people.update(ann, people.row(9n, 'ann@x.org', 'Oslo', 150n));
@@ -169,7 +172,7 @@ export const updates = changesTest(
       await people.update(bob, people.row(2n, 'bob@x.org', 'Rome', 119n));
     },
     async (people) => {
-      // Each row has other values than the one before, and the same text if its values are printed or joined.
+      // Each row differs from the previous one, but looks the same if its values are printed or joined as text.
       const rows = [
         people.row(1n, 'a,b', 'c1', 1n),
         people.row(1n, 'a,b', 'c', 11n),
@@ -195,7 +198,7 @@ export const updates = changesTest(
       await files.insert(files.row(one, one, one));
       await files.update(files.row(one, one, one), files.row(one, other, other));
       await files.update(files.row(one, other, other), files.row(other, other, other));
-      // The second row is in the way: in the unique index, then in the primary key.
+      // The update conflicts with the second row: first in the unique index, then in the primary key.
       await files.insert(files.row(one, one, one));
       await files.update(files.row(other, other, other), files.row(other, one, other));
       await files.update(files.row(other, other, other), files.row(one, other, other));

@@ -4,7 +4,7 @@ import type { Property } from '#harness/scenario/property';
 
 interface Shape {
   readonly property: Property;
-  /** For people. */
+  /** A description of the expected shape, for failure messages. */
   readonly expected: string;
   readonly isValid: (result: unknown) => boolean;
 }
@@ -13,7 +13,7 @@ const isBytes = (value: unknown): boolean => value instanceof Uint8Array;
 const fieldsOf = (result: unknown): Readonly<Record<string, unknown>> =>
   (result ?? {}) as Readonly<Record<string, unknown>>;
 
-/** What the functions of the part return, by their names. A solution can return anything. */
+/** The expected shape of each function's result, keyed by function name. A solution can return anything. */
 const SHAPES: Readonly<Record<string, Shape>> = {
   encodeKeyValue: { property: 'order of keys', expected: 'bytes', isValid: isBytes },
   encodeColumns: { property: 'order of keys', expected: 'bytes', isValid: isBytes },
@@ -31,7 +31,7 @@ const SHAPES: Readonly<Record<string, Shape>> = {
   },
 };
 
-/** The functions of the part, with a check that each result is what the types say. */
+/** Wraps the solution's functions with a runtime check that each result has its declared type. */
 export function withCheckedResults<Code extends object>(code: Code): Code {
   const functions = Object.entries(code).map(([name, call]: [string, (...args: unknown[]) => unknown]) => {
     const shape = SHAPES[name];

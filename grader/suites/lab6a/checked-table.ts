@@ -34,8 +34,8 @@ export class CheckedTable {
   }
 
   /**
-   * An empty table with another definition. The modules of the solution are not loaded again, so they keep their
-   * variables.
+   * Creates an empty table with a different definition. The solution's modules are not reloaded, so any module-level
+   * state survives.
    */
   redefined(table: Table): CheckedTable {
     return new CheckedTable(this.code, table);
@@ -58,8 +58,8 @@ export class CheckedTable {
   }
 
   /**
-   * The solution must do what the model does: change the row and its entries, or find the row that is in the way and
-   * write nothing.
+   * Applies a change with the solution and compares it with the model. It must either update the row and its index
+   * entries, or report the conflicting row and write nothing.
    */
   async change(change: RowChange): Promise<void> {
     const conflicts = this.model.conflictsOf(change);
@@ -120,7 +120,7 @@ export class CheckedTable {
     const expected = this.model.expectedKeys();
     const needless = this.transaction.written
       .map(toHex)
-      // The row itself may always be written.
+      // Rewriting the row's own key is always allowed, even if it is unchanged.
       .find((key) => old.get(key) === now.get(key) && expected.get(key)?.value !== undefined);
     check(
       needless === undefined,
@@ -137,7 +137,7 @@ export class CheckedTable {
   }
 }
 
-/** The server decodes a row each time that it reads it. So equal values can be different objects. */
+/** Copies a change. The server decodes a row on every read, so a solution must not rely on object identity. */
 function copyOfChange({ old, next }: RowChange): RowChange {
   return { ...(old && { old: copyOfRow(old) }), ...(next && { next: copyOfRow(next) }) };
 }
@@ -168,7 +168,7 @@ export function describeChange({ old, next }: RowChange): string {
     : `updateRow from ${printRow(old.row)} to ${printRow(next.row)}`;
 }
 
-/** One line per key that is missing, wrong, or too many. */
+/** Lists each missing, wrong or unexpected key, one per line. */
 export function compareKeys(code: RowCode, model: TableModel, entries: readonly KeyValue[]): readonly string[] {
   const expected = model.expectedKeys();
   const found = new Map(entries.map((entry) => [toHex(entry.key), entry]));
@@ -193,7 +193,7 @@ export function compareKeys(code: RowCode, model: TableModel, entries: readonly 
   return [...missing, ...others];
 }
 
-/** What a key belongs to, without a look at the rows. */
+/** Describes which table or index a key belongs to, from the key alone. */
 function describeKey(table: Table, key: Uint8Array): string {
   const startsWith = (prefix: Uint8Array): boolean => equalBytes(key.subarray(0, prefix.length), prefix);
   if (startsWith(rowPrefix(table))) return `the row with the handle ${printKey(handleOf(key))}`;

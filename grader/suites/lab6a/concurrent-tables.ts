@@ -17,7 +17,7 @@ const REFERENCES =
   'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3; ' +
   'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
 
-/** Before the rows of the table, and after its entries: keys of a table with the id 7. */
+/** The region bound that separates the index entries of table 7 from its rows. */
 const BOUNDS = ['t\0\0\0\u0007r'];
 
 interface ConcurrentRun extends TableClientsOptions {

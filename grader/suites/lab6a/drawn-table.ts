@@ -11,7 +11,7 @@ export interface TableWithValues {
   readonly values: readonly (readonly Value[])[];
 }
 
-/** The values of a type are easy to confuse: with each other, or with NULL. */
+/** For each type, values that are easy to confuse with each other or with NULL. */
 const TYPES: readonly (readonly [ColumnType, readonly Value[]])[] = [
   [{ name: 'int' }, [0n, 1n, 11n]],
   [{ name: 'bigint', isUnsigned: true }, [0n, 2n ** 64n - 2n, 2n ** 64n - 1n]],
@@ -31,9 +31,9 @@ const TYPES: readonly (readonly [ColumnType, readonly Value[]])[] = [
 const TABLE_ID = 511;
 
 /**
- * A table after some changes of its definition: its columns are shown in another order than that of their ids, one can
- * be hidden or dropped, and the ids of its indexes have gaps. Indexes can share columns with each other and with the
- * primary key. All drawn tables have the same id.
+ * Draws a table as it could be after some schema changes: its column order differs from the order of ids, a column may
+ * be hidden or dropped, and index ids have gaps. Indexes may share columns with each other and with the primary key.
+ * All drawn tables have the same id.
  */
 export function drawTable(draws: Draws, version = 1): TableWithValues {
   const types = Array.from({ length: draws.between(4, 6) }, () => draws.oneOf(TYPES));
@@ -61,7 +61,7 @@ export function drawTable(draws: Draws, version = 1): TableWithValues {
   return { table: frozen(table), values: columns.map((column, id) => valuesOf(column, types[id]![1])) };
 }
 
-/** The name lists the columns, for the message of a failure. */
+/** Draws an index. Its name lists its columns, to make failure messages readable. */
 function drawIndex(draws: Draws, id: number, shown: readonly number[]): Index {
   const [columns, isUnique] = [draws.some(shown, draws.between(1, 3)), !draws.oneIn(3)];
   return {

@@ -69,8 +69,8 @@ async function expectEntries(context: ScenarioContext, values: readonly Value[])
 }
 
 /**
- * A text, a number and a text: what follows a text must not change its place. The key has the columns in another order
- * than the table.
+ * A table with a key of text, number and text: the columns after a text must not affect its sort order. The key's
+ * column order differs from the table's.
  */
 const WORDS = sampleTable({
   name: 'words',
@@ -78,7 +78,7 @@ const WORDS = sampleTable({
   primaryKey: ['word', 'count', 'language'],
 });
 
-/** In the order of the key, each list in ascending order. */
+/** The possible values of each key column, in ascending order. */
 const CHOICES: readonly (readonly Value[])[] = [
   [null, '', '\0', 'a', 'a\0', 'aa', 'aaaaaaaa', 'aaaaaaaaa', 'b'],
   [null, -300n, -1n, 0n, 1n, 97n, 300n],
@@ -105,7 +105,10 @@ export const columnsInKeys = gradedTest('lab6a', 'columns-in-keys', {
   },
 });
 
-/** The server builds the bounds of a range from single values. */
+/**
+ * Checks that a key is the concatenation of its encoded values. The server relies on this to build the bounds of a
+ * range.
+ */
 function expectConcatenation(code: RowCode, draws: Draws): void {
   const { table, values } = drawTable(draws);
   const row = Object.freeze(values.map((some) => draws.oneOf(some)));
@@ -123,7 +126,7 @@ function expectConcatenation(code: RowCode, draws: Draws): void {
   );
 }
 
-/** The place of each value in its list. */
+/** Draws one position in each list of `CHOICES`. */
 function drawPlaces(draws: Draws): readonly number[] {
   return CHOICES.map((choices, i) => (draws.oneIn(2) ? Math.min(2, i) : draws.below(choices.length)));
 }

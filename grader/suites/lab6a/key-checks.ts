@@ -16,13 +16,13 @@ interface KeyCodec {
 }
 
 /**
- * What may follow a value in a key: the next column or a handle. The first one is the worst after the smaller value,
- * the last one after the greater.
+ * Worst-case suffixes, standing for the next column or a handle: the greatest bytes after the smaller value, and the
+ * smallest after the greater one.
  */
 const AFTER_SMALLER = Uint8Array.of(0xff, 0xff, 0xff);
 const AFTER_GREATER = Uint8Array.of(0);
 
-/** What comes before and after a value that is decoded. The last column of a key has nothing behind it. */
+/** The bytes that surround an encoded value when it is decoded. The last column of a key has nothing after it. */
 const BEFORE = Uint8Array.of(0x74, 0, 0xff);
 const RESTS = [Uint8Array.of(7, 0, 255), new Uint8Array(0), Uint8Array.of(255, 0), Uint8Array.of(0, 0, 1)];
 
@@ -62,7 +62,7 @@ export class KeyChecks {
 
   private expectDecoded(type: ColumnType, value: Value, key: Uint8Array, rest: Uint8Array): void {
     const given = concatBytes(key, rest);
-    // As in a key of the store, other bytes come before the value.
+    // Decode from the middle of a buffer, as with a real key.
     const bytes = concatBytes(BEFORE, given, BEFORE).subarray(BEFORE.length, -BEFORE.length);
     this.notes.call(() => `decodeKeyValue(${printKey(given)}, ${printType(type)})`);
     const found = this.codec.decodeKeyValue(bytes, type);
@@ -87,7 +87,7 @@ export class KeyChecks {
     );
   }
 
-  /** Values that SQL calls equal, although JavaScript can tell them apart. */
+  /** Checks that two values which are equal in SQL, but distinct in JavaScript, have the same key. */
   expectEqual(type: ColumnType, left: Value, right: Value): void {
     const keys = [this.encode(left, type), this.encode(right, type)] as const;
     check(

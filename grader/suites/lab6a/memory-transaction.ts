@@ -4,21 +4,21 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 import { contains } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
 
-/** So many steps later than the read that begins next, a read is answered. */
+/** A read is answered this many steps after the read that began after it, which reverses their order. */
 const STEPS_BETWEEN_ANSWERS = 4;
 const FIRST_ANSWER_STEPS = 40;
 
-/** A transaction on a few keys in memory. Nobody else writes them. */
+/** An in-memory transaction on a few keys, without concurrent writers. */
 export class MemoryTransaction implements SqlTransaction {
   private readonly data = new Map<string, KeyValue>();
   /** The keys of all writes since `forget`, in their order. */
   readonly written: Uint8Array[] = [];
   /** The error of the read that fails. */
   readonly failure = new Unavailable('the store does not answer');
-  /** The reads until one fails. */
+  /** The number of reads until the injected failure. */
   private readsLeft = Infinity;
 
-  /** @param neighbours the keys of other tables. Reads find them */
+  /** @param neighbours the keys of other tables, which are visible to reads */
   constructor(readonly neighbours: readonly KeyValue[] = []) {}
 
   /** All entries that were written, in ascending order of keys. */
@@ -26,7 +26,7 @@ export class MemoryTransaction implements SqlTransaction {
     return [...this.data.values()].sort((left, right) => compareBytes(left.key, right.key));
   }
 
-  /** The reads since `forget`. */
+  /** The number of reads since the last call of `forget`. */
   private reads = 0;
 
   forget(): void {
@@ -39,12 +39,12 @@ export class MemoryTransaction implements SqlTransaction {
     this.readsLeft = read === 0 ? Infinity : read;
   }
 
-  /** Whether the read that `failAt` has named has happened. */
+  /** Whether the failure that `failAt` scheduled has happened. */
   get hasFailed(): boolean {
     return this.readsLeft <= 0;
   }
 
-  /** Like a store, it answers later. Reads that begin at the same time are answered in the opposite order. */
+  /** Delays a read, as a real store would. Concurrent reads are answered in reverse order. */
   private async answered(): Promise<void> {
     const steps = FIRST_ANSWER_STEPS - STEPS_BETWEEN_ANSWERS * this.reads++;
     for (let step = 0; step < Math.max(1, steps); step++) await Promise.resolve();
@@ -75,6 +75,6 @@ export class MemoryTransaction implements SqlTransaction {
   }
 
   lock(): void {
-    // Nobody else is there.
+    // Nothing to do, because there are no concurrent transactions.
   }
 }

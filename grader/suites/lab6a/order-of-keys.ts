@@ -1,7 +1,7 @@
 /**
- * Goal: the store sorts the keys of any two values as SQL sorts the values. Method: for each type, different values in
- * the order of SQL. Each key is less than the next one, even with the greatest bytes behind the first and the smallest
- * behind the second.
+ * Goal: the store sorts the keys of any two values as SQL sorts the values. Method: for each type, take distinct values
+ * in SQL order. Each key must be less than the next, even if the greatest bytes follow the first key and the smallest
+ * follow the second.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -26,9 +26,11 @@ const VALUES_PER_TYPE = 20;
 const VALUES_PER_OTHER_TYPE = 4;
 
 interface Types {
-  /** Every run has many values of each. */
+  /** The types that every run tests with many values. */
   readonly main: readonly SampleType[];
-  /** They differ from a main type only in their names or sizes. Each is in a quarter of the runs, with few values. */
+  /**
+   * Types that differ from a main type only in name or size. Each is tested in a quarter of the runs, with few values.
+   */
   readonly others: readonly SampleType[];
 }
 

@@ -3,7 +3,7 @@ import type { ColumnType } from '#kit/sql/column-type';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
-/** A value as SQL writes it, with its kind if the text does not show it. */
+/** Formats a value as an SQL literal, and adds its kind if the literal is ambiguous. */
 export function printValue(value: Value | undefined): string {
   if (value === undefined) return 'no value';
   if (value === null) return 'NULL';
@@ -14,7 +14,7 @@ export function printValue(value: Value | undefined): string {
   return typeof value === 'string' ? printText(value) : `an invalid value: ${typeof value}`;
 }
 
-/** Characters that nobody sees are shown by their code points. */
+/** Formats a text, showing invisible characters as code points. */
 function printText(text: string): string {
   return JSON.stringify(text).replace(/\p{C}/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 }
@@ -33,7 +33,7 @@ export function printType({ name, length, precision, scale, isUnsigned = false }
   return `${name.toUpperCase()}${size}${isUnsigned ? ' UNSIGNED' : ''}`;
 }
 
-/** Bytes in hexadecimal digits: keys are seldom readable. */
+/** Formats a key in hexadecimal, because keys are rarely readable as text. */
 export function printKey(bytes: unknown): string {
   if (!(bytes instanceof Uint8Array)) return `no bytes but ${typeof bytes}`;
   return bytes.length > 60 ? printBytes(bytes) : `0x${toHex(bytes)}`;
@@ -41,7 +41,7 @@ export function printKey(bytes: unknown): string {
 
 /** Whether two values are the same, also in their kind. Unlike in SQL, NULL is the same as NULL. */
 export function isSameValue(left: Value | undefined, right: Value | undefined): boolean {
-  // Long values take long to print.
+  // Compare strings directly, because formatting long values is slow.
   if (typeof left === 'string' && typeof right === 'string') return left === right;
   if (left instanceof Uint8Array && right instanceof Uint8Array) return equalBytes(left, right);
   return printValue(left) === printValue(right);

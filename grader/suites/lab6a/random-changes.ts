@@ -1,6 +1,6 @@
 /**
- * Goal: the rules hold together, for all kinds of tables. Method: random changes of few rows with few values, so that
- * many of them are in each other's way.
+ * Goal: all rules hold together, for all kinds of tables.
+ * Method: random changes of few rows with few distinct values, so that many changes conflict.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
@@ -50,7 +50,7 @@ const TABLES: readonly Table[] = [
     primaryKey: ['place', 'name'],
     indexes: { unique_pair: ['day', 'price'], by_name: ['name'] },
   }),
-  // The server numbers the rows.
+  // A table without a primary key, whose rows the server numbers.
   sampleTable({
     name: 'no_key',
     columns: COLUMNS,
@@ -59,7 +59,7 @@ const TABLES: readonly Table[] = [
   }),
 ];
 
-/** Draws changes of the rows that there are. */
+/** Draws random changes of the existing rows. */
 class RandomChanges {
   private numbers = 0;
 
@@ -82,7 +82,7 @@ class RandomChanges {
     return { row: values, handle: old?.handle ?? encodeUint64(BigInt(++this.numbers)) };
   }
 
-  /** Mostly one column has another value. */
+  /** Returns a modified row, usually with one column changed. */
   private changed(old: StoredRow): StoredRow {
     const column = this.draws.below(this.values.length);
     return this.row(
@@ -111,7 +111,7 @@ export const randomChanges = gradedTest('lab6a', 'random-changes', {
   },
 });
 
-/** One table has several definitions, one after the other. */
+/** Tests several successive definitions of the same table. */
 async function changeDrawnTables(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, CHANGES, 1);
   let checked: CheckedTable | undefined;
@@ -153,7 +153,7 @@ async function failSome(context: ScenarioContext, draws: Draws, { table, values 
       () => undefined,
       (thrown: unknown) => thrown as Error,
     );
-    // What the solution has not waited for happens now.
+    // Let any work that the solution has not awaited run now.
     await context.simulation.sleep(1);
     const hasFailed = transaction.hasFailed;
     transaction.failAt(0);

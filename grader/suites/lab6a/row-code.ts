@@ -67,7 +67,7 @@ export function printConflict(conflict: RowConflict | undefined): string {
   );
 }
 
-/** A row of a table with its handle, as the server makes it. */
+/** Builds a stored row with its handle, as the server does. */
 export function storedRow({ encodeColumns: encode }: RowCode, table: Table, ...row: Value[]): StoredRow {
   return { handle: encode(table, table.primaryKey, row), row: Object.freeze(row) };
 }

@@ -7,11 +7,14 @@ export interface SampleTable {
   readonly columns: Readonly<Record<string, ColumnType>>;
   /** The names of the columns. Default: the first one. */
   readonly primaryKey?: readonly string[];
-  /** The names of the columns of each index. A name with `unique` before it belongs to a unique index. */
+  /** The column names of each index, keyed by index name. An index is unique if its name begins with `unique`. */
   readonly indexes?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** A table as the server describes it to the part. Indexes whose names begin with `unique` are unique. */
+/**
+ * Builds a table definition as the server passes it to the solution. Indexes whose names begin with `unique` are
+ * unique.
+ */
 export function sampleTable({ name, columns, primaryKey, indexes = {} }: SampleTable): Table {
   const names = Object.keys(columns);
   const idsOf = (some: readonly string[]): number[] => some.map((column) => names.indexOf(column));

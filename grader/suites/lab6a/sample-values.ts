@@ -10,7 +10,9 @@ export interface SampleType {
   readonly draw: (draws: Draws) => Exclude<Value, null>;
   /** Values that every run has: the limits of the type, and pairs that are easy to confuse. */
   readonly edgeCases?: readonly Exclude<Value, null>[];
-  /** The order of two values in SQL. Written as simply as possible: it is what the keys are compared with. */
+  /**
+   * Compares two values in SQL order. This is the oracle for the order of keys, so it is kept as simple as possible.
+   */
   readonly compare: (left: never, right: never) => number;
 }
 
@@ -25,7 +27,7 @@ function integers(type: ColumnType, min: bigint, max: bigint): SampleType {
   return { type, draw, edgeCases: [min, max], compare: compareNumbers };
 }
 
-/** The signed and the unsigned type. */
+/** Returns the signed and the unsigned integer type of this width. */
 function integersOf(name: ColumnType['name'], bits: bigint): readonly SampleType[] {
   const half = 2n ** (bits - 1n);
   return [integers({ name }, -half, half - 1n), integers({ name, isUnsigned: true }, 0n, 2n * half - 1n)];
@@ -49,7 +51,7 @@ function drawDouble(draws: Draws): number {
   const size =
     draws.oneOf([Number.MIN_VALUE, 1e-300, 0.3, 0.1 + 0.2, 1, 1.5, 255, 256, 2 ** 53, 1e300, Number.MAX_VALUE]) /
     draws.between(1, 3);
-  // SQL does not tell 0 from -0, so a solution may return either.
+  // Never draw -0: SQL does not distinguish it from 0, so a solution may decode it as either.
   return size === 0 || draws.oneIn(5) ? 0 : draws.oneIn(2) ? size : -size;
 }
 
@@ -62,14 +64,14 @@ function drawFloat(draws: Draws): number {
 }
 
 /**
- * One, two, three and four bytes in UTF-8. The last two are in another order in UTF-16. Some decoders remove the one
- * before them.
+ * Characters of one to four bytes in UTF-8. The last two sort differently in UTF-16. Some decoders strip the byte order
+ * mark before them.
  */
 const CHARACTERS = ['\0', '\u0001', ' ', 'A', 'a', 'b', 'é', '\ufeff', '\uffee', '😀'];
 
 /**
- * Pairs of these become equal if they are normalized, trimmed, or cut after 255 bytes. The last two are in another
- * order in UTF-16.
+ * Texts that collide if they are normalized, trimmed, or truncated at 255 bytes. The last two sort differently in
+ * UTF-16.
  */
 const SIMILAR_TEXTS = [
   '',
@@ -85,7 +87,7 @@ const SIMILAR_TEXTS = [
   '😀',
 ];
 
-/** By their code points. */
+/** Compares texts by their code points. */
 function compareTexts(left: string, right: string): number {
   const [first, second] = [left, right].map((text) => Array.from(text, (character) => character.codePointAt(0)!)) as [
     number[],
@@ -103,7 +105,7 @@ const TEXT: SampleType = {
   type: { name: 'varchar', length: 200 },
   edgeCases: SIMILAR_TEXTS,
   draw: (draws) => {
-    // Often texts have the same beginning.
+    // Give many texts a common prefix.
     const start = 'aaaaaaaaaaaaaaaaa'.slice(0, drawLength(draws));
     return start + Array.from({ length: draws.below(3) }, () => draws.oneOf(CHARACTERS)).join('');
   },
@@ -122,7 +124,7 @@ const BINARY: SampleType = {
 
 const padded = (value: number, length = 2): string => String(value).padStart(length, '0');
 
-/** The days around the end of a month, of a year, and of the time before 1970. */
+/** The days around the end of a month, the end of a year, and the start of 1970. */
 const ADJACENT_DAYS = [
   '1969-12-31',
   '1970-01-01',
@@ -139,7 +141,7 @@ function drawDate(draws: Draws): string {
   return `${padded(year, 4)}-${padded(draws.between(1, 12))}-${padded(draws.between(1, 28))}`;
 }
 
-/** @param scale digits of the fraction of a second */
+/** @param scale the number of fractional digits of the seconds */
 function drawClock(draws: Draws, hours: number, scale: number): string {
   const clock = `${padded(hours)}:${padded(draws.oneOf([0, 9, 10, 59]))}:${padded(draws.oneOf([0, 9, 10, 59]))}`;
   if (scale === 0) return clock;
@@ -149,7 +151,7 @@ function drawClock(draws: Draws, hours: number, scale: number): string {
   return `${draws.oneIn(2) ? '09:10:59' : clock}.${fraction}`;
 }
 
-/** With the sign. */
+/** Converts a time to signed microseconds. */
 function microseconds(time: string): number {
   const [hours, minutes, seconds] = time.replace('-', '').split(':').map(Number) as [number, number, number];
   return Math.round(((hours * 60 + minutes) * 60 + seconds) * 1e6) * (time.startsWith('-') ? -1 : 1);
@@ -179,7 +181,7 @@ export const NUMBERS: readonly SampleType[] = [
   { type: { name: 'double' }, draw: drawDouble, edgeCases: CLOSE_DOUBLES, compare: compareNumbers },
 ];
 
-/** Each precision can need another number of bytes. */
+/** More numeric types. Each precision may need a different number of bytes. */
 export const OTHER_NUMBERS: readonly SampleType[] = [
   ...integersOf('tinyint', 8n),
   ...integersOf('smallint', 16n),
@@ -229,7 +231,7 @@ export const OTHER_DATES: readonly SampleType[] = [0, 1, 2, 3, 4, 5, 6].flatMap(
   datetimes({ name: 'timestamp', scale }),
 ]);
 
-/** Different values of a type in ascending order, after NULL. */
+/** Draws distinct values of a type in ascending order, preceded by NULL. */
 export function drawAscending(
   { draw, edgeCases = [], compare }: SampleType,
   draws: Draws,

@@ -1,6 +1,6 @@
 /**
- * Goal: a row is read as it was written, whatever its columns are. Method: rows of random values, decoded from the
- * middle of a buffer that others use again.
+ * Goal: a row is read back as it was written, whatever its columns are.
+ * Method: rows of random values are decoded from the middle of a buffer that is then reused.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
@@ -41,17 +41,17 @@ const SPECIAL: readonly Columns[] = [
   [null, null],
   [1n, undefined, null, undefined, 2n],
   [Uint8Array.of(1, 2), 'a'],
-  // SQL prints both numbers, and they are different.
+  // Equal decimals with different scales print differently in SQL, so the scale must be preserved.
   [new Decimal(150n, 2), new Decimal(15n, 1), new Decimal(0n, 3), new Decimal(-5n, 2)],
   [2n ** 63n - 1n, -(2n ** 63n), 2n ** 63n, 2n ** 64n - 1n],
-  // A text that looks like something else, and an empty one.
+  // Texts that look like values of other types, and the empty text.
   ['5', '', 'NULL', '\ufeffa', '2024-02-29'],
   ['x'.repeat(70_000), 7n, new Uint8Array(300)],
-  // More columns than fit into one byte.
+  // A row whose column ids do not fit into one byte.
   Array.from({ length: 400 }, (_, id) => (id % 50 === 3 ? BigInt(id) : undefined)),
 ];
 
-/** In bytes. Here a length needs one more byte, if each has seven or eight bits of it. */
+/** Value lengths in bytes, around the points at which a length prefix with 7 or 8 bits per byte needs one more byte. */
 const LENGTHS = [127, 128, 255, 256, 16_384, 32_768, 65_536];
 
 function longValues(length: number): Columns {

@@ -21,14 +21,14 @@ import { type RowCode, storedRow } from './row-code';
 import { sampleTable } from './sample-table';
 import { TableModel } from './table-model';
 
-/** Few rows with few values: often two clients want the same code. */
+/** A table with few rows and few values, so that two clients often compete for the same unique code. */
 export const ITEMS = sampleTable({
   name: 'items',
   columns: { id: { name: 'bigint' }, code: { name: 'varbinary', length: 9 }, tag: { name: 'varchar', length: 9 } },
   indexes: { unique_code: ['code'], by_tag: ['tag'] },
 });
 
-/** Some of these are equal as numbers, and some have keys that are equal as text. */
+/** Row ids. Some collide when converted to `number`, and some have keys that collide when decoded as text. */
 const IDS = [-(2n ** 63n), -1n, 0n, 128n, 129n, 256n, 2n ** 63n - 2n, 2n ** 63n - 1n];
 const CODES: readonly Value[] = [
   null,
@@ -42,7 +42,7 @@ export interface TableClientsOptions {
   readonly clients: number;
   /** Virtual time after which clients begin no transaction. */
   readonly untilMs: number;
-  /** One of this number of transactions ends with a crash of its client, between any two steps. Default: none. */
+  /** The client crashes in one of this many transactions, between any two steps. Default: never. */
   readonly crashOneOf?: number;
 }
 
@@ -67,7 +67,7 @@ export class TableClients {
     this.sessions = Array.from({ length: options.clients }, () => new TransactionSession(context, cluster));
   }
 
-  /** Before any fault. */
+  /** Writes the keys of the neighbouring tables. Call it before faults begin. */
   async writeNeighbours(): Promise<void> {
     const write = (): Promise<string> =>
       this.sessions[0]!.run({ what: 'write other tables', number: 0 }, async ({ transaction }) => {
@@ -143,7 +143,7 @@ export class TableClients {
     return value && { handle, row: this.code.decodeRow(value) as Value[] };
   }
 
-  /** The rows and the entries of one snapshot. */
+  /** Checks that the rows and the index entries agree within one snapshot. */
   private async checkTable(transaction: SqlTransaction): Promise<void> {
     const entries = await transaction.scan({ ...rangeOfPrefix(tablePrefix(ITEMS)), limit: 1_000 });
     const model = new TableModel(ITEMS, this.code);
@@ -172,7 +172,7 @@ export class TableClients {
     );
   }
 
-  /** After all faults. A read can wait for the locks of crashed clients. */
+  /** Checks the table after all faults have ended. The read may have to wait for the locks of crashed clients. */
   async checkAtEnd(): Promise<void> {
     const read = (): Promise<string> =>
       this.sessions[0]!.run({ what: 'read the table', number: 1_000 }, async ({ transaction }) => {

@@ -8,7 +8,7 @@ import type { Row } from '#kit/sql/value';
 import { printRow } from './print-values';
 import type { RowCode } from './row-code';
 
-/** The obvious version of a table: its rows, and no index. */
+/** A brute-force model of a table: only its rows, without indexes. */
 export class TableModel {
   private readonly rowsByHandle = new Map<string, StoredRow>();
 
@@ -26,10 +26,7 @@ export class TableModel {
     if (next !== undefined) this.rowsByHandle.set(toHex(next.handle), next);
   }
 
-  /**
-   * The rows that are in the way of a change: first that of the primary key, then those of the indexes, in the order of
-   * the table.
-   */
+  /** The rows that conflict with a change: first by primary key, then by each index in the table's order. */
   conflictsOf({ old, next }: RowChange): readonly RowConflict[] {
     if (next === undefined) return [];
     const others = this.rows.filter(({ handle }) => old === undefined || toHex(handle) !== toHex(old.handle));
@@ -41,7 +38,7 @@ export class TableModel {
     return [...(hasHandle ? [{ handle: next.handle, index: undefined }] : []), ...inIndexes];
   }
 
-  /** The keys that the store must have, with what each of them is. */
+  /** The keys that the store must contain, each with a description. */
   expectedKeys(): ReadonlyMap<string, ExpectedKey> {
     const all = this.rows.flatMap((stored) => [
       { key: rowKey(this.table, stored.handle), value: undefined, what: `the row ${printRow(stored.row)}`, stored },
@@ -63,9 +60,9 @@ export class TableModel {
 
 export interface ExpectedKey {
   readonly key: Uint8Array;
-  /** `undefined`: the encoded row. */
+  /** The expected value; `undefined` if it is the encoded row. */
   readonly value: Uint8Array | undefined;
-  /** For people. */
+  /** A description of the key, for failure messages. */
   readonly what: string;
   readonly stored: StoredRow;
 }
@@ -74,7 +71,7 @@ function hasNull({ columns }: Index, row: Row): boolean {
   return columns.some((id) => row[id] === null);
 }
 
-/** In SQL, NULL equals nothing. */
+/** Whether two rows have equal values in an index. As in SQL, NULL equals nothing. */
 function areEqual(index: Index, left: Row, right: Row): boolean {
   const valuesOf = (row: Row): string => printRow(index.columns.map((id) => row[id]));
   return !hasNull(index, left) && valuesOf(left) === valuesOf(right);

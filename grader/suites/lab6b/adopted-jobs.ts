@@ -7,11 +7,11 @@ import type { SchemaHost } from '#kit/sql/schema-host';
 import { Unavailable } from '#kit/unavailable';
 import type * as IndexJobs from '#labs/lab6b/index-jobs';
 
-/** The id of the dead node is the beginning of the ids of the others. */
+/** The id of the dead node. It is a prefix of the other nodes' ids, to expose a comparison by prefix. */
 const DEAD = 'node 1';
 const [FIRST, SECOND, THIRD] = ['node 10', 'node 11', 'node 12'];
 
-/** All belong to the dead node. The index of the third job is absent already, and so is the table of the last one. */
+/** The jobs of the dead node. The third job's index and the last job's table are already gone. */
 const JOBS: readonly SchemaJob[] = [
   { kind: 'addIndex', owner: DEAD, tableId: 1, indexId: 1 },
   { kind: 'addIndex', owner: DEAD, tableId: 1, indexId: 2 },
@@ -26,7 +26,7 @@ const SCHEMA: Schema = frozen({ version: 1, databases: ['test'], tables: [TABLE]
 
 type Edit = (schema: Schema) => Schema;
 
-/** A change by somebody else, after which no node may take the job. */
+/** Concurrent schema changes after which no node may adopt the job. */
 const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edit])[] = [
   ['its owner comes back and finishes it', (job) => (schema) => replaceJob(schema, job)],
   [`${THIRD} takes it`, (job) => (schema) => replaceJob(schema, job, { ...job, owner: THIRD })],
@@ -37,9 +37,9 @@ const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edi
   ],
 ];
 
-/** A schema in memory, and nodes that try to take its jobs. */
+/** An in-memory schema, and nodes that try to adopt its jobs. */
 class Adoption {
-  /** Happens between the two calls of `edit`. */
+  /** A concurrent change that happens between the two calls of `edit`. */
   meanwhile: Edit = (schema) => schema;
 
   constructor(
@@ -73,7 +73,7 @@ class Adoption {
   }
 }
 
-/** The order of the jobs does not matter. */
+/** Formats a schema for comparison, ignoring the order of its jobs. */
 function printSchema({ databases, tables, jobs }: Schema): string {
   const states = tables.flatMap(({ indexes }) => indexes.map(({ state }) => state));
   return (
@@ -86,7 +86,7 @@ function printJob(job: SchemaJob | undefined): string {
   return job === undefined ? 'undefined' : JSON.stringify(job, Object.keys(job).sort());
 }
 
-/** Each kind of job is taken by one of two nodes, and by none if something is in the way. */
+/** Checks that exactly one of two nodes adopts each kind of job, and that none does after a conflicting change. */
 export async function checkAdoption(code: ModuleScope): Promise<void> {
   for (const job of JOBS) {
     await takenOnce(code, job);

@@ -10,12 +10,12 @@ import { encodeBytes } from '#kit/codec/memcomparable';
 
 import { BackfilledTable } from './backfilled-table';
 
-/** Around the size of a batch, and none. */
+/** Table sizes: empty, and around multiples of the batch size. */
 const SIZES = [0, 1, 255, 256, 257, 512, 700];
 
 const WRITES = purpose('sql: writes during a backfill');
 
-/** The server gives up after 100 conflicts in a row. */
+/** The number of consecutive conflicts to inject. It is below 100, at which the server gives up. */
 const CONFLICTS = 60;
 
 function range(length: number): readonly number[] {
@@ -82,7 +82,7 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
   },
 });
 
-/** Changes a row of each batch once, the first time that it would be committed. */
+/** Changes one row of each batch just before the batch's first attempt to commit. */
 async function changeOnce(table: BackfilledTable, v: number | undefined): Promise<void> {
   const changed = new Set<number>();
   table.insertOld(range(600));
@@ -98,7 +98,7 @@ async function changeOnce(table: BackfilledTable, v: number | undefined): Promis
 const updated = (table: BackfilledTable): Promise<void> => changeOnce(table, 99);
 const deleted = (table: BackfilledTable): Promise<void> => changeOnce(table, undefined);
 
-/** New rows before and after the position of the backfill. They have their entries already. */
+/** Inserts rows before and after the backfill's position. These rows already have their index entries. */
 async function inserted(table: BackfilledTable): Promise<void> {
   table.insertOld(range(600).map((id) => 2 * id));
   let next = 1;
@@ -109,7 +109,7 @@ async function inserted(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** A transaction with one row is fast enough. */
+/** One row is so busy that it conflicts with every batch that contains it, unless the batch has only this row. */
 async function busy(table: BackfilledTable): Promise<void> {
   const id = 300;
   table.insertOld(range(600));
@@ -133,7 +133,7 @@ async function repeatedConflicts(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** Together, the rows cause more conflicts than may happen in a row. */
+/** Several busy rows together cause more conflicts than the limit for consecutive conflicts. */
 async function busyNeighbours(table: BackfilledTable): Promise<void> {
   const conflicts = new Map<number, number>();
   table.insertOld(range(40));
@@ -155,8 +155,8 @@ async function deletedBatch(table: BackfilledTable): Promise<void> {
 }
 
 /**
- * Only the batch with the last row fails. Before it is repeated, many rows arrive behind it. So the batches can grow
- * again.
+ * Only the batch with the last row conflicts. Before its retry, many rows are inserted after it, so the batch size can
+ * grow again.
  */
 async function lateConflict(table: BackfilledTable): Promise<void> {
   const id = 300;

@@ -25,10 +25,10 @@ const TABLE = frozen({ ...numbersTable(4, [valueIndex('public'), INDEX, valueInd
 
 const ROWS = rangeOfPrefix(rowPrefix(TABLE));
 
-/** So many batches without a commit mean that a backfill never ends. */
+/** After this many batches without a commit, the backfill counts as stuck. */
 const FAILED_MAX = 100;
 
-/** So many committed batches without a new row mean that a backfill never ends. */
+/** After this many committed batches without a new row, the backfill counts as stuck. */
 const REPEATED_MAX = 100;
 
 /**
@@ -39,7 +39,7 @@ export class BackfilledTable {
   private readonly rows = new Map<number, NumberRow>();
   /** The value of `v` in the entry of each row. */
   private readonly entries = new Map<number, number | null>();
-  /** Counts all writes of rows. Its value at the last write of each row. */
+  /** A counter of all row writes. The next field stores its value at each row's last write. */
   private writes = 0;
   private readonly writtenAt = new Map<number, number>();
   private failed = 0;
@@ -64,12 +64,15 @@ export class BackfilledTable {
     this.notes = code.subject('backfill');
   }
 
-  /** Rows that are older than the index. */
+  /** Inserts rows that predate the index, and so have no index entries. */
   insertOld(ids: readonly number[]): void {
     for (const id of ids) this.rows.set(id, { id, v: id % 8 === 7 ? null : id % 8, written: 0 });
   }
 
-  /** Another transaction writes a row, with its entry. @param v `undefined` deletes the row */
+  /**
+   * Simulates another transaction that writes a row and its index entry.
+   * @param v the new value; `undefined` deletes the row
+   */
   write(id: number, v: number | undefined): void {
     this.notes.call(
       () => `another transaction ${v === undefined ? `deletes row ${id}` : `writes row ${id} with v = ${v}`}`,

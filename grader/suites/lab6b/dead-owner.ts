@@ -1,6 +1,6 @@
 /**
- * Goal: a job survives its node, at whatever step the node dies. Method: the node crashes, or is paused, as soon as the
- * index has a state. Another node finishes the job. A paused node comes back later, with what it knew before.
+ * Goal: a job survives the loss of its node at any step. Method: the node crashes or is paused as soon as the index
+ * reaches a given state. Another node finishes the job. A paused node resumes later with its stale knowledge.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { type SqlRun, startSql } from '#grader/scenarios/sql/sql-run';
@@ -14,10 +14,10 @@ import type * as IndexJobs from '#labs/lab6b/index-jobs';
 
 import { checkAdoption } from './adopted-jobs';
 
-/** The lease of the owner, its last commits, and all steps of a job. */
+/** Enough time for the owner's lease to expire, its last commits to end, and all steps of a job to run. */
 const ADOPTED_WITHIN_MS = 6_000;
 
-/** Nothing is slow here, so a lease can be short. The nodes look for jobs at different times. */
+/** Nothing is slow here, so leases can be short. The nodes poll for jobs at different intervals. */
 const SHORT = { leaseMs: 400, commitMs: 400 };
 const TIMES = [
   { ...SHORT, refreshMs: 30, adoptMs: 350 },
@@ -27,7 +27,7 @@ const TIMES = [
 
 type Change = 'addIndex' | 'dropIndex';
 
-/** Ends the work of the owner at a state of the index. Then the job must be done in time. */
+/** Stops the job's owner when the index reaches a given state, and checks that the job still finishes in time. */
 async function interrupt(
   context: ScenarioContext,
   run: SqlRun,
@@ -37,7 +37,7 @@ async function interrupt(
 ): Promise<void> {
   const { cluster } = run;
   const [owner, other] = cluster.nodes;
-  // The answer never comes if the node crashes.
+  // Do not await the result: it never comes if the node crashes.
   cluster[change](owner!).catch(() => undefined);
   await run.untilState(owner!, state);
   stop(owner!);
@@ -91,7 +91,7 @@ export const returningOwner = gradedTest('lab6b', 'returning-owner', {
   references: f1('section 3'),
   docsAnchor: 'nodes-that-die',
   async run(context) {
-    // The test itself works on the jobs of the first node.
+    // The test drives the jobs of the first node itself.
     const [first, ...others] = TIMES;
     const run = await startSql(context, { ...first, adoptMs: 60_000 }, ...others);
     const [owner, other] = run.cluster.nodes;
@@ -138,8 +138,8 @@ function finishMeanwhile({ cluster }: SqlRun, state: string): Promise<void> {
 }
 
 /**
- * The first node adds an index. It has read that the index has a state. Before it does the next step, `meanwhile`
- * happens.
+ * The first node adds an index. `meanwhile` runs after the node has read the given state of the index, and before its
+ * next step.
  */
 async function runWithPause(
   cluster: SqlCluster,

@@ -6,7 +6,9 @@ import type { ScenarioContext } from '#harness/scenario/context';
 
 import { writeByTurns } from './slow-node';
 
-/** Shorter than a transaction may hold up a change. */
+/**
+ * How long a transaction stays open. It is below the maximum time for which a transaction may delay a schema change.
+ */
 const OPEN_MS = 300;
 
 export const droppedIndex = gradedTest('lab6b', 'dropped-index', {
@@ -37,8 +39,8 @@ export const droppedIndex = gradedTest('lab6b', 'dropped-index', {
 });
 
 /**
- * At each moment, some transactions are open. Those that began when the index was write-only write entries, however
- * late they commit.
+ * Keeps some inserting transactions open at all times. Those that began while the index was write-only write entries,
+ * however late they commit.
  */
 async function insertSlowly(context: ScenarioContext, run: SqlRun, dropped: Promise<void>): Promise<void> {
   let isOver = false;
@@ -56,7 +58,7 @@ async function insertSlowly(context: ScenarioContext, run: SqlRun, dropped: Prom
   await Promise.all(open);
 }
 
-/** While an index is added, the table is dropped. */
+/** Drops the table while an index is being added. */
 async function dropTable(run: SqlRun): Promise<void> {
   const [fast, slow] = run.cluster.nodes;
   const added = run.cluster.addIndex(fast!);

@@ -1,7 +1,6 @@
 /**
- * Goal: one write of a row does with the index what its state requires. Method: the change is applied to a small index,
- * which has the entry of the old row or lacks it. Only the result counts: some writes may be left out, because they
- * change nothing.
+ * Goal: a write of a row updates an index as the index's state requires. Method: apply the change to a small index,
+ * with and without the old row's entry. Only the result is checked, so a solution may skip writes that change nothing.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { similarKeys } from '#grader/scenarios/awkward-data';
@@ -100,7 +99,7 @@ function similarValues(): readonly (readonly [ColumnType, readonly Value[]])[] {
 }
 
 /**
- * The index has two columns, and is between two others that are in another state. The handle and the columns change in
+ * Writes to a two-column index that lies between two indexes in another state. The handle and the columns change in
  * every combination.
  */
 function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
@@ -148,7 +147,7 @@ function checkResult(
   { deleted, added }: IndexStates.EntryChange,
 ): void {
   const index = new Map(hasEntry ? [printEntry(old!)] : []);
-  // As the server does: it does not delete a unique entry that leads to another row.
+  // Like the server, do not delete a unique entry that points to another row.
   if (deleted !== undefined && (!isUnique || index.get(toHex(deleted.key)) === toHex(deleted.value)))
     index.delete(toHex(deleted.key));
   if (added !== undefined) index.set(...printEntry(added));

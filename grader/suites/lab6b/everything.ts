@@ -15,7 +15,7 @@ import { indexPrefix, rowKey } from '#kit/sql/keys';
 
 const TABLE = { id: 1 };
 
-/** Between the index and the rows, and between two rows. */
+/** The keys at which regions are split: between the index and the rows, and between two rows. */
 const SPLIT_KEYS = [
   indexPrefix(TABLE, { id: 1 }),
   rowKey(TABLE, handleOfId(0)),
@@ -26,7 +26,7 @@ const SPLIT_KEYS = [
 /** Random faults begin before this time, in virtual milliseconds. */
 const FAULTS_MS = 1_500;
 
-/** Then the leases of dead nodes expire, and others finish the job. */
+/** The time allowed after the faults end, in which the leases of dead nodes expire and other nodes finish the job. */
 const DONE_WITHIN_MS = 30_000;
 
 export const everything = gradedTest('lab6b', 'everything', {
@@ -65,7 +65,7 @@ async function simulate(context: ScenarioContext): Promise<void> {
     everyMs: 300,
   });
   context.injectFaults([...group.nodes, ...cluster.nodes], { untilMs: nowMs + FAULTS_MS, longestMs: FAULTS_MS / 2 });
-  // The answer never comes if the node crashes.
+  // Do not await the result: it never comes if the node crashes.
   cluster.addIndex(owner!).catch(() => undefined);
   await operator.run();
   context.heal();
@@ -75,7 +75,8 @@ async function simulate(context: ScenarioContext): Promise<void> {
     () => cluster.nodes.every(({ service }) => service !== undefined),
     DONE_WITHIN_MS,
   );
-  // A node that crashed before the schema had the job has done nothing. A node works on its own jobs in the background.
+  // If the owner crashed before the job was stored in the schema, start the job again. A stored job continues in the
+  // background.
   await untilAnswered(context.simulation, async () => {
     if ((await owner!.service!.host.readSchema()).tables[0]!.indexes.length === 0) await cluster.beginIndex(owner!);
   });

@@ -32,9 +32,9 @@ export function hasTable({ tables }: Schema): boolean {
   return tables.some(({ id }) => id === INDEX.tableId);
 }
 
-/** What the job has done until now, apart from the schema. */
+/** The job's progress that is not recorded in the schema. */
 export interface Progress {
-  /** The older rows have got their entries since the index is in the state backfill. */
+  /** Whether the old rows have been backfilled since the index entered the backfill state. */
   readonly isFilled: boolean;
   /** The entries were deleted after the index had become absent. */
   readonly isEmptied: boolean;
@@ -42,7 +42,10 @@ export interface Progress {
   readonly isImpossible: boolean;
 }
 
-/** Whether a step of a job may make one schema from the other. @param describe says what has happened before */
+/**
+ * Checks that one step of a job may turn the first schema into the second.
+ * @param describe describes the preceding events for the failure message
+ */
 export function checkStep(
   before: Schema,
   after: Schema,
@@ -69,7 +72,7 @@ export function checkStep(
       'So nobody waits for other nodes. Use withIndexState.',
   );
   expect(new Set(left).size === left.length, () => `The schema has ${listJobs(left)}. Expected each job only once.`);
-  // An index that cannot be built goes back, whichever job does it.
+  // Any job may roll back an index that cannot be built.
   const kinds = [...jobs, ...left, ...(progress.isImpossible && jobs.length > 0 ? (['dropIndex'] as const) : [])];
   expect(from === to || kinds.some((kind) => NEXT[kind][from] === to), () => {
     const next = jobs.map((kind) => NEXT[kind][from]).filter((state) => state !== undefined);
@@ -106,7 +109,10 @@ export function checkStep(
   );
 }
 
-/** What no job of the index may change, by a name for people. The order of jobs and of fields does not matter. */
+/**
+ * The parts of the schema that no job of this index may change, keyed by a readable name. The order of jobs and fields
+ * is ignored.
+ */
 function othersIn({ databases, tables, jobs, nextTableId }: Schema): ReadonlyMap<string, string> {
   const others = new Map([['the databases and nextTableId', JSON.stringify([databases, nextTableId])]]);
   for (const { indexes, version, ...table } of tables) {

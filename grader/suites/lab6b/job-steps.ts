@@ -1,7 +1,7 @@
 /**
- * Goal: a job is right whatever happens between two of its steps. Method: one node works on a job, on a schema in
- * memory. During one of its calls, something else happens: another node works on the job, a client drops the index or
- * the table, or the call fails. Each call gets its turn. Every change of the schema is checked.
+ * Goal: a job is correct whatever happens between two of its steps. Method: one node runs a job on an in-memory schema.
+ * One of its calls is disturbed: another node works on the job, a client drops the index or the table, or the call
+ * fails. Each call is disturbed in turn, and every schema change is checked.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
@@ -23,7 +23,10 @@ function finish(schema: SharedSchema): void {
   while (schema.advance());
 }
 
-/** If possible, the index has the same state as before. */
+/**
+ * Lets another node finish the job and start to drop the index, until the index is back in its earlier state if
+ * possible.
+ */
 function dropAfterwards(schema: SharedSchema): void {
   const state = stateIn(schema.current);
   finish(schema);
@@ -36,7 +39,7 @@ function giveUp(schema: SharedSchema): void {
   if (stateIn(schema.current) === 'backfill') schema.replace((old) => replaceJob(old, INDEX, REMOVAL));
 }
 
-/** As `DROP TABLE` does. */
+/** Changes the schema as `DROP TABLE` does. */
 function dropTable(schema: SharedSchema): void {
   schema.replace((old) => ({
     ...old,
@@ -45,7 +48,7 @@ function dropTable(schema: SharedSchema): void {
   }));
 }
 
-/** The table gets a new version, and the index stays as it is. */
+/** Changes another index, so that the table gets a new version while the job's index is unchanged. */
 function changeOtherIndex(schema: SharedSchema): void {
   const other = { ...INDEX, indexId: INDEX.indexId - 1 };
   schema.replace((old) => replaceJob(withIndexState(old, other, 'public'), other));
@@ -59,7 +62,7 @@ function fail(): never {
   throw new Unavailable('the cluster does not answer');
 }
 
-/** As the server does if another node uses an old definition for too long. */
+/** Rejects a schema change, as the server does if another node uses an old definition for too long. */
 function refuseChange(_: SharedSchema, call: string): void {
   if (call === 'changeSchema') throw new SqlError(1205, 'HY000', 'another server still uses the table');
 }
@@ -135,7 +138,7 @@ async function complete(
   return schema;
 }
 
-/** As a node does: after an error, it calls the function again if the schema still has the job. */
+/** Runs a job as a node does: after an error, it retries as long as the schema still has the job. */
 async function work(code: ScriptedCode, schema: SharedSchema, job: IndexJob, attempts = 3): Promise<void> {
   const error = await errorOf(code, schema, job);
   const { pendingError } = schema;

@@ -13,11 +13,11 @@ import { Unavailable } from '#kit/unavailable';
 
 import { INDEX, checkStep, hasTable, jobsIn, stateAfterStep, stateIn } from './job-rules';
 
-/** More than any job needs. */
+/** An upper bound for the host calls that any job needs. */
 const CALLS_MAX = 200;
 const SHOWN = 12;
 
-/** What happens during one of the calls of the node. */
+/** An event that the test injects during one of the node's host calls. */
 export interface Disturbance {
   readonly what: string;
   /** The number of the call. */
@@ -32,8 +32,8 @@ export interface BackfillFailure {
 }
 
 /**
- * The schema also has other tables, indexes and jobs, before and after those of the job. Some have the same ids. Other
- * nodes work on these jobs.
+ * The initial schema. Besides the job's own, it has tables, indexes and jobs of other nodes, listed before and after
+ * them and partly with the same ids.
  */
 function firstSchema(job: IndexJob): Schema {
   const { tableId, indexId } = INDEX;
@@ -66,7 +66,7 @@ export class SharedSchema {
   private readonly history: string[] = [];
   private progress = { isFilled: false, isEmptied: false, isImpossible: false };
   private calls = 0;
-  /** The error of the disturbance, until the test has seen that `runIndexJob` rejects with it. */
+  /** The injected error. It is cleared once `runIndexJob` has rejected with it. */
   pendingError: unknown;
 
   constructor(
@@ -78,7 +78,7 @@ export class SharedSchema {
     this.schema = firstSchema(job);
   }
 
-  /** Whether the node made enough calls for the disturbance. */
+  /** Whether the node made enough calls to reach the disturbance. */
   get isDisturbed(): boolean {
     return this.disturbance !== undefined && this.calls >= this.disturbance.at;
   }
@@ -92,12 +92,15 @@ export class SharedSchema {
     this.notes.call(() => line);
   }
 
-  /** A change by somebody else, which is correct. */
+  /** Applies a valid schema change by another node, without checking it. */
   replace(edit: (schema: Schema) => Schema): void {
     this.schema = frozen({ ...edit(this.schema), version: this.schema.version + 1 });
   }
 
-  /** Another node does the next step of the job. @returns whether there was one */
+  /**
+   * Lets another node do the next step of the job.
+   * @returns whether there was a step to do
+   */
   advance(): boolean {
     const [kind] = jobsIn(this.schema);
     if (kind === undefined) return false;
@@ -179,7 +182,7 @@ export class SharedSchema {
 
   private async change(edit: (schema: Schema) => Schema): Promise<void> {
     await this.call('changeSchema');
-    // Some node is not ready for the change, or another change is faster.
+    // Discard this attempt, as if some node were not ready for the change or another change had won the race.
     edit(this.schema);
     await this.call('changeSchema');
     const edited = edit(this.schema);
@@ -188,7 +191,7 @@ export class SharedSchema {
     this.schema = after;
     this.note(`changeSchema: ${this.shown()}`);
     checkStep(before, after, this.progress, (problem) => this.describe(problem));
-    // It has taken effect, and waits for the other nodes.
+    // The change has taken effect, and now waits for the other nodes.
     await this.call('changeSchema');
   }
 
@@ -196,7 +199,7 @@ export class SharedSchema {
     const isInTime = stateIn(this.schema) === 'backfill';
     const row = { key: rowKey({ id: INDEX.tableId }, handleOfId(1)), value: new Uint8Array(0) };
     let rows = 0;
-    // As in the server, the calls run in turn, and all calls after an error reject with that error.
+    // As in the server, calls run one at a time, and all calls after an error reject with that error.
     let previous: Promise<unknown> = Promise.resolve();
     const inTurn = <Result>(name: keyof BackfillBatch, work: () => Result): Promise<Result> => {
       const result = previous.then(() => this.call(name)).then(work);

@@ -1,6 +1,6 @@
 /**
- * Goal: nodes in neighbouring states of an index can write the same rows. Method: one node learns of each version of
- * the schema at once, the other one much later. Meanwhile, each of them changes rows that the other one has written.
+ * Goal: nodes that see adjacent states of an index can write the same rows. Method: one node learns each schema version
+ * immediately, the other much later. Meanwhile each changes rows that the other has written.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { type SqlRun, startSql } from '#grader/scenarios/sql/sql-run';

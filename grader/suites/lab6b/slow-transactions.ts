@@ -11,10 +11,13 @@ import type { SqlNode } from '#harness/scenario/sql/sql-cluster';
 
 const STATES = ['absent', 'delete-only', 'write-only', 'backfill'] as const;
 
-/** Later, a change of an old row conflicts with the backfill, and only one of the two commits. */
+/**
+ * The states before the backfill. In later states, a change of an old row conflicts with the backfill, and only one of
+ * them commits.
+ */
 const BEFORE_BACKFILL: readonly string[] = STATES.slice(0, 2);
 
-/** Longer than a change needs if nobody waits. */
+/** How long a transaction stays open: longer than a schema change takes if it waits for no transaction. */
 const OPEN_MS = 400;
 
 const EVERY_MS = 60;
@@ -44,8 +47,8 @@ export const slowTransactions = gradedTest('lab6b', 'slow-transactions', {
 });
 
 /**
- * At each moment, some transactions are open.
- * @param i the number of the state: its transactions have their own rows
+ * Writes in slow transactions, so that some are open at all times.
+ * @param i the number of the index state; the transactions of each state use their own rows
  */
 async function writeSlowly(
   context: ScenarioContext,

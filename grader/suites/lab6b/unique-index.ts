@@ -38,14 +38,14 @@ export const uniqueIndex = gradedTest('lab6b', 'unique-index', {
       () => `The index could not be added. Expected no job in the schema, found ${JSON.stringify(jobs)}.`,
     );
     await run.check();
-    // Without the second one, it can be added.
+    // Remove the duplicate value. The unique index can then be added.
     await run.put(owner!, 3, 4);
     await run.cluster.addIndex(owner!, { isUnique: true });
     await run.check();
   },
 });
 
-/** So the index has entries before it is known that it cannot be built. */
+/** Updates rows during the change, so that the index has entries before the duplicate is found. */
 async function updateDuring(change: Promise<unknown>, context: ScenarioContext, run: SqlRun): Promise<void> {
   let isOver = false;
   void change.then(() => (isOver = true));

@@ -8,7 +8,7 @@ import { purpose } from '#harness/simulation/choices/choices';
 import type { SchemaLease } from '#kit/sql/schema-lease';
 import type * as NodesBehind from '#labs/lab6b/nodes-behind';
 
-/** Version 5 of the schema has changed table 7 last. The lease of each node expires at 1,000 ms. */
+/** Table 7 was last changed in schema version 5. In these cases, each node's lease expires at 1,000 ms. */
 const TABLE = { id: 7, version: 5 };
 const CURRENT: SchemaLease = { node: 'a', version: 5, older: {}, expiresAtMs: 1_000 };
 const COMMIT_MS = 300;
@@ -89,7 +89,9 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
   },
 });
 
-/** Several nodes with leases of their own, times as a real clock has them, and versions with one and two digits. */
+/**
+ * Checks random cases: several nodes with different leases, realistic clock times, and versions of one and two digits.
+ */
 function checkDrawn(nodesBehind: typeof NodesBehind.nodesBehind, draws: Draws): void {
   const table = { id: draws.oneOf([1, 10, 300]), version: draws.between(9, 11) };
   const times = { nowMs: 1_700_000_000_000 + draws.below(1_000), commitMs: draws.oneOf([0, 50, 30_000]) };

@@ -21,7 +21,7 @@ const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('exactly-once del
 
 const TRANSACTIONS = 20;
 
-/** No round has this number. */
+/** The id of the random stream that decides whether to run the long feed. It differs from every round's number. */
 const LONG_FEED = 1_000_000;
 const CHOICE: Purpose = purpose('changes: copying');
 const FAULTS: readonly TargetFault[] = [
@@ -39,7 +39,7 @@ export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   docsAnchor: 'copying',
   async run(context) {
     for (const part of [withoutFaults, withFaults, withAnotherCopier]) await context.part(part);
-    // It has no random choices and takes long, so only some seeds run it.
+    // The long feed is slow and has no random choices, so only some seeds run it.
     if (new Draws(context, CHOICE, LONG_FEED).oneIn(10)) await context.part(longFeed);
   },
 });
@@ -53,7 +53,7 @@ async function withFaults(context: ScenarioContext): Promise<void> {
   await copyAll(context, (transaction) => FAULTS[choices.choose(CHOICE, 0, transaction, 2 * FAULTS.length)]);
 }
 
-/** A copier that seemed to have crashed still works. */
+/** Two copiers run at once, because one that seemed to have crashed is still working. */
 async function withAnotherCopier(context: ScenarioContext): Promise<void> {
   const { choices } = context.simulation;
   await copyAll(context, (transaction) =>
@@ -83,7 +83,7 @@ async function longFeed(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** After a fault, another copier begins, at the position of the target or before it. */
+/** Copies all transactions. After each fault a new copier starts, at or before the target's position. */
 async function copyAll(context: ScenarioContext, faultOf: (transaction: number) => TargetFault): Promise<void> {
   const { simulation } = context;
   const { copyChanges: copy } = (await loadCode(context)).load<{ copyChanges: typeof copyChanges }>(
@@ -153,7 +153,7 @@ export const copies = gradedTest('lab6c', 'copies', {
   },
 });
 
-/** A record with an origin. */
+/** Builds a write record that has an origin, which marks it as copied from another cluster. */
 function copiedRecord(key: string, kind: WriteKind, start: bigint, commit: bigint): WriteOperation {
   const record = committed(key, kind, start, commit) as Extract<WriteOperation, { type: 'put' }>;
   return { ...record, value: encodeWrite({ kind, startTimestamp: start, origin: 1 }) };

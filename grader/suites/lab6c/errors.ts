@@ -37,7 +37,7 @@ async function hostFails(context: ScenarioContext): Promise<void> {
       }
 }
 
-/** Each access to the data fails once. */
+/** Injects a disk error at each access to the data in turn. */
 async function diskFails(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, [
     ...committedPut('a', '1', 5n, 6n),
@@ -58,7 +58,7 @@ async function diskFails(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** A feed whose next call is this one, and finds a change. */
+/** Prepares a feed so that its next call is `call` and finds a change. */
 async function feedBefore(call: (typeof CALLS)[number], region: FeedRegion): Promise<CheckedFeed> {
   const feed = region.feed();
   if (call === 'first') return feed;

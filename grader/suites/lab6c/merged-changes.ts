@@ -59,7 +59,7 @@ async function wholeTransactions(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** As texts, 10 would come before 9. As a `number`, a large timestamp equals the next ones. */
+/** Timestamps must be compared as bigints. As strings, 10 sorts before 9; as numbers, large timestamps collide. */
 async function orderOfNumbers(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
   const changes = [10n, 9n, 100n, LARGE + 2n, LARGE + 1n, LARGE + 3n].map((commit) =>
@@ -165,7 +165,7 @@ async function joined(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The first request for all keys had no answer for long. In the meantime, other requests were answered. */
+/** The response to the first request, for all keys, arrives after the responses to later requests. */
 async function lateAnswer(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
   const changes = [change('a', '1', 4n, 5n), change('x', '1', 6n, 7n)];
@@ -181,7 +181,7 @@ async function lateAnswer(context: ScenarioContext): Promise<void> {
 }
 
 const CHOICE: Purpose = purpose('changes: ranges and answers');
-/** Regions begin at these keys of the history, by their positions. */
+/** The positions, in the history's list of keys, at which regions begin. */
 const SPLITS = [2, 4, 5, 8, 10, 11];
 const TRANSACTIONS = 30;
 const STEPS = 60;
@@ -210,7 +210,7 @@ async function randomRanges(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context, whole(), origin);
   let draws = 0;
   const draw = (bound: number): number => context.simulation.choices.choose(CHOICE, 0, ++draws, bound);
-  /** Up to which timestamp the keys between two neighboring bounds are known. */
+  /** For each range between two neighbouring bounds, the timestamp up to which its changes are known. */
   const known = bounds.map(() => origin);
   const waiting: Answer[] = [];
   let taken = 0;

@@ -42,7 +42,7 @@ const HISTORY: WriteBatch = [
   committed('e', WriteKind.Lock, 29n, 30n),
   storedValue('f', 'f1', 90n),
   lockedBy('f', 90n),
-  // An empty value is no delete.
+  // An empty value is not a deletion.
   ...committedPut('g', '', 31n, 32n),
 ];
 
@@ -200,7 +200,7 @@ async function garbage(context: ScenarioContext): Promise<void> {
   await region.apply(...committedPut('a', '2', 112n, 113n));
   await region.apply({ type: 'delete', cf: 'write', key: versionKey(bytesOf('a'), 111n) }, removedValue('a', 110n));
   const { changes } = await feed.next();
-  // A feed that knows the value from the batches may return it.
+  // The collected version is optional: a feed that saw its value in the applied batches may return it.
   const found = changes.map(describeChangeAt).filter((change) => change !== '"a"="1" at 111');
   const why =
     'Since the last call, "a" was written at 111 and at 113. ' +
@@ -228,10 +228,10 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
   await feed.expectNext({ changes, why: `Since the last call, ${quantity(MANY, 'key')} were written at 111.` });
 }
 
-/** More than a careful solution reads for one change. */
+/** An upper bound for the reads per change that an efficient solution needs. */
 const READS_MAX = 5;
 
-/** Keys in the region: far more than `READS_MAX`. */
+/** The number of keys in the region. It is far above `READS_MAX`, so that a full scan is detected. */
 const SOME = 100;
 const IDLE_CALLS = 20;
 
@@ -247,8 +247,8 @@ export const fewReads = gradedTest('lab6c', 'few-reads', {
 });
 
 /**
- * With locks, a feed from 95 stays at its start, and its first call finds no change. Neither means that the next call
- * is the first one.
+ * Checks that a feed does not rescan the region. With locks, a feed that starts at 95 does not advance and its first
+ * call finds no change, but its next call must not behave like a first call.
  */
 async function countReads(context: ScenarioContext, lockCount: number, from: bigint): Promise<void> {
   const keys = MANY_KEYS.slice(0, SOME);

@@ -105,10 +105,7 @@ async function changedTwice(context: ScenarioContext): Promise<void> {
   );
 }
 
-/**
- * The transaction began before the timestamp that is already resolved. It commits after it, because the lock came
- * later.
- */
+/** A transaction started before the resolved timestamp but takes its lock later, so it commits after that timestamp. */
 async function lateLock(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context);
   const feed = region.feed({ from: 80n });
@@ -178,7 +175,10 @@ export const meanwhile = gradedTest('lab6c', 'meanwhile', {
   },
 });
 
-/** A careful feed gets two answers per call. One that asks more often must not miss anything either. */
+/**
+ * The points in a call at which a transaction commits. An efficient feed awaits two host responses per call, but one
+ * that awaits more must not miss changes either.
+ */
 const MOMENTS: readonly Moment[] = [
   'after the first answer of the host',
   'after the second answer of the host',
@@ -186,7 +186,10 @@ const MOMENTS: readonly Moment[] = [
   'after read() has taken its batches, and before it has opened the reader',
 ];
 
-/** What a transaction does before the call. @returns commits it, and returns the commit timestamp */
+/**
+ * Starts a transaction before the feed's call.
+ * @returns a function that commits it and returns the commit timestamp
+ */
 type Begin = (region: FeedRegion) => Promise<() => Promise<bigint>>;
 
 const inOnePhase: Begin = async (region) => async () => {
@@ -195,7 +198,7 @@ const inOnePhase: Begin = async (region) => async () => {
   return commit;
 };
 
-/** It also has its commit timestamp before the call. */
+/** The transaction has its lock and its commit timestamp before the call, and commits during the call. */
 const inTwoPhases: Begin = async (region) => {
   const start = region.allocate();
   await region.apply(storedValue('a', '1', start), lockedBy('a', start));
@@ -217,7 +220,10 @@ const inBothPhases: Begin = async (region) => {
   };
 };
 
-/** The feed checks that no change comes after the resolved timestamp has passed it. */
+/**
+ * Commits a transaction during a call. The checked feed verifies that no change arrives after the resolved timestamp
+ * has passed it.
+ */
 async function commitDuring(
   call: 'first' | 'second',
   moment: Moment,
