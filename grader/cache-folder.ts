@@ -7,15 +7,15 @@ import { PROJECT_ROOT } from '#grader/root';
 
 let temporary: string | undefined;
 
-/** The folders in which this process has looked for leftovers. */
+/** The folders from which this process has already removed leftover temporary files. */
 const tidied = new Set<string>();
 
 /**
- * A folder for files that can be made again: `.cache/NAME` in the project. If the project cannot be written, it is in
- * the system's temporary folder, and is removed when this process ends: in a folder that others share, files of an
- * earlier process could belong to any user.
+ * Returns a folder for files that can be regenerated: `.cache/NAME` in the project. If the project is not writable, the
+ * folder is in the system's temporary folder, and is removed when this process ends: in a shared location, the files of
+ * an earlier process could belong to any user.
  *
- * A process that was killed leaves its unfinished files behind (see `unfinishedName`). The next process removes them.
+ * A killed process leaves its unfinished files behind (see `unfinishedName`). The next process removes them.
  */
 export function cacheFolder(name: string): string {
   const folder = join(PROJECT_ROOT, '.cache', name);
@@ -30,7 +30,10 @@ export function cacheFolder(name: string): string {
   return replacement;
 }
 
-/** The name of a file in a cache folder that only this process uses, and removes or renames at the end. */
+/**
+ * Returns the name of a temporary file in a cache folder. Only this process uses the file, and later removes or renames
+ * it.
+ */
 export function unfinishedName(name: string): string {
   return `process-${process.pid}-${name}`;
 }
@@ -47,7 +50,7 @@ function isRunning(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // Another user's process exists, too.
+    // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }

@@ -1,10 +1,12 @@
-/** An error of the file system, which says what could not be done with which file. */
+/** A file system error, which names the failed operation and the file. */
 export interface FileError extends Error {
   readonly code: string;
   readonly path?: string;
 }
 
-/** A file that is missing when it is read is an error of TypeKV. */
+/**
+ * The error code of a missing file. When reading, it indicates a bug in TypeKV and not a problem of the user's machine.
+ */
 const MISSING = 'ENOENT';
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -37,8 +39,8 @@ const SYSCALLS = [
 ];
 
 /**
- * A file that cannot be used is about the caller's machine. It is not an error of TypeKV. A file of ours that is
- * missing is one, so `ENOENT` counts only if a folder was to be created.
+ * Whether `error` is a file problem of the user's machine, and not a bug in TypeKV. A missing file of ours is a bug, so
+ * `ENOENT` counts only when a folder was being created.
  */
 export function isFileError(error: unknown): error is FileError {
   const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException;
@@ -50,7 +52,7 @@ export function isFileError(error: unknown): error is FileError {
   );
 }
 
-/** Whether `error`, thrown when a file was written, is about the caller's machine. */
+/** Whether `error`, thrown while writing a file, is a problem of the user's machine. */
 export function isWriteError(error: unknown): error is FileError {
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   return error instanceof Error && code !== undefined && code in REASONS;

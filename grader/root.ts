@@ -4,8 +4,8 @@ import { join, sep } from 'node:path';
 export const PROJECT_ROOT = join(__dirname, '..');
 
 /**
- * Whether this is the npm package in a project of the user, and not a checkout. It has the folder `dist/`, and no tests
- * and mutants.
+ * Whether TypeKV runs as an installed npm package, and not from a checkout. The package has `dist/`, but no tests or
+ * mutants.
  */
 export const IS_INSTALLED = PROJECT_ROOT.split(sep).includes('node_modules');
 

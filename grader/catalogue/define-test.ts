@@ -1,16 +1,16 @@
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 
-/** The number of seeds of a test with little randomness: only the election timeouts and the latencies of the disk. */
+/** The default number of seeds. It suits tests in which only election timeouts and disk latencies are random. */
 const DEFAULT_SEEDS = 3;
 
 type Required = Pick<SimulatedTest, 'title' | 'points' | 'references' | 'docsAnchor' | 'run'>;
 
-/** All of these have defaults. */
+/** The fields of a test definition that have defaults. */
 interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'kind' | 'id' | 'part'>> {
   /**
-   * Whether the name of the test is recorded first. For tests in which little else is recorded: two tests should not
-   * have the same trace. Default: false.
+   * Whether the trace begins with the test's name. Set it in tests that record little else, so that no two tests have
+   * the same trace. Default: false.
    */
   readonly recordsName?: boolean;
 }
@@ -18,11 +18,10 @@ interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'kind' |
 export type TestDefinition = Required & Optional;
 
 /**
- * The constructor of the graded tests that run in the simulation. Defaults: 3 seeds, no random faults, no coverage
- * points, the method `simulation` if there are random faults and `scripted` otherwise, and the bounds and the network
- * of `Scenario`.
+ * Defines a graded test that runs in the simulation. Defaults: 3 seeds, no random faults, no coverage points, and the
+ * limits and network of `Scenario`. The method is `simulation` if there are random faults, and `scripted` otherwise.
  *
- * @param name in the part; the test's id is `part/name`
+ * @param name the test's name within its part; its id is `part/name`
  */
 export function gradedTest(
   part: string,

@@ -6,22 +6,22 @@ interface About {
   /** Part and name: `lab1/acknowledged-survives-crash`. */
   readonly id: string;
   readonly part: string;
-  /** The claim that the test checks: a sentence about the part that its user can understand. */
+  /** One sentence that states what the test checks, in terms that a student of the part understands. */
   readonly title: string;
   /** A whole number; 100 per lab. A test earns all of its points or none. */
   readonly points: number;
-  /** The literature about the property. */
+  /** Citations of the literature that explains the tested property. */
   readonly references: string;
   /** The heading in the part's page in `docs/`: `durability`. */
   readonly docsAnchor: string;
 }
 
-/** A test in the simulation, over seeds. */
+/** A test that runs in the deterministic simulation, once per seed. */
 export interface SimulatedTest extends About, Scenario {
   readonly kind: 'simulated';
   /**
-   * `scripted`: it makes a few calls and knows what they must do. `exploration`: it tries all orders of some inputs.
-   * `simulation`: stores run by themselves. Of several failures, the order of this list says which is shown first.
+   * `scripted`: the test makes a few calls and checks each result. `exploration`: it tries all orders of some inputs.
+   * `simulation`: the stores run on their own. Failures are shown in this order of methods.
    */
   readonly method: 'scripted' | 'exploration' | 'simulation';
   /** The default number of seeds. CONTRIBUTING.md says how to choose it. */

@@ -6,10 +6,13 @@ type Page = Part['page'];
 /** Page and heading: `lab2a#votes`. */
 type Anchor = string;
 
-/** One anchor for all parts, or one per page; a test on another page links to the heading of its own. */
+/** Either one anchor for all parts, or one per page. A test whose page is not listed links to its own `docsAnchor`. */
 type Anchors = Anchor | Readonly<Record<Page, Anchor>>;
 
-/** A Raft that has passed lab2a violates an invariant of Raft because its store loses what it should have persisted. */
+/**
+ * The anchors for an invariant of Raft. After lab2a they point to sections about the store: if Raft has passed lab2a,
+ * the likely cause is that the store loses state.
+ */
 function ofRaft(anchor: Anchor): Readonly<Record<Page, Anchor>> {
   return {
     lab2a: `lab2a#${anchor}`,
@@ -24,7 +27,7 @@ function ofRaft(anchor: Anchor): Readonly<Record<Page, Anchor>> {
   };
 }
 
-/** Where the pages explain each property. For the crashes that have a section of their own, too. */
+/** The section of the lab pages that explains each property, and each kind of crash that has its own section. */
 const PROPERTY_ANCHORS: Readonly<
   Record<GradedProperty | 'assertion' | 'determinism' | 'forbidden call' | 'spinning', Anchors>
 > = {
@@ -74,7 +77,8 @@ const PROPERTY_ANCHORS: Readonly<
   'election safety': ofRaft('two-leaders-in-one-term'),
   'entries from the leader': ofRaft('proposals'),
   'leader append-only': ofRaft('conflicts'),
-  // Votes and commits are right, or else their own properties are violated first: an entry has left a log.
+  // Wrong votes or commits would violate their own properties first. So here the cause is an entry that was lost from a
+  // log.
   'leader completeness': ofRaft('a-committed-entry-disappears'),
   'log matching': ofRaft('conflicts'),
   'messages unchanged': 'lab2a#log',

@@ -18,7 +18,7 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 const production = select({ parts: ['production'] }, SUITES);
 const OF_COURSE = [...new Set(COURSE_PARTS.map(({ folder }) => folder))];
 
-/** The folders that the production suite loads of a solution with stubs in some folders, and without others. */
+/** Returns the folders that the production suite loads from a solution in which some folders are stubs or absent. */
 function loaded({ stubs = [], absent = [], assumed = [] }: Readonly<Record<string, readonly string[]>>): string[] {
   const folder = mkdtempSync(join(home, 'solution-'));
   for (const part of PART_FOLDERS.filter((name) => !absent.includes(name))) {

@@ -1,9 +1,8 @@
 import { PARTS, type Part } from '#kit/parts';
 
 /**
- * A list of tests with a name on the command line, a folder in `grader/suites/` and in `grader/zoo/`, and a page. Each
- * part has a suite with its own name. A suite that is not a part has no code in `labs/` and no points: it passes or
- * fails.
+ * A named list of tests, with a folder in `grader/suites/`, a folder in `grader/zoo/`, and a page. Each part has a
+ * suite of the same name. A suite that is not a part has no code in `labs/` and no points: it only passes or fails.
  */
 export interface Suite extends Part {
   /** The parts of a solution that the tests load. Only for a suite that is not a part. */

@@ -10,7 +10,7 @@ interface SuiteFile {
   /** The tests of the parts in that folder, in the order of the parts. */
   readonly tests: readonly GradedTest[];
   /**
-   * What happens in `typekv debug PART --stores 3`. Only for parts that need something else than the parts beside them.
+   * The scenario of `typekv debug PART --stores 3`. Only parts for which the default scenario does not fit define one.
    */
   readonly freeRun?: FreeRun;
 }

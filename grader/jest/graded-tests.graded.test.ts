@@ -11,7 +11,7 @@ import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { PARTS } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 
-/** Real milliseconds. The grader has lower limits of its own. */
+/** Jest's timeout, in real milliseconds. The grader's own limits are lower. */
 const TIMEOUT_MS = 600_000;
 
 const solution = findSolution(process.env['TYPEKV_SOLUTION'] ?? 'labs');
@@ -39,7 +39,7 @@ describe.each(PARTS.map((part) => part.name))('%s', (part) => {
           `${verdict}: ${failure.rule}\n${failure.message}\nreplay: ${failure.replay}\nread: ${failure.docs}; ` +
           `${failure.references}`;
         const error = new Error(visibleText(text));
-        // The stack of the error is the grader's, not the solution's.
+        // Drop the stack: it points into the grader, not into the solution.
         error.stack = error.message;
         throw error;
       }

@@ -1,6 +1,6 @@
 /**
- * Hints are `<details>` in the files, so that they are closed in every viewer of Markdown. Here they become blocks
- * `::: hint TITLE`, which the pages are made from. Each line keeps its number.
+ * Converts the hints of a page from `<details>`, which every Markdown viewer shows collapsed, to `::: hint TITLE`
+ * blocks, from which the pages are rendered. Line numbers are preserved.
  */
 export function hintsAsBlocks(markdown: string): string {
   return markdown.replace(

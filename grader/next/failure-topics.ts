@@ -1,10 +1,10 @@
 import type { TestFailure } from '#grader/run/results';
 
-/** What the messages of failures say, and the topic that a group of hints names for it. */
+/** Maps patterns in failure messages to the topics by which groups of hints are labelled. */
 const TOPICS: readonly (readonly [message: RegExp, topic: string])[] = [
   [/found the error undefined/, 'answers'],
   [/ was answered before its write had completed\. /, 'early answers'],
-  // A request throws a TypeKVError, which it should answer.
+  // A request handler threw a TypeKVError instead of returning it in its response.
   [
     /found that the request throws (?:it|the error)|was thrown, and nothing caught it\.[^]*\n\s+at (?:async )?raw[A-Z]/,
     'thrown errors',
@@ -12,14 +12,14 @@ const TOPICS: readonly (readonly [message: RegExp, topic: string])[] = [
   [/expected no open snapshots|expected that the reader is closed/, 'open readers'],
 ];
 
-/** The code of an error that no test expected, in an answer or thrown. */
+/** Matches the code of an unexpected error, whether it was thrown or returned in a response. */
 const UNEXPECTED = /(?:found the error "|RequestError: |INVALID_ARGUMENT: |^The error ")([A-Z]\w+): (.*)/;
 
-/** The topics of a failure for `findSection`, the most exact first. */
+/** Returns the topics of a failure for `findSection`, the most specific first. */
 export function topicsOf({ message, rule }: Pick<TestFailure, 'message' | 'rule'>): readonly string[] {
   const known = TOPICS.filter(([pattern]) => pattern.test(message)).map(([, topic]) => topic);
   const [, code = '', text = ''] = UNEXPECTED.exec(message) ?? [];
-  // With the name of another family, an empty `cf` is not the cause.
+  // If the message names another column family, the cause is not an empty `cf`.
   const isExplained =
     code !== '' && (code !== 'UnknownColumnFamily' || /^there is no column family \\?"\\?"/.test(text));
   return [...(isExplained ? [code] : []), ...known, rule];

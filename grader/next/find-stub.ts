@@ -6,10 +6,10 @@ import { decodeText } from '#kit/decode-text';
 
 /** A stub in a file of a solution. */
 export interface StubPlace {
-  /** `StandaloneStorage.write` */
+  /** The function's name, for example `StandaloneStorage.write`. */
   readonly name: string;
   readonly file: string;
-  /** From 1 on. */
+  /** The line number, starting at 1. */
   readonly line: number;
 }
 

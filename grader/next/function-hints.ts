@@ -4,17 +4,17 @@ import { stubComment } from './stub-comment';
 import { findTask } from './task-section';
 
 export interface MissingFunction {
-  /** `StandaloneStorage.write` */
+  /** The function's name, for example `StandaloneStorage.write`. */
   readonly name: string;
   /** `undefined` if the student has deleted the stub. */
   readonly stub: StubPlace | undefined;
 }
 
 /**
- * What helps to write a function: its comment, its task, and the section of the page that explains it.
+ * Collects the help for writing a function: its comment, its task, and the section of the page that explains it.
  *
- * @param page `docs/lab1.md`
- * @param text of the page
+ * @param page the page's path, for example `docs/lab1.md`
+ * @param text the page's content
  */
 export function functionHints({ name, stub }: MissingFunction, page: string, text: string): readonly string[] {
   const comment = stub && stubComment(stub);

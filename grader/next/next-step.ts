@@ -13,23 +13,24 @@ import { type PageSection, anchorAbout, findSection } from './page-section';
 import { slug } from './slug';
 import { findTask } from './task-section';
 
-/** What helps with a failing test. */
+/** The help that `typekv next` shows for a failing test. */
 export interface NextStep {
   /** Page and heading: `docs/lab1.md#requests` */
   readonly docs: string;
-  /** `docs/lab1.md` */
+  /** The page's path, for example `docs/lab1.md`. */
   readonly page: string;
   /** `undefined` if the page has no such heading. */
   readonly section: PageSection | undefined;
   /** The stub that the test called. */
   readonly stub: StubPlace | undefined;
   /**
-   * From a question to the algorithm in words. For a function that is not written yet, first what helps to write it.
+   * The hints, from a guiding question to the algorithm in words. For an unwritten function, the help for writing it
+   * comes first.
    */
   readonly hints: readonly string[];
 }
 
-/** @param folders those of the test's part in the solution */
+/** @param folders the solution's folders for the test's part */
 export function nextStep({ verdict, failure }: TestResult, folders: readonly string[]): NextStep {
   const { docs, message } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];
@@ -52,7 +53,7 @@ export function nextStep({ verdict, failure }: TestResult, folders: readonly str
   return { docs: `${page}#${section === undefined ? anchor : slug(section.heading)}`, page, section, stub, hints };
 }
 
-/** A hint is about a mistake, and a function that is missing is none. */
+/** Removes the hint from a section. Hints are about mistakes, so they do not fit a function that is not written yet. */
 function withoutHint(section: PageSection | undefined): PageSection | undefined {
   return section && { ...section, hint: undefined };
 }

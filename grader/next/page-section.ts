@@ -4,9 +4,9 @@ import { slug } from './slug';
 /** A section of a page, with its first hint. */
 export interface PageSection {
   readonly heading: string;
-  /** The line of the heading, from 1 on. */
+  /** The line number of the heading, starting at 1. */
   readonly line: number;
-  /** The first paragraph below the heading. If it announces a list, with the list, one item per line. */
+  /** The first paragraph below the heading. If it introduces a list, the list follows, one item per line. */
   readonly beginning: string;
   /** The first hint of the group of hints that fits the failure; see `findSection`. */
   readonly hint: string | undefined;
@@ -16,22 +16,25 @@ export interface PageSection {
 
 /** The failure for which a hint is wanted. */
 export interface AboutFailure {
-  /** The most exact first: the code of an error, the violated property. */
+  /** The failure's topics, the most specific first: an error code, the violated property. */
   readonly topics?: readonly string[];
   /**
-   * The code threw or did not end. This says nothing about the property of the section, so only a hint about a topic
-   * fits.
+   * Whether the code threw or did not terminate. That is unrelated to the section's property, so only a hint with a
+   * matching topic fits.
    */
   readonly isCrash?: boolean;
-  /** A function is not written yet, so no topic is known. A group about the heading fits, whatever its topics. */
+  /**
+   * Whether a function is not written yet. No topic is known then, so any group of hints that links to the heading
+   * fits.
+   */
   readonly isMissing?: boolean;
 }
 
 /**
- * Finds a heading in the text of a page, with a hint. A group of hints may name topics after its links, as in
- * `About: [Requests](#requests): ReaderClosed.` The hint is of the first topic that a group names, or else of a group
- * without topics that links to the heading.
- * @param anchor `durability`
+ * Finds a section in the text of a page, together with a hint. A group of hints may list topics after its links, as in
+ * `About: [Requests](#requests): ReaderClosed.` The hint comes from the group that lists the failure's most specific
+ * topic, or else from a group without topics that links to the heading.
+ * @param anchor the heading's anchor, for example `durability`
  * @returns `undefined` if the page has no such heading
  */
 export function findSection(
@@ -71,7 +74,7 @@ function headingOf(line: string): string {
   return line.replace(/^#+ /, '');
 }
 
-/** A longer list is read on the page. Characters. */
+/** The maximum length of a quoted list, in characters. The user reads longer lists on the page. */
 const LIST_MAX = 700;
 
 function paragraphAfter(lines: readonly string[], at: number): string {
@@ -85,7 +88,10 @@ function paragraphAfter(lines: readonly string[], at: number): string {
     : `${beginning} see the page.`;
 }
 
-/** The lines of a block below a heading. @param skipped the number of blocks before it */
+/**
+ * Returns the lines of a Markdown block below a heading.
+ * @param skipped the number of blocks to skip
+ */
 function blockAfter(lines: readonly string[], at: number, skipped = 0): readonly string[] {
   const begin = lines.findIndex((line, i) => i > at && line !== '');
   if (begin < 0) return [];
@@ -120,7 +126,7 @@ function topicsOf(about: string): readonly string[] {
   return /\): (.*)\.$/.exec(about)?.[1]?.split(', ') ?? [];
 }
 
-/** Without the marks of Markdown. */
+/** Joins lines and strips their Markdown syntax. */
 export function plain(lines: readonly string[]): string {
   return lines
     .join(' ')

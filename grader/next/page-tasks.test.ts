@@ -16,11 +16,11 @@ test('tests of the storage come before those of single keys, then scans, then th
   expect(names.map((name) => taskOf(readPage(PARTS[0]!), `lab1/${name}`))).toEqual([0, 1, 2, 3]);
 });
 
-/** A part that shares its page has a task of its own, which is all of its tests. */
+/** The parts that have a page to themselves. A part that shares its page is a single task with all of its tests. */
 const ALONE = PARTS.filter(({ page }) => PARTS.filter((part) => part.page === page).length === 1);
 
 test.each(ALONE.map((part) => [part.name, part] as const))('the tasks of %s name each graded test', (_, part) => {
-  // Without the commands that run the whole part.
+  // Remove the commands that run the whole part.
   const page = readPage(part).replaceAll(`\n$ npx typekv grade ${part.name}\n`, '\n');
   const tasks = page.match(/^### Task /gm)!.length;
   expect(testsOf(part).filter(({ id }) => taskOf(page, id) === tasks)).toEqual([]);

@@ -1,9 +1,9 @@
 /**
- * The position of the first task on a page that names a test: in a command, as in `npx typekv grade lab1 --test scan`,
- * or by its name in code style. A command without `--test` names all tests of its part, if no task names them one by
- * one. A test that no task names comes last.
+ * Returns the position of the first task on a page that names a test, either in a command
+ * (`npx typekv grade lab1 --test scan`) or as inline code. A command without `--test` stands for all tests of its part
+ * that no task names individually. A test that no task names comes last.
  *
- * @param id `lab1/scan-bounds`
+ * @param id the test's id, for example `lab1/scan-bounds`
  */
 export function taskOf(page: string, id: string): number {
   const [part, name = ''] = id.split('/');

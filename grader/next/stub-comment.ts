@@ -11,7 +11,8 @@ export function stubComment({ file, line }: StubPlace): string | undefined {
     .slice(0, line - 1);
   const end = above.findLastIndex((text) => text.trimEnd().endsWith('*/'));
   const begin = above.findLastIndex((text, i) => i <= end && text.trimStart().startsWith('/**'));
-  // An empty line, or the end of a function, belongs to what is between them.
+  // If an empty line or a closing brace lies between the comment and the stub, the comment belongs to another
+  // declaration.
   const isOfAnother = above.slice(end + 1).some((text) => /^\s*\}?\s*$/.test(text));
   return begin < 0 || isOfAnother ? undefined : paragraphs(above.slice(begin, end + 1).map(withoutMarks));
 }

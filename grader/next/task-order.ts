@@ -16,7 +16,7 @@ export function taskOfTest(id: string): number {
   return taskOf(pages.get(page)!, id);
 }
 
-/** A program in a browser may have no pages. Then a part is one task. */
+/** Reads a page. In a browser the pages may be unavailable; then the whole part counts as one task. */
 function readPage(page: string): string {
   const file = join(PROJECT_ROOT, 'docs', `${page}.md`);
   return existsSync(file) ? decodeText(readFileSync(file)) : '';

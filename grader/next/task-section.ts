@@ -1,10 +1,10 @@
 import { type PageSection, plain } from './page-section';
 
 /**
- * The task on a page that asks for a function, with the sentences about it. It says more to a person who begins than
- * the properties, and than a hint, which is about a mistake.
+ * Finds the task on a page that asks for a function, with the sentences about that function. For a student who has not
+ * started yet, this is more useful than the properties or a hint.
  *
- * @param name of the function: `campaign`, or `StandaloneStorage.start`
+ * @param name the function's name: `campaign`, or `StandaloneStorage.start`
  * @returns `undefined` if no task names the function
  */
 export function findTask(page: string, name: string): PageSection | undefined {

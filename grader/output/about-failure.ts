@@ -1,14 +1,14 @@
 import { whatToRead } from '#harness/report/what-to-read';
 import type { TestFailure, TestResult } from '#grader/run/results';
 
-/** What the failure of a test is about. */
+/** The headline of a test's failure, and where to read about it. */
 export interface AboutFailure {
   readonly title: string;
-  /** The page that explains it; `undefined` if the message says everything. */
+  /** The page that explains the failure; `undefined` if the message is enough. */
   readonly read: string | undefined;
 }
 
-/** The title of a run that did not end, by what its message says. */
+/** Titles for runs that did not terminate, selected by a pattern in the failure message. */
 const ENDLESS: readonly (readonly [RegExp, string])[] = [
   [/^No end after \d+ events\. The loop /, 'The code runs in an endless loop'],
   [/^No end after \d+ events\. Messages cause /, 'Messages cause new messages without end'],
@@ -18,7 +18,8 @@ const ENDLESS: readonly (readonly [RegExp, string])[] = [
 const NOT_EXPORTED = /(\w+) is not a function: the file from which it is imported does not export it/;
 
 /**
- * Usually the property of the test. But code that does not end, or does not exist, says nothing about this property.
+ * Chooses the headline of a failure. It is usually the test's property, unless the code is missing or does not
+ * terminate.
  */
 export function aboutFailure({ name, failure }: TestResult): AboutFailure {
   const { message, docs } = failure!;
@@ -39,7 +40,7 @@ function endlessTitle({ rule, message }: Pick<TestFailure, 'rule' | 'message'>):
     : ENDLESS.find(([pattern]) => pattern.test(message))?.[1];
 }
 
-/** The name of a function that given code or another file imports, and that no file exports. */
+/** Extracts from a failure message the name of a function that is imported but not exported. */
 export function missingExport(message: string): string | undefined {
   return NOT_EXPORTED.exec(message)?.[1];
 }

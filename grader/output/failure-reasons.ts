@@ -12,8 +12,8 @@ export function kindOf({ id, verdict, failure }: TestResult): FailureKind {
 }
 
 /**
- * The function in which the first failure happened, if each of the others happened in it, or in a function that it
- * called.
+ * Returns the function in which the first failure happened, provided that all other failures happened in it or in its
+ * callees.
  */
 export function commonFunction(first: TestResult, others: readonly TestResult[]): string | undefined {
   const [place] = functionsOf(first);
@@ -23,8 +23,8 @@ export function commonFunction(first: TestResult, others: readonly TestResult[])
 }
 
 /**
- * The functions in the stack of a message, with their files: `rawGet labs/lab1/raw-api.ts`. Given code calls every
- * solution.
+ * Lists the functions in a message's stack, with their files: `rawGet labs/lab1/raw-api.ts`. Given code is omitted,
+ * because it appears in every stack.
  */
 function functionsOf({ failure }: TestResult): readonly string[] {
   const frames = [...failure!.message.matchAll(/^\s+at (?:async )?([\w$.]+) \((.+?)(?::\d+)+\)$/gm)];

@@ -26,8 +26,8 @@ const REPORT_PAGE: PageScript = {
 };
 
 /**
- * The script of a page as one string; by default, of the report page. It is built at first use, in 0.1 to 0.2 s, and
- * kept in `.cache/` under a hash of its sources. The npm package has it built.
+ * Returns the bundled script of a page, by default of the report page. The bundle is built on first use (0.1 to 0.2 s),
+ * and cached in `.cache/` under a hash of its sources. The npm package ships it prebuilt.
  * @throws if esbuild is not installed
  */
 export function htmlBundle(script = REPORT_PAGE): string {
@@ -56,14 +56,14 @@ function build({ entryPoint }: PageScript, folder: string, name: string): string
     write: false,
   });
   const bundle = outputFiles[0]!.text;
-  // Under another name first, so that another process never reads an incomplete file.
+  // Write under a temporary name first, so that another process never reads an incomplete file.
   const unfinished = join(folder, unfinishedName(name));
   writeFileSync(unfinished, bundle);
   replaceFile(unfinished, join(folder, name));
   return bundle;
 }
 
-/** Covers the names and contents of the sources, and the versions of the packages. */
+/** Hashes the names and contents of the sources, and the versions of the packages. */
 function sourceHash({ sources }: PageScript): string {
   const hash = createHash('sha256').update(readFileSync(join(PROJECT_ROOT, 'package-lock.json')));
   for (const folder of sources) {

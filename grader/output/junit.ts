@@ -18,7 +18,7 @@ function suite(part: PartResult): string {
   return `  <testsuite name="${escapeMarkup(part.part)}" ${counts}>\n${cases}  </testsuite>\n`;
 }
 
-/** An error is a test without a verdict. A failure is a lost point. */
+/** Chooses the JUnit element: `failure` if the solution lost the points, `error` if the test reached no verdict. */
 function elementOf({ verdict }: TestResult): 'failure' | 'error' {
   return verdict === 'unknown' ? 'error' : 'failure';
 }

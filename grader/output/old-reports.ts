@@ -27,13 +27,13 @@ export class OldReports {
   }
 
   /**
-   * @param results with the default seeds of the tests: with others, a test can pass although the run of a report still
+   * @param results must come from the default seeds: with other seeds, a test can pass although the reported run still
    *   fails
    */
   update(results: readonly TestResult[]): void {
     const written = new Map(Object.entries(this.cache.read()));
     for (const { id, verdict, failure } of results) {
-      // With other assumed parts, it is other code.
+      // The assumed parts belong to the key, because they change which code runs.
       const key = [id, ...[...this.assumed].sort()].join(' ');
       if (failure?.report != null) written.set(key, { ...written.get(key), ...hashesOf(failure.report) });
       if (verdict !== 'pass') continue;
@@ -55,7 +55,7 @@ function hashOf(file: string): string {
   return createHash('sha256').update(readFileSync(file)).digest('hex');
 }
 
-/** A file that cannot be removed stays: it costs nothing. */
+/** Removes a file if it still has this hash. Errors are ignored, because a leftover report does no harm. */
 function removeUnchanged(file: string, hash: string): void {
   try {
     if (existsSync(file) && hashOf(file) === hash) rmSync(file);

@@ -3,7 +3,7 @@ import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 
 /**
- * The difference from the best grade so far, for people. Empty if there was none.
+ * Formats the difference from the best grade so far. Empty if there is none.
  * @param columns the maximum length of a line
  */
 export function printDifference(differences: readonly GradeDifference[], columns: number): string {
@@ -16,10 +16,10 @@ export function printDifference(differences: readonly GradeDifference[], columns
   return ['Compared with your best grade:', ...lines, ''].join('\n');
 }
 
-/** The failures are above, and the other tests pass. */
+/** The maximum number of tests to name. The results above already show the failures in detail. */
 const LISTED_MAX = 3;
 
-/** `lab1: 5 points lost; now fail: closed-reader, real-grpc` */
+/** Formats the difference for one part: `lab1: 5 points lost; now fail: closed-reader, real-grpc`. */
 function printPart({ part, points, nowPassing, nowFailing }: GradeDifference): string {
   const list = (label: string, tests: readonly string[]): string => {
     const names = tests.slice(0, LISTED_MAX).map((id) => id.replace(`${part}/`, ''));

@@ -18,14 +18,14 @@ export interface ReasonStyle {
 }
 
 const INDENT = '    ';
-/** If a person has selected one test, there is room for more. */
+/** The maximum number of lines of a failure message. There is room for more if the user selected a single test. */
 const MESSAGE_LINES_MAX = { one: 25, several: 12 };
-/** Lines with the names of the tests that failed for the same reason. */
+/** The maximum number of lines that list the tests which failed for the same reason. */
 const NAME_LINES_MAX = 3;
 const OTHER_PLACES_MAX = 2;
 
 /**
- * Why tests failed, in at most `maxLines` lines: the reason to work on now in full, and the beginning of each other
+ * Explains why tests failed, in at most `maxLines` lines: the first reason in full, and the beginning of each other
  * one.
  */
 export function printReasons(failed: readonly TestResult[], maxLines: number, style: ReasonStyle): string[] {
@@ -35,7 +35,7 @@ export function printReasons(failed: readonly TestResult[], maxLines: number, st
   return [...lines, ...printOthers(first[0]!, others, maxLines - lines.length, style)];
 }
 
-/** One test explains the reason. The others are named. */
+/** Prints one reason: the details of one test, and the names of the others. */
 function printReason(tests: readonly TestResult[], maxMessageLines: number, style: ReasonStyle): string[] {
   const { colors } = style;
   const shown = tests[0]!;
@@ -47,7 +47,7 @@ function printReason(tests: readonly TestResult[], maxMessageLines: number, styl
     `${INDENT}${colors.red(`${shown.verdict}: ${rule}`)}`,
     ...printMessage(message, maxMessageLines, style),
     ...printOtherPlaces(shown, tests, style),
-    // One line, so that it can be copied.
+    // Keep the command on one line, so that it can be copied.
     `${INDENT}${colors.dim(seed === null ? 'replay:' : `seed ${seed}:`)} ${colors.cyan(replay)}`,
     ...(report === null ? [] : [`${INDENT}${colors.dim('report:')} ${report}`]),
     ...(read === undefined ? [] : indented(`read: ${pagePaths(read)}`, style)).map((line) => colors.dim(line)),
@@ -79,9 +79,9 @@ function printMessage(message: string, maxLines: number, style: ReasonStyle): st
   ];
 }
 
-/** Where else in the solution the same error came from. */
+/** Lists the other places in the solution that raised the same error. */
 function printOtherPlaces(shown: TestResult, tests: readonly TestResult[], { colors }: ReasonStyle): string[] {
-  // The stack of a loop names any of its lines.
+  // Skip endless loops: their stacks point to arbitrary lines of the same loop.
   if (isEndless(shown.failure!)) return [];
   const places = [...new Set(tests.flatMap(({ failure }) => firstFrame(failure!.message) ?? []))];
   const isGiven = (place: string): boolean => /\(cluster[\\/]/.test(place);
@@ -104,7 +104,7 @@ function printSame(shown: TestResult, tests: readonly TestResult[], style: Reaso
   return indented(text(count), style);
 }
 
-/** The beginning of each other message, in two lines if there is room. */
+/** Prints the beginning of each remaining reason's message, in two lines if there is room. */
 function printOthers(
   first: TestResult,
   reasons: readonly (readonly TestResult[])[],
@@ -149,7 +149,7 @@ function partOf(id: string): string {
   return id.split('/')[0]!;
 }
 
-/** Without the name of the part if it is `part`. */
+/** Returns a test's id, without the prefix if the test belongs to `part`. */
 function nameIn(part: string, id: string): string {
   return id.startsWith(`${part}/`) ? id.slice(part.length + 1) : id;
 }

@@ -24,18 +24,21 @@ interface Paint extends TextStyle {
 }
 
 /**
- * Type errors and failures should fit on one screen of 40 lines, with the lines before them (see `GradeProgress`), the
- * sum, and the comparison with the best grade.
+ * The line limit for type errors and failures. With the progress lines (see `GradeProgress`), the total and the
+ * comparison with the best grade, they fit on a screen of 40 lines.
  */
 const FAILURE_LINES_MAX = 27;
 
-/** The results for people. If a test failed: why, and the sum. Otherwise a table of all tests, and the sum. */
+/**
+ * Formats the results for the terminal: the reasons of the failures, or a table of all tests if none failed. The total
+ * follows.
+ */
 export function printResults(graded: GradeResults, options: PrintOptions): string {
   const results = visibleTexts(graded);
   const colors = pc.createColors(options.color);
   const paint = { ...options, colors, remembered: options.remembered ?? new Set<string>() };
   const failed = results.parts.flatMap((part) => part.tests.filter((test) => test.failure !== undefined));
-  // First: the exact line of a mistake, if the compiler has found it.
+  // Type errors come first, because they give the exact line of a mistake.
   const typeErrors = printTypeErrors(options.typeErrors.map(visibleText), paint);
   const reasons = printReasons(failed, FAILURE_LINES_MAX - typeErrors.length, paint);
   return [
@@ -77,7 +80,7 @@ function printSum(results: GradeResults, failed: readonly TestResult[], paint: P
 
 interface Summary {
   readonly sum: string;
-  /** What the sum consists of. */
+  /** A breakdown of the total. */
   readonly of: string;
   readonly all: boolean;
 }
@@ -96,7 +99,10 @@ function passOrFail({ parts, interrupted }: GradeResults): Summary {
   return { sum: `${part}: ${hasFailed ? 'fail' : all ? 'pass' : 'no result'}`, of: quantity(seeds, 'seed'), all };
 }
 
-/** `passed: 7 of 21 tests`, for several parts `passed: lab1 21 of 21 tests, lab2aa 3 of 14`. */
+/**
+ * Formats the counts of passed tests: `passed: 7 of 21 tests`, or for several parts
+ * `passed: lab1 21 of 21 tests, lab2aa 3 of 14`.
+ */
 function countPassed(parts: readonly PartResult[]): string {
   const counts = parts
     .filter(({ tests }) => tests.length > 0)
@@ -115,7 +121,7 @@ function countRemembered({ parts }: GradeResults, remembered: ReadonlySet<string
   return remembered.size === 0 ? '' : `, ${remembered.size} of ${quantity(tests, 'test')} remembered`;
 }
 
-/** The points of these tests are missing in the sum, but nobody has lost them. */
+/** Lists the tests without a verdict. Their points are missing from the total, but the solution has not lost them. */
 function printUnknown({ parts }: GradeResults, columns: number): string[] {
   const unknown = parts.flatMap(({ tests }) => tests).filter(({ verdict }) => verdict === 'unknown').length;
   if (unknown === 0) return [];

@@ -14,7 +14,7 @@ export interface TableStyle {
 
 const HEAD = ['test', 'points', 'result', 'seeds', 'events'];
 
-/** One row per test, with as many columns as fit. The first two say everything that a person must know. */
+/** Formats one row per test, with as many columns as fit. The first two columns have the essential information. */
 export function printTable(results: GradeResults, style: TableStyle): string {
   const rows = results.parts.flatMap((part) => partRows(part, style));
   const tables = [HEAD.length, 3, 2].map((columns) => tableOf([HEAD, ...rows].map((row) => row.slice(0, columns))));

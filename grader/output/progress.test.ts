@@ -17,7 +17,7 @@ function failingRun(id: string, seed: number, message: string): TestRun {
   return run;
 }
 
-/** The lines that stay on a terminal of 40 columns when two tests fail, first at a high seed, and then finish. */
+/** Returns the permanent output on a terminal of 40 columns when two tests fail at a high seed and later finish. */
 function linesOf(showsFailuresAtOnce: boolean, isTTY = true): { beforeEnd: string[]; atEnd: string[] } {
   let written = '';
   const out = { isTTY, columns: 40, write: (text: string) => (written += text) } as unknown as WriteStream;

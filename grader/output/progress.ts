@@ -11,23 +11,23 @@ import type { TestRun } from '#grader/run/test-run';
 import { canRedraw, styleFor } from './terminal';
 
 /**
- * Shows the progress of a grade: one changing line on a terminal, and lines that stay for the first tests that fail.
+ * Shows the progress of a grade: a status line that is redrawn on a terminal, and permanent lines for the first failing
+ * tests.
  */
 export interface GradeProgress {
   update(run: TestRun): void;
   finished(run: TestRun): void;
-  /** So many failures are being shrunk. */
+  /** Reports how many failures are being shrunk. */
   shrinking(failures: number): void;
   stop(): void;
 }
 
 /** The tests that will run. */
 export interface ProgressPlan extends Pick<Selection, 'tests'> {
-  /** Points of tests that need not run. */
+  /** The points of the tests that passed before and need not run again. */
   readonly earned: number;
   /**
-   * On a terminal, say at the first failing seed of a test what was wrong. The smallest failing seed may still be
-   * running.
+   * Whether a terminal shows a test's failure as soon as any seed fails, although smaller seeds may still be running.
    */
   readonly showsFailuresAtOnce: boolean;
 }
@@ -36,7 +36,10 @@ export function makeProgress(plan: ProgressPlan, out: NodeJS.WriteStream): Grade
   return canRedraw(out) ? new TerminalProgress(plan, out) : new PlainProgress(out);
 }
 
-/** One mistake fails many tests, and the results list them all. So only the first failures are shown before. */
+/**
+ * The maximum number of failures shown while the tests run. One mistake often fails many tests, and the results list
+ * them all.
+ */
 const FAILURES_SHOWN_MAX = 2;
 
 function failureLine(run: TestRun, out: NodeJS.WriteStream): string {
@@ -50,7 +53,7 @@ class PlainProgress implements GradeProgress {
   constructor(private readonly out: NodeJS.WriteStream) {}
 
   update(): void {
-    // A log shows only lines that stay.
+    // A log file has no status line to update.
   }
 
   finished(run: TestRun): void {
@@ -58,7 +61,7 @@ class PlainProgress implements GradeProgress {
   }
 
   shrinking(): void {
-    // The results follow.
+    // Nothing to print: the results follow.
   }
 
   stop(): void {
@@ -78,7 +81,7 @@ class TerminalProgress implements GradeProgress {
   private readonly seedsDone = new Map<string, number>();
   private readonly seedsPlanned: number;
   private readonly timer: NodeJS.Timeout;
-  /** Ids of tests. */
+  /** The ids of the tests that have failed. */
   private readonly failed = new Set<string>();
   /** The beginnings of messages that are on the screen. */
   private readonly shown = new Set<string>();
@@ -121,7 +124,7 @@ class TerminalProgress implements GradeProgress {
     this.out.write('\n');
   }
 
-  /** Once per test, above the changing line. */
+  /** Prints a test's failure once, above the status line. */
   private showFailure(run: TestRun): void {
     if (run.verdict() === 'pass' || this.failed.has(run.test.id)) return;
     this.failed.add(run.test.id);
@@ -131,7 +134,10 @@ class TerminalProgress implements GradeProgress {
     this.draw();
   }
 
-  /** The beginning of the message. One mistake often fails many tests with the same message, which is shown once. */
+  /**
+   * Returns the beginning of the failure message, unless it was shown already: one mistake often fails many tests with
+   * the same message.
+   */
   private messageLine(run: TestRun): string {
     const [first] = run.smallestFailure!.failure.message.split('\n', 1);
     if (this.shown.has(first!)) return '';
@@ -139,7 +145,10 @@ class TerminalProgress implements GradeProgress {
     return `  ${wrapCell(first!, this.columns - '  '.length, 1).join('')}\n`;
   }
 
-  /** A line that the terminal breaks could not be deleted. Some terminals say that they have 0 columns. */
+  /**
+   * The width of the status line, which must not wrap because it could not be erased then. Some terminals report 0
+   * columns.
+   */
   private get columns(): number {
     return (this.out.columns || COLUMNS_UNKNOWN) - 1;
   }

@@ -7,7 +7,10 @@ import type { FailureReport } from '#harness/report/report-data';
 import { actorsOf, reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
 
-/** What the report of a failure shows. @param replay the command that repeats the run */
+/**
+ * Builds the data that the report of a failure shows.
+ * @param replay the command that repeats the run
+ */
 export function reportData(
   { test, smallestFailure }: TestRun,
   explained: ExplainedFailure,
@@ -27,14 +30,16 @@ export function reportData(
     references: test.references,
     docs: pagePaths(docsOf(test, property)),
     replay,
-    // The debugger shows only stores that run by themselves. Its command names the same run.
+    // The debugger can show only simulated stores, not scripted tests. Its command takes the same arguments as the
+    // replay command.
     debug: isScripted || part.at(-1)!.at === 0 ? undefined : replay.replace('typekv grade', 'typekv debug'),
     ...(isWithoutPoints(test.part) && { hasHints: false }),
-    // Transactions need few of the milliseconds of a run.
+    // For a transaction anomaly, use steps: the transactions take only a few milliseconds, so a time axis would squeeze
+    // them together.
     axis: isScripted || anomaly !== undefined ? 'step' : 'time',
     leftOut,
     actors: actorsOf(events),
-    // Faults and the history belong to the stores of the simulation. A scripted part has none.
+    // Faults and the history exist only for simulated stores, not in a scripted test.
     faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),
     events,
     illegalOperations: operations ?? [],

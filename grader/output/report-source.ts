@@ -8,9 +8,9 @@ import type { TestRun } from '#grader/run/test-run';
 
 import { reportData } from './report-data';
 
-/** What the files of a report are made of: plain JSON. */
+/** The plain JSON data from which the files of a report are generated. */
 export interface ReportSource {
-  /** The path of its files, without their endings. It has `/` on every system, because pages link to it. */
+  /** The path of the report's files, without extension. It uses `/` on every system, because pages link to it. */
   readonly base: string;
   readonly replay: ReplayFile;
   readonly report: FailureReport;

@@ -1,20 +1,20 @@
 /** The properties of an output stream that decide how text is printed. */
 export interface TextOutput {
   readonly isTTY?: boolean;
-  /** Undefined if it is no terminal, 0 if the terminal does not know. */
+  /** The width: undefined if the stream is not a terminal, 0 if the terminal does not report it. */
   readonly columns?: number;
 }
 
-/** How text for people is printed. */
+/** The style of human-readable output. */
 export interface TextStyle {
   readonly color: boolean;
-  /** The maximum length of a line that can be broken. */
+  /** The width at which lines are wrapped. */
   readonly columns: number;
 }
 
-/** Longer lines are hard to read. */
+/** The maximum width for wrapping, because longer lines are hard to read. */
 const COLUMNS_MAX = 80;
-/** In less space, breaking lines makes a text harder to read than a terminal does. */
+/** The minimum width for wrapping. In less space, the terminal's own wrapping is easier to read. */
 const COLUMNS_MIN = 40;
 
 export function styleFor(out: TextOutput, environment: NodeJS.ProcessEnv = process.env): TextStyle {

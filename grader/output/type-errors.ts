@@ -2,7 +2,7 @@ import { quantity } from '#kit/quantity';
 
 const SHOWN_MAX = 3;
 
-/** The number of type errors, and the first ones. The terminal and the page of a submission show the same. */
+/** Returns the number of type errors and the first few. The terminal and the page of a submission both use it. */
 export function firstTypeErrors(errors: readonly string[]): {
   readonly title: string;
   readonly lines: readonly string[];

@@ -24,7 +24,10 @@ export function writeReport({ base, replay, report }: ReportSource): void {
   writeFileSync(`${base}.html`, renderReport(visibleTexts(report), htmlBundle()));
 }
 
-/** The reports of the failures of one grade. A folder that cannot be written costs the reports, never the results. */
+/**
+ * Writes the reports for the failures of one grade. If the folder is not writable, the reports are skipped and the
+ * grade still succeeds.
+ */
 export class Reports {
   /** The paths of the pages, by test. */
   private readonly written = new Map<string, string>();
@@ -49,7 +52,9 @@ export class Reports {
     }
   }
 
-  /** Writes the report of each failure until `isOver`. Signals are handled between two reports. */
+  /**
+   * Writes the report of each failure, and stops early when `isOver` returns true. Signals are handled between reports.
+   */
   async writeAll(runs: readonly TestRun[], isOver: () => boolean): Promise<void> {
     for (const run of runs) {
       await hostTurn();

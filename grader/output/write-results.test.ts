@@ -1,6 +1,6 @@
 /**
- * Goal: what the machine or TypeKV has done wrong costs no points in any file. Method: the files of results with and
- * without a verdict.
+ * Goal: a failure of the machine or of TypeKV never appears as lost points in a result file.
+ * Method: write the result files for tests with and without a verdict.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -18,7 +18,7 @@ export interface ResultFiles {
 }
 
 /**
- * Called before the grade, so that no result is lost after it.
+ * Checks that the result files can be written. It runs before the grade, so that no results are lost afterwards.
  *
  * @throws UsageError for a file that cannot be written
  */
@@ -42,7 +42,7 @@ function isWritable(file: string): boolean {
 }
 
 /**
- * Call it when the results have been shown: a file that cannot be written must not cost them.
+ * Writes the result files. Call it after printing the results, so that a write error cannot hide them.
  *
  * @returns one sentence for each file that was not written
  */
@@ -58,7 +58,7 @@ export function writeResults(
 }
 
 /**
- * Writes the file of an option.
+ * Writes the file that a command-line option names.
  *
  * @returns why it was not written; empty if it was, or if the option was not given
  */
@@ -78,15 +78,16 @@ export function asJson(value: unknown): string {
 }
 
 /**
- * Gradescope takes every valid file for a complete grade, so a test without a verdict would cost points. If the file
- * has no JSON, it shows that the autograder has failed, and the instructor can run it again.
+ * Writes the file for Gradescope. Gradescope treats any valid file as a complete grade, so a test without a verdict
+ * would cost points. In that case the file is not JSON: Gradescope then reports a failed autograder, and the instructor
+ * can run it again.
  */
 function writeGradescope(file: string | undefined, results: GradeResults): string[] {
   const reason = whyIncomplete(results);
   if (reason === undefined || file === undefined)
     return writeFile('gradescope', file, () => asJson(gradescope(visibleTexts(results))));
   const message = `no results for Gradescope, because ${reason}. Grade again.`;
-  // Not an empty file, and not the one of an earlier grade: a person who opens it sees the reason.
+  // Write the reason into the file, instead of leaving it empty or keeping the results of an earlier grade.
   return [`--gradescope ${file}: ${message}`, ...writeFile('gradescope', file, () => `TypeKV has ${message}\n`)];
 }
 

@@ -4,8 +4,8 @@ import type { Solution } from '#grader/run/plan/solution';
 import { SolutionCache } from './solution-cache';
 
 /**
- * The seed with which each test of one solution folder failed when it last ran, in `.cache/failed-seeds/`. It only
- * decides what runs first, so it counts whatever has changed since.
+ * Remembers, in `.cache/failed-seeds/`, the seed at which each test of a solution last failed. The seeds only decide
+ * what runs first, so they need no invalidation when files change.
  */
 export class FailedSeeds {
   private readonly cache: SolutionCache<number>;
@@ -21,7 +21,10 @@ export class FailedSeeds {
     return this.seeds[testId];
   }
 
-  /** Tests without a result keep their seed: the grade was interrupted, or was of other tests. */
+  /**
+   * Saves the failing seeds. A test without a result, because it was not selected or was interrupted, keeps its old
+   * seed.
+   */
   save(results: readonly TestResult[]): void {
     const seeds = new Map(Object.entries(this.cache.read()));
     for (const { id, failure } of results) {

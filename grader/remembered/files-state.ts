@@ -5,23 +5,24 @@ import { join, relative, sep } from 'node:path';
 import { folded } from '#harness/workers/loader/find-file';
 import { decodeText } from '#kit/decode-text';
 
-/** Some files at one moment. */
+/** A fingerprint of a set of files at one moment. */
 export interface FilesState {
-  /** Equal for files with equal names and texts. Line ends do not count. */
+  /** A hash of the files' names and contents, ignoring the kind of line endings. */
   readonly hash: string;
-  /** Differs after a write, also if the text is the same again. */
+  /** Changes with every write, even one that restores the same content. */
   readonly stamp: string;
   /** When the last file was written or renamed. Milliseconds since 1970. */
   readonly changedMs: number;
 }
 
-/** A solution file with more bytes is refused when it is loaded. Reading stops here: the file could be of any size. */
+/** The maximum number of bytes to read from a file. The loader rejects larger solution files anyway. */
 const MAX_BYTES = 1_000_000;
 
 /**
- * The files of a part's folder that a test can load. Tests of the student count only if a source file may load them.
+ * Fingerprints the files of a part's folder that a test can load. The student's own tests count only if a source file
+ * may load them.
  *
- * @returns `undefined` if that is not known: the folder is a link, or a file cannot be read
+ * @returns `undefined` if the folder is a link, or a file cannot be read
  */
 export function partState(folder: string): FilesState | undefined {
   return unlessUnreadable(() => {
@@ -36,19 +37,19 @@ export function partState(folder: string): FilesState | undefined {
 const OWN_FOLDERS = ['kit', 'cluster', 'server', 'sql', 'releases', 'harness', 'grader', 'teach'];
 
 /**
- * The names and versions of packages, and the settings of the compiler. npm writes the second one: it lists the
- * installed packages.
+ * Files that record package versions and compiler settings. npm writes the second one, which lists the installed
+ * packages.
  */
 const OWN_FILES = ['package-lock.json', 'node_modules/.package-lock.json', 'package.json', 'tsconfig.json', 'typekv'];
 
-/** Our own tests and the solutions that they grade. */
+/** Matches TypeKV's own tests and the mutants, which graded tests never load. */
 const IS_TEST = /\.test\.ts$|^zoo[\\/]/;
 
 /**
- * The files of TypeKV that a test can load or that decide its verdict, with the packages.
+ * Fingerprints the files and packages of TypeKV that a test can load or that decide its verdict.
  *
  * @param root the folder of TypeKV
- * @param before an earlier state. If no file was written since, no file is read.
+ * @param before an earlier state; if no file was written since, no file is read
  */
 export function typekvState(root: string, before?: FilesState): FilesState | undefined {
   return unlessUnreadable(() => {
@@ -63,7 +64,8 @@ export function typekvState(root: string, before?: FilesState): FilesState | und
 }
 
 /**
- * Each part with its length, so that other parts have another hash. Much faster than JSON for the text of all files.
+ * Hashes a list of strings. Each is prefixed with its length, so that different lists differ. This is much faster than
+ * JSON for large texts.
  */
 function hashOf(parts: readonly string[]): string {
   const hash = createHash('sha256');
@@ -74,13 +76,13 @@ function hashOf(parts: readonly string[]): string {
 interface FoundFile {
   readonly name: string;
   readonly path: string;
-  /** Where a link leads, relative to the folder. */
+  /** The target of a symbolic link, relative to the folder. */
   readonly target: string;
   readonly status: Stats;
 }
 
 interface ReadFile extends FoundFile {
-  /** Empty for what is no regular file. */
+  /** The content; empty if this is not a regular file. */
   readonly text: string;
 }
 
@@ -135,7 +137,7 @@ function entriesBelow(folder: string, prefix: string): readonly Entry[] {
   });
 }
 
-/** Nothing for a link that leads nowhere: some editors mark an open file so. */
+/** Reads one directory entry. Dangling links are skipped, because some editors use them to mark open files. */
 function findEntry(folder: string, { name, isLink }: Entry): readonly FoundFile[] {
   const path = folder + sep + name;
   const status = statSync(path, { throwIfNoEntry: false });
@@ -146,7 +148,7 @@ function findEntry(folder: string, { name, isLink }: Entry): readonly FoundFile[
 
 function read(file: FoundFile): ReadFile {
   const { path, status } = file;
-  // Only regular files: reading from a pipe could last forever.
+  // Read only regular files: reading from a pipe could block forever.
   const text =
     status.isFile() && status.size <= MAX_BYTES ? decodeText(readFileSync(path)) : `${status.mode} ${status.size}`;
   return { ...file, text };

@@ -10,10 +10,12 @@ import type { FilesState } from './files-state';
 
 const NAME = 'typekv-files.json';
 
-/** After a shorter time, a file could change again without a difference in its times. */
+/**
+ * The minimum age of files whose state is cached. A younger file could change again without changing its timestamps.
+ */
 const SETTLED_MS = 2_000;
 
-/** The state of TypeKV's own files in the last grade, so that a grade need not read them all. */
+/** Reads the fingerprint of TypeKV's own files from the last grade, so that this grade need not read them all. */
 export function readLastState(): FilesState | undefined {
   try {
     const state = JSON.parse(decodeText(readFileSync(join(cacheFolder('results'), NAME)))) as unknown;

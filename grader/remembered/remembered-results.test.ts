@@ -94,7 +94,7 @@ test('continuous integration remembers nothing', () => {
   expect(remembered().of(plan)).toBeUndefined();
 });
 
-/** An invented verdict: a function of all texts that a test of the part can load. */
+/** A fake test run, whose verdict is a function of all files that a test of the part can load. */
 function run({ test }: PlannedTest): TestResult {
   const loaded = SOLUTION_FILES.filter((file) => !file.includes('.test.') && file.slice(0, 5) <= test.part.slice(0, 5));
   const texts = [...GIVEN_FILES, ...loaded.map((file) => `labs/${file}`)].map((file) =>

@@ -14,22 +14,22 @@ interface Remembered {
   readonly result?: TestResult;
 }
 
-/** The type check among the ids of tests. */
+/** The pseudo test id under which the type check is remembered. */
 const TYPE_CHECK = 'type check';
 
 /**
- * The newest passes and failures of each test: an edit that is undone needs no new run, also if many other edits were
- * graded meanwhile. Only `next` uses failures.
+ * How many recent passes and failures are kept per test, so that undoing an edit needs no new run even after many other
+ * edits. Only `typekv next` uses the failures.
  */
 const PASSES_PER_TEST = 20;
 const FAILURES_PER_TEST = 2;
 
-/** A longer message is cut: only `next` shows it. */
+/** Longer failure messages are truncated. Only `typekv next` shows them. */
 const MAX_MESSAGE = 2_000;
 
 /**
- * Results of the tests of one solution folder, in `.cache/results/`. A result counts as long as the inputs of its test
- * are the same. Make this object before a worker gets a task.
+ * A cache of test results for one solution folder, in `.cache/results/`. A result is valid as long as the inputs of its
+ * test are unchanged. Create this object before any worker gets a task.
  */
 export class RememberedResults {
   private readonly cache: SolutionCache<readonly Remembered[]>;
@@ -52,7 +52,7 @@ export class RememberedResults {
     return this.find(plan.test.id, this.files.of(plan))?.result;
   }
 
-  /** The result for a grade, which runs a test that failed again, for its report. */
+  /** Returns a cached result only if it is a pass. A grade runs failed tests again, to produce their reports. */
   passed(plan: PlannedTest): TestResult | undefined {
     const result = this.of(plan);
     return result?.verdict === 'pass' ? { ...result, cpuSeconds: 0 } : undefined;
@@ -70,7 +70,8 @@ export class RememberedResults {
   }
 
   /**
-   * Saves results of tests that have run. If a file was written meanwhile, it is not known what ran.
+   * Saves the results of tests that have run. A result is skipped if one of its input files was written meanwhile,
+   * because it is unknown which version ran.
    *
    * @param correct the parts in which a type check found no errors
    */
@@ -99,12 +100,18 @@ function newest(results: readonly Remembered[]): readonly Remembered[] {
   return [...passes, ...failures];
 }
 
-/** The results of continuous integration are for others, who expect that the tests ran. */
+/**
+ * Whether this process runs in CI. Cached results are not used there, because readers of CI results expect that the
+ * tests ran.
+ */
 export function isContinuousIntegration(): boolean {
   return (process.env['CI'] ?? '') !== '';
 }
 
-/** The CPU time of a grade depends on its other tests, too. A test without a verdict says nothing about the code. */
+/**
+ * Whether a result depends only on the test's inputs, and so can be cached. An exhausted CPU budget also depends on
+ * other tests, and a test without a verdict says nothing about the code.
+ */
 function dependsOnInputs({ verdict, failure }: TestResult): boolean {
   return verdict !== 'unknown' && failure?.rule !== 'cpu time';
 }

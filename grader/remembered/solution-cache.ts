@@ -8,7 +8,7 @@ import type { Solution } from '#grader/run/plan/solution';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { decodeText } from '#kit/decode-text';
 
-/** The maximum number of files of one kind. A folder may be graded once and never again, for example a submission. */
+/** The maximum number of cache files of one kind. Many folders, such as submissions, are graded only once. */
 const MAX_FILES = 500;
 
 /** Data about one solution folder, in the file `.cache/NAME/….json`. */
@@ -24,7 +24,7 @@ export class SolutionCache<Entry> {
     this.file = `${createHash('sha256').update(realpathSync(solution.folder)).digest('hex').slice(0, 16)}.json`;
   }
 
-  /** Empty if there is no such file, or if it is not ours. */
+  /** Reads the entries. Empty if the file is missing or is not a valid cache file. */
   read(): Record<string, Entry> {
     try {
       const content = JSON.parse(decodeText(readFileSync(join(this.folder, this.file)))) as unknown;
@@ -34,7 +34,7 @@ export class SolutionCache<Entry> {
     }
   }
 
-  /** A folder that cannot be written costs the data, never the results of the grade. */
+  /** Writes the entries. Write errors are ignored, because the grade must not fail for lack of a cache. */
   write(entries: Readonly<Record<string, Entry>>): void {
     try {
       const made = join(this.folder, unfinishedName(this.file));
@@ -47,7 +47,7 @@ export class SolutionCache<Entry> {
   }
 }
 
-/** Removes the files that were written first, until `max` are left. */
+/** Removes the oldest files until `max` are left. */
 export function removeOldest(folder: string, max: number): void {
   const files = readdirSync(folder).filter((name) => /^[0-9a-f]{16}\.json$/.test(name));
   if (files.length <= max) return;

@@ -87,7 +87,7 @@ test('the flags of Node count', () => {
 });
 
 test('the folders of TypeKV whose code a worker loads are those that count', () => {
-  // The names `#…` that graded code can import, without the parts.
+  // The `#…` import aliases that graded code can use, except those of the parts.
   const { imports } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as { imports: object };
   const folders = Object.keys(imports).map((name) => name.slice(1).split('/')[0]!);
   const counted = new Set(GIVEN_FILES.map((file) => file.split('/')[0]));
@@ -105,7 +105,7 @@ test('if a file of TypeKV was written after this process started, there is no ke
   const keyOf = (): string | undefined => new InputFiles(course.folders).of(planOf('lab1'))?.key;
   const started = performance.timeOrigin;
   try {
-    // The real start does not serve: somebody may save a file while the tests run.
+    // Fake the process's start time, so that the test passes even if a file is saved while it runs.
     Object.defineProperty(performance, 'timeOrigin', { value: Infinity, configurable: true });
     expect(keyOf()).toBeDefined();
     Object.defineProperty(performance, 'timeOrigin', { value: 0, configurable: true });

@@ -15,16 +15,16 @@ import { readLastState, writeLastState } from './last-state';
 export interface TestInputs {
   /** Equal inputs have equal keys. */
   readonly key: string;
-  /** Differs after a write to one of the files, also if the key is the same again. */
+  /** Changes with every write to one of the files, even if the key stays the same. */
   readonly stamp: string;
 }
 
-/** TypeKV when this process first looked. */
+/** The fingerprint of TypeKV's files when this process first read it. */
 let loaded: FilesState | undefined;
 
 /**
- * `undefined` after an edit: this process and its workers may have loaded the old code, and another worker loads the
- * new one.
+ * The fingerprint of the TypeKV code that this process runs. `undefined` after an edit, because some workers may then
+ * have the old code and others the new.
  */
 function loadedState(): FilesState | undefined {
   const before = loaded ?? readLastState();
@@ -36,8 +36,8 @@ function loadedState(): FilesState | undefined {
 }
 
 /**
- * The files that tests can load, as they are when it is made. The process that starts the grade reads them itself: it
- * does not ask a worker, in which the solution runs.
+ * A fingerprint of the files that tests can load, taken at construction. The grader's main process reads them itself,
+ * because workers run the solution and cannot be trusted.
  */
 export class InputFiles {
   private readonly typekv: FilesState | undefined;
@@ -63,7 +63,7 @@ export class InputFiles {
   }
 
   /**
-   * @returns `undefined` if the result does not only depend on files and seeds, as on real sockets, or if a file cannot
+   * @returns `undefined` if the result depends on more than files and seeds (as on real sockets), or if a file cannot
    *   be read
    */
   of({ test, firstSeed, seeds, variation }: PlannedTest): TestInputs | undefined {

@@ -25,7 +25,7 @@ interface Outcome {
   readonly verdict: string;
   readonly property: string;
   readonly message: string;
-  /** The verdict of a test that does not. */
+  /** The verdict of a test that does not run the broken code. */
   readonly other: string;
 }
 

@@ -26,7 +26,7 @@ test(
     const budget = new CpuBudget('grade', 0.01);
     const runs = await runTests(pool, folders, select({ parts: ['lab1'], seeds: 2 }).tests.slice(0, 4), { budget });
     pool.close();
-    // The last to start: the time was used up before.
+    // The last test starts when the budget is already used up.
     const { failure } = runs.at(-1)!.smallestFailure!;
     expect([failure.verdict, failure.property]).toEqual(['crash', 'cpu time']);
     expect(failure.message).toContain('the CPU time of the whole grade, 0.01 s');

@@ -2,16 +2,13 @@ import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 
 import type { PlannedTest } from './plan/plan';
 
-/**
- * CPU time of one test with the seeds of the catalogue: the sum over its runs, and the search for a shrunk run.
- * Seconds.
- */
+/** The CPU budget of one test with its default seeds, in seconds. It covers all runs and shrinking. */
 const CPU_SECONDS_PER_TEST = 300;
 
-/** CPU time of one grade with the seeds of the catalogue. Seconds. */
+/** The CPU budget of one grade with the default seeds, in seconds. */
 const CPU_SECONDS_PER_GRADE = 3_600;
 
-/** More seeds than the catalogue's have more time in proportion. */
+/** Returns the CPU budget of a grade. It grows in proportion if more than the default seeds are planned. */
 export function gradeBudget(planned: readonly PlannedTest[]): CpuBudget {
   return new CpuBudget('grade', CPU_SECONDS_PER_GRADE * Math.max(1, ...planned.map(shareOfSeeds)));
 }

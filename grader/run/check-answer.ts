@@ -2,8 +2,8 @@ import { isRecord } from '#harness/workers/pool/protocol';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
 
 /**
- * Whether a worker's answer can be one to its task. A worker runs the code of a solution, so the parent takes nothing
- * from it on trust: an answer of another shape, about other seeds or of an unreasonable size costs the test.
+ * Validates a worker's answer against its task. A worker runs the solution's code, so the parent does not trust it: an
+ * answer with the wrong shape, other seeds or an unreasonable size fails the test.
  */
 export function isTaskResult(value: unknown, task: GradeTask): value is TaskResult {
   if (!isRecord(value) || value.kind !== task.kind) return false;
@@ -51,7 +51,7 @@ function isOutputLine(line: unknown): boolean {
 
 const VERDICTS: readonly unknown[] = ['violation', 'stuck', 'crash', 'unknown'];
 
-/** Characters: more than any message that TypeKV writes. */
+/** The maximum length of a text, in characters. It exceeds any message that TypeKV writes. */
 const MAX_TEXT = 1_000_000;
 const MAX_SHORT_TEXT = 1_000;
 

@@ -3,14 +3,14 @@ import type { PartResult, TestResult } from './results';
 /** The difference between two grades of a part. */
 export interface GradeDifference {
   readonly part: string;
-  /** Above 0: gained. */
+  /** The change in points; positive if points were gained. */
   readonly points: number;
-  /** Ids of tests. */
+  /** The ids of the tests that failed before and pass now. */
   readonly nowPassing: readonly string[];
   readonly nowFailing: readonly string[];
 }
 
-/** Compares the tests that both grades have. A test that could not be decided is not compared. */
+/** Compares the tests that both grades have. Tests without a verdict are skipped. */
 export function compareGrades(before: PartResult, after: PartResult): GradeDifference {
   const pairs = after.tests.flatMap((test) => {
     const earlier = before.tests.find(({ id }) => id === test.id);

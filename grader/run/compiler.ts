@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
 
 /**
- * The program of the compiler, with its first arguments. The native compiler needs a fifth of the time, and exists for
- * most systems.
+ * Returns the command that starts the TypeScript compiler. The native compiler is preferred: it is five times faster,
+ * and exists for most systems.
  */
 export function compilerCommand(): [string, ...string[]] {
   try {

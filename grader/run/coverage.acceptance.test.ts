@@ -11,7 +11,7 @@ import { select } from './plan/plan';
 import { runTests } from './run-tests';
 import { findSolution, foldersFor } from './plan/solution';
 import type { TestRun } from './test-run';
-/** In this run and the next one, no batch in flight survives a crash. */
+/** With this seed and the next one, no batch in flight survives a crash. */
 const SEED_BASE = 6;
 
 let pool: GradePool;
@@ -32,7 +32,7 @@ test('a test whose seeds miss a coverage point continues with the next seeds unt
   const longer = await run({});
   expect(longer.verdict()).toBe('pass');
   expect(longer.summary().seedsRun).toBeGreaterThan(2);
-  // Always whole rounds, so that the number of workers does not change the trace.
+  // Extra seeds run in whole rounds, so that the number of workers does not change the trace.
   expect(longer.summary().seedsRun % 2).toBe(0);
 });
 

@@ -56,9 +56,9 @@ test('the counter of the solution changes the trace, so that the test above can 
 });
 
 /**
- * The loader cannot refuse this: V8 optimizes a function while it runs, at a time that depends on the machine, and the
- * frames of an optimized function are smaller. So the depth that a recursion reaches before the stack overflows changes
- * at some call: of each of these functions at another one.
+ * A source of nondeterminism that the loader cannot block. V8 optimizes a function at a machine-dependent time, and
+ * optimized frames are smaller. So the recursion depth at which the stack overflows changes at some call, a different
+ * one for each of these functions.
  */
 const DEPTHS = Array.from({ length: 10 }, (_, i) => {
   const depth = `const depth${i} = (): number => { try { return 1 + depth${i}(); } catch { return 1; } };`;

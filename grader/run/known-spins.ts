@@ -1,15 +1,15 @@
 import { SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protocol';
 
-/** CPU time without an event after which a known loop is recognized. Seconds. */
+/** The CPU seconds without an event after which a task is stopped, once an endless loop is known. */
 const KNOWN_SPIN_CPU_SECONDS = 1;
 
-/** A process that is inside of a built-in function gives no stack. */
+/** Stands for the location of a process that is inside a built-in function, for which no stack is available. */
 const BUILT_IN = 'a built-in function';
 
 /**
- * The endless loops that the tests of one grade have found. The first test that runs into a loop has the whole limit.
- * After it the limit is short, but only for this loop: code that is stopped early anywhere else runs again with the
- * whole limit. So a solution without an endless loop is never stopped early.
+ * The endless loops that the tests of one grade have found. The first test that hits a loop uses the full CPU limit.
+ * Later tests get a short limit, but one that is stopped outside a known loop runs again with the full limit. So a
+ * solution without an endless loop never fails because of the short limit.
  */
 export class KnownSpins {
   private readonly functions = new Set<string>();
@@ -23,12 +23,18 @@ export class KnownSpins {
     return this.functions.size === 0 && !this.hasUnseen ? SPIN_CPU_SECONDS : KNOWN_SPIN_CPU_SECONDS;
   }
 
-  /** In a browser, nobody can see where a loop is. So after the first one, the limit is short for all code. */
+  /**
+   * Records a loop whose location is unknown, because a browser gives no stack. From now on the short limit applies to
+   * all code.
+   */
   addUnseen(): void {
     this.hasUnseen = true;
   }
 
-  /** The loop is in the innermost function, or in a caller of it: the loop may call functions that are short. */
+  /**
+   * Records a loop. It may be in the innermost function of the stack or in any caller, because a loop can call short
+   * functions.
+   */
   add(stack: readonly StackFrame[]): void {
     for (const name of this.functionsOf(stack)) this.functions.add(name);
   }

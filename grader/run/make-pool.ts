@@ -27,13 +27,14 @@ export function makePool(
   return new WorkerPool(() => new WorkerProcess(options), size);
 }
 
-/** What a worker usually needs, and what this process and the type check need beside them. */
+/** The typical memory use of one worker, and that of this process and the type check together. */
 const [WORKER_MEGABYTES, OTHER_MEGABYTES] = [400, 300];
 
 /**
- * A container can have less memory than its cores need. Then the system would kill workers.
+ * Returns one worker per core, or fewer if memory is short: in a small container, the system would otherwise kill
+ * workers.
  *
- * @param bytes the limit of the container; 0, or more than any machine has, if there is none
+ * @param bytes the container's memory limit; 0 or a huge number if there is none
  */
 export function defaultPoolSize(cores: number, bytes: number): number {
   const fitting = Math.floor((bytes / 1024 ** 2 - OTHER_MEGABYTES) / WORKER_MEGABYTES);

@@ -23,13 +23,13 @@ export interface PartResult {
   readonly part: string;
   readonly earned: number;
   readonly possible: number;
-  /** Taken from the reference by `--assume`: it earns nothing and adds nothing to `possible`. */
+  /** Whether `--assume` took this part from the reference. Then it earns no points and adds nothing to `possible`. */
   readonly assumed: boolean;
   readonly tests: readonly TestResult[];
 }
 
 export interface TestResult {
-  /** `lab1/acknowledged-survives-crash` */
+  /** The test's id, for example `lab1/acknowledged-survives-crash`. */
   readonly id: string;
   /** The title. */
   readonly name: string;
@@ -37,15 +37,15 @@ export interface TestResult {
   readonly earned: number;
   readonly verdict: Verdict;
   /**
-   * Seeds up to and including the smallest failing one, or all. The next fields cover these. 0 for a test on real
-   * sockets.
+   * The number of seeds up to and including the smallest failing one, or of all seeds. The next fields refer to these
+   * seeds. 0 for a test on real sockets.
    */
   readonly seedsRun: number;
   readonly virtualSeconds: number;
   readonly events: number;
   /** 16 hexadecimal digits; `null` for a test on real sockets. */
   readonly traceHash: string | null;
-  /** CPU time of all its runs and of the search for a shrunk run. It differs from grade to grade. */
+  /** The CPU time of all runs of the test, including shrinking. It varies from grade to grade. */
   readonly cpuSeconds: number;
   readonly failure?: TestFailure;
   /** Only for a suite without points. */

@@ -33,8 +33,8 @@ export interface RunTestsOptions {
   /** The budget of the whole grade. Default: only each test has one. */
   readonly budget?: CpuBudget;
   /**
-   * Let tests load the parts after their own, too. Default: false. Then a test has the same result whichever parts are
-   * graded with it, and unfinished later work costs no points.
+   * Whether tests may also load the parts after their own. Default: false, so that a result does not depend on which
+   * other parts are graded, and unfinished later work costs no points.
    */
   readonly loadsLaterParts?: boolean;
 }
@@ -86,13 +86,14 @@ class RunningTest {
   }
 
   private async runSeeds(plan: PlannedTest): Promise<void> {
-    // The first chunk, of one seed, runs alone: most wrong solutions fail in it, and some end their worker.
+    // Run the first chunk, a single seed, before the others: most wrong solutions fail on it, and some kill their
+    // worker.
     const [first, ...rest] = chunksOf(plan);
     await this.runChunk(first!);
     await Promise.all(rest.map((chunk) => this.runChunk(chunk)));
   }
 
-  /** @param spinCpuSeconds CPU time without an event, when the chunk starts */
+  /** @param spinCpuSeconds returns the limit for CPU time without an event; it is called when the chunk starts */
   private async runChunk(chunk: Chunk, spinCpuSeconds = (): number => this.spins.limitSeconds): Promise<void> {
     if (!this.test.needs(chunk)) return;
     let seedsDone = 0;
@@ -114,7 +115,9 @@ class RunningTest {
     this.options.progressed?.(this.test);
   }
 
-  /** Whether a spin may be none: the limit was short, and the loop is not known. */
+  /**
+   * Whether a task may have been stopped by mistake: it had the short CPU limit, and was not in a known endless loop.
+   */
   private isStoppedEarly(end: TaskEnd<TaskResult>, limitSeconds: number): boolean {
     if (end.kind !== 'died') return false;
     if (end.death.kind === 'silent') this.spins.addUnseen();
@@ -139,7 +142,8 @@ class RunningTest {
     if (end.death.kind === 'cpu') return this.test.fail(chunk.firstSeed + seedsDone, this.describe(end.death));
     const isSpin = end.death.kind === 'spinning' || end.death.kind === 'silent';
     const last = isSpin ? seedsDone : chunk.seeds - 1;
-    // The worker died with the results of the seeds before. Except for a spin, it is not certain which seed ended it.
+    // The results of the earlier seeds were lost with the worker, so run them again one by one. Unless the worker was
+    // in an endless loop, it is also uncertain which seed killed it.
     for (let i = 0; i < last; i++) await this.runChunk({ ...chunk, firstSeed: chunk.firstSeed + i, seeds: 1 });
     const suspect = { ...chunk, firstSeed: chunk.firstSeed + last, seeds: 1 };
     if (!this.test.needs(suspect)) return;

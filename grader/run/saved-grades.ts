@@ -10,10 +10,10 @@ interface SavedGrade {
 }
 
 /**
- * The best complete grade of each part of one solution folder, in `.cache/grades/`, for the difference between grades.
- * The last one would say little after a grade of code that did not compile. Of equally good grades, the newest counts.
- * Only grades of all tests with their default seeds are saved. A grade with assumed parts is another one than the same
- * grade without them.
+ * Stores the best complete grade of each part of a solution in `.cache/grades/`, to show the difference to a new grade.
+ * The best grade is a better baseline than the last, which may be of code that did not compile. Of equal grades the
+ * newest wins. Only grades of all tests with their default seeds are saved. Grades with different assumed parts are
+ * stored separately.
  */
 export class SavedGrades {
   private readonly cache: SolutionCache<SavedGrade>;
@@ -49,7 +49,7 @@ export class SavedGrades {
   }
 }
 
-/** The difference needs only verdicts and points. */
+/** Strips the failure details, because comparing grades needs only verdicts and points. */
 function withoutFailures(part: PartResult): PartResult {
   return { ...part, tests: part.tests.map(({ failure: _, ...test }) => test) };
 }

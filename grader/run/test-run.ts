@@ -12,7 +12,7 @@ import type { Chunk } from './plan/seed-order';
  */
 export class TestRun {
   private readonly runs = new Map<number, SeedResult>();
-  /** What its seeds covered, among others its coverage points. */
+  /** Everything that the test's seeds covered, including its coverage points. */
   readonly covered = new Set<string>();
   /** The files of the overlay that its runs loaded. See `OVERLAY`. */
   readonly overlaid = new Set<string>();
@@ -99,7 +99,7 @@ export class TestRun {
     };
   }
 
-  /** The smallest failing seed was run, but it has no end: an endless loop, or a worker that died. */
+  /** Whether the smallest failing seed started but produced no result, because of an endless loop or a dead worker. */
   private get failedWithoutEnd(): boolean {
     return this.failure !== undefined && this.test.kind !== 'real' && !this.runs.has(this.failedAt);
   }

@@ -43,14 +43,14 @@ interface Project {
 }
 
 /**
- * The compiler's build information is kept for these solutions. Others may be graded once, or many of them at the same
- * time.
+ * The solutions for which the compiler's incremental build information is kept. Others may be graded only once, or many
+ * at the same time.
  */
 const GRADED_OFTEN = [join(PROJECT_ROOT, 'labs'), join(PROJECT_ROOT, 'reference')];
 
 function projectFor(folders: PartFolders, graded: readonly string[]): Project {
   if (graded.every((folder) => GRADED_OFTEN.includes(dirname(folder)))) {
-    // A hash, because the name of a file has at most 255 bytes.
+    // Use a hash, because a file name has at most 255 bytes.
     const name = createHash('sha256').update(graded.join('\n')).digest('hex').slice(0, 16);
     return { file: writeProject(folders, graded, name), discard: () => undefined };
   }
@@ -64,7 +64,7 @@ function projectFor(folders: PartFolders, graded: readonly string[]): Project {
 /** Writes a project file that maps the parts as the grader's module loader does. */
 function writeProject(folders: PartFolders, graded: readonly string[], name: string): string {
   const cache = cacheFolder('type-check');
-  // With the names that the first release gives to parts.
+  // Include the import alias that the first release used for parts.
   const names = (part: string): string[] => [`#labs/${part}/*`, `#${part}/*`];
   const paths = Object.fromEntries(
     Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*.ts`]])),
@@ -76,7 +76,7 @@ function writeProject(folders: PartFolders, graded: readonly string[], name: str
     extends: join(PROJECT_ROOT, 'tsconfig.json'),
     compilerOptions: { ...optionsForSolutions(paths), tsBuildInfoFile: `./${name}.tsbuildinfo` },
     include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
-    // Tests of the student.
+    // Skip the student's own tests.
     exclude: graded.map((folder) => `${folder}/**/*.test.ts`),
   };
   const file = join(cache, `${name}.json`);
@@ -84,35 +84,40 @@ function writeProject(folders: PartFolders, graded: readonly string[], name: str
   return file;
 }
 
-/** Options for code that is anywhere. @param paths where the parts are */
+/**
+ * Compiler options for a solution in any location.
+ * @param paths maps import aliases to the folders of the parts
+ */
 export function optionsForSolutions(paths: Readonly<Record<string, readonly string[]>>): object {
   return {
-    // Imports as the module loader resolves them, whatever package.json is around the solution.
+    // Resolve imports as the module loader does, regardless of any package.json around the solution.
     module: 'commonjs',
     moduleResolution: 'bundler',
     allowImportingTsExtensions: true,
     resolveJsonModule: false,
     paths: { ...paths, '#kit/*': [`${PROJECT_ROOT}/kit/*.ts`] },
-    // Nothing is written, and on Windows no folder contains all drives.
+    // No root folder is needed, because nothing is emitted. On Windows, no folder could contain all drives.
     rootDir: null,
     types: ['node'],
     typeRoots: [join(require.resolve('@types/node/package.json'), '..', '..')],
   };
 }
 
-/** The tests have priority. */
+/** Lowers the compiler's scheduling priority, so that the tests run first. */
 function beNice(child: ChildProcess): void {
   try {
     if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
   } catch {
-    // Some systems refuse it. Then the tests are a little slower.
+    // Some systems do not allow changing the priority. Then the tests are a little slower.
   }
 }
 
-/** Only errors in `folders`: others are not the student's. */
+/**
+ * Reads the compiler's errors. Only those in `folders` are returned, because the others are not in the student's code.
+ */
 async function readErrors(child: ChildProcess, folders: readonly string[]): Promise<readonly string[]> {
   let output = '';
-  // Decoded as a stream: a letter of a path may be in two chunks.
+  // Decode as a stream, because a multi-byte character may be split across two chunks.
   child.stdout!.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
   await new Promise((resolve) => child.on('close', resolve).on('error', resolve));
   return errorsIn(output, PROJECT_ROOT).flatMap(({ path, text }) =>
@@ -122,11 +127,11 @@ async function readErrors(child: ChildProcess, folders: readonly string[]): Prom
 
 export interface CompilerError {
   readonly path: string;
-  /** `(3,1): error TS2322: …` */
+  /** The error without the file name: `(3,1): error TS2322: …`. */
   readonly text: string;
 }
 
-/** @param folder in which the compiler ran */
+/** @param folder the compiler's working directory */
 export function errorsIn(output: string, folder: string): readonly CompilerError[] {
   return output.split(/\r?\n/).flatMap((line, i, lines) => {
     const [, file, rest] = /^(.+?)(\(\d+,\d+\): error TS\d+.*)$/.exec(line) ?? [];

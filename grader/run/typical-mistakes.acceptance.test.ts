@@ -1,6 +1,6 @@
 /**
- * Goal: the message of a typical mistake names the mistake, and not something that is right. Method: make the mistake
- * in the reference of lab1, and run one test that finds it.
+ * Goal: the failure message for a typical mistake names that mistake, and does not blame correct code.
+ * Method: inject the mistake into the reference of lab1, and run one test that finds it.
  */
 import { type GradePool, makePool } from './make-pool';
 import { breakReference } from './testing/broken-solution';
@@ -18,7 +18,7 @@ interface Mistake {
   readonly code: string;
   readonly wrong: string;
   readonly test: string;
-  /** The property, and the message. */
+  /** Must match the violated property followed by the message. */
   readonly says: RegExp;
 }
 

@@ -7,16 +7,16 @@ import type { CodePlace } from '#harness/workers/loader/code-place';
 import { originalPlaces, toJavaScript } from '#harness/workers/loader/javascript';
 import { decodeText } from '#kit/decode-text';
 
-/** What the source says about a call that a stack names. */
+/** Facts from the source code about the call that a stack frame points to. */
 export interface CallInSource {
   readonly file: string;
-  /** Nothing uses the result of the call: if it is a promise, nothing awaits it. */
+  /** Whether the call's result is unused. If it is a promise, it is never awaited. */
   readonly isDropped: boolean;
   /** The line, from 1, at which the loop around the call begins; `undefined` if there is none. */
   readonly loopLine: number | undefined;
 }
 
-/** `    at rawPut (/course/labs/lab1/raw-api.ts:61:13)` */
+/** Matches the file, line and column of a stack frame: `at rawPut (/course/labs/lab1/raw-api.ts:61:13)`. */
 const FRAME = /\(?((?:\/|[A-Za-z]:\\)[^()]*\.ts):(\d+):(\d+)\)?$/;
 
 /**
@@ -45,7 +45,9 @@ function callsIn(node: Node): readonly CallExpression[] {
   return node.type === 'CallExpression' ? [node as CallExpression, ...inner] : inner;
 }
 
-/** A stack names the place of the method in `storage.write(…)`. */
+/**
+ * Returns the position that a stack frame reports for a call. In `storage.write(…)` it is that of the method's name.
+ */
 function placeOf({ callee }: CallExpression): CodePlace {
   return (callee.type === 'MemberExpression' ? (callee as MemberExpression).property : callee).loc!.start;
 }

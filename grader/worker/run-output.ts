@@ -2,13 +2,13 @@ import type { TraceEvent } from '#harness/trace/trace';
 
 import type { OutputLine, RunOutput } from './task';
 
-/** More lines than this are not read on a terminal. */
+/** The maximum number of output lines to keep. More would be unreadable on a terminal. */
 const MAX_LINES = 200;
 
-/** In characters. */
+/** The maximum length of an output line, in characters. */
 const MAX_LINE = 500;
 
-/** The field that has the text, by the kind of the event. */
+/** For each kind of output event, the field that holds its text. */
 const TEXT_OF: Readonly<Record<string, string>> = { output: 'line', log: 'message' };
 
 /** The output of the solution in a run whose events were kept. */

@@ -18,7 +18,7 @@ export async function runReal(
 ): Promise<Failure | undefined> {
   let timer: NodeJS.Timeout | undefined;
   let forbidden: (message: string) => void = () => undefined;
-  // There are no events here. The heartbeat shows that timers still run.
+  // A real test has no simulation events, so a timer's heartbeat tells the watchdog that the worker is alive.
   const heartbeat = setInterval(() => beats[0]!++, HEARTBEAT_MS);
   const failed = new Promise<never>((_, fail) => {
     onStart(fail);

@@ -37,12 +37,12 @@ import {
 
 let failRunning: (error: unknown) => void = () => undefined;
 /**
- * Whether a rejection has ended the current run. Later ones are not described: that needs the source map, and there can
- * be thousands.
+ * Whether an unhandled rejection has ended the current run. Later ones are ignored: describing one needs the source
+ * map, and there can be thousands.
  */
 let hasRejected = false;
 
-/** For a run's options: `fail` gets the errors that happen outside of the run's own calls. */
+/** Called when a run starts. Registers `fail`, which receives errors that are thrown outside the run's own calls. */
 export function onStart(fail: (error: unknown) => void): void {
   failRunning = fail;
   hasRejected = false;
@@ -87,7 +87,7 @@ async function runSeeds(
   let failure: Failure | undefined;
   for (let i = 0; i < task.seeds && failure === undefined && !control.abandoned(); i++) {
     const seed = task.firstSeed + i;
-    // A run may have no events.
+    // Tell the watchdog that the worker is alive, because a run may have no events.
     control.beats[0]!++;
     const run = await runScenario(test, {
       seed,
@@ -121,7 +121,8 @@ async function explain(
     scenario: test,
     code,
     run,
-    // A replayed run is shrunk already, and an exploration finds a shortest sequence of steps.
+    // Do not shrink a replayed run, which is shrunk already, or an exploration, which finds a shortest sequence of
+    // steps.
     maxEvents: variation === undefined && test.method !== 'exploration' ? maxEvents : 0,
     onStart,
     beats,
@@ -142,7 +143,7 @@ function explained(
   );
   const faults = [...run.scriptedFaults, ...run.faults];
   const part = failingPart(trace);
-  // Here, and not in the process that writes the report: a run can have a million events.
+  // Trim the trace in the worker, before it is sent to the parent: a run can have a million events.
   const shown = { ...part, events: decisivePart(part.events, failure.operations) };
   return {
     ...failure,
@@ -155,7 +156,7 @@ function explained(
   };
 }
 
-/** The end of the run, with the message that the student sees. */
+/** Replaces the message in the run's final event with the one that the student sees. */
 function endFor(event: TraceEvent, { message }: Failure): TraceEvent {
   return { ...event, data: { ...event.data, message } };
 }
@@ -186,7 +187,7 @@ function forStudent(
 
 const loaders = new Map<string, ModuleLoader>();
 
-/** The zoo has one folder per mutant. The oldest loaders are discarded. */
+/** The maximum number of cached loaders; the oldest are evicted. A zoo run needs a new loader for each mutant. */
 const MAX_LOADERS = 32;
 
 /** One loader per set of folders, so that a worker compiles a solution once. */

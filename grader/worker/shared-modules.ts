@@ -1,2 +1,2 @@
-/** Loads a module that all stores share, by the name that this module would use. */
+/** Loads a module that all stores share. The name is resolved relative to this file. */
 export const loadShared: (name: string) => object = require;

@@ -15,7 +15,7 @@ test.each([
 });
 
 test('a long word takes no longer than a long text', () => {
-  // Without the boundary of the word, each letter would begin a search through the rest.
+  // Guards against quadratic time: without a word boundary in the pattern, a search would start at each letter.
   expect(similarName('x'.repeat(5_000_000), [])).toBeUndefined();
 });
 

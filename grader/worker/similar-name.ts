@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import { isForeign } from '#harness/workers/loader/similar-names';
 import { decodeText } from '#kit/decode-text';
 
-/** `export async function rawGet(`, `export const x =`, and the methods of classes. */
+/** Matches declared names: `export async function rawGet(`, `export const x =`, and the methods of classes. */
 const DECLARED =
   /^(?:export (?:async )?(?:function\*?|const|let|class) (\w+)|\s+(?:public )?(?:async )?(\w+)\([^;]*\{$)/;
 
 /**
- * A question about the name that a solution may have misspelled, because given code calls a function that does not
- * exist. The type check does not see it: it reads only the solution.
+ * Suggests a correction if given code calls a missing function whose name the solution may have misspelled. The type
+ * check misses this, because it reads only the solution.
  *
- * @param message `TypeError: rawGet is not a function`
- * @param folders those of the solution
+ * @param message for example `TypeError: rawGet is not a function`
+ * @param folders the folders of the solution
  * @returns `Did you mean rawGet instead of rawGett (…/raw-api.ts:27)?`, or `undefined`
  */
 export function similarName(message: string, folders: readonly string[]): string | undefined {
-  // Without a maximum length, a huge word needs more of the stack than there is.
+  // Limit the length of the name, because matching a huge word would overflow the stack.
   const [, called] = /\b(\w{1,200}) is not a function/.exec(message) ?? [];
   if (called === undefined) return undefined;
   for (const file of [...new Set(folders)].flatMap(filesOf)) {
@@ -43,7 +43,7 @@ function filesOf(folder: string): readonly string[] {
   }
 }
 
-/** One letter is missing, added or wrong, or two are exchanged. Upper and lower case do not count. */
+/** Whether the names differ by one missing, added or wrong letter, or by two swapped letters. Case is ignored. */
 export function isMisspelled(name: string, correct: string): boolean {
   const [one, other] = [name.toLowerCase(), correct.toLowerCase()];
   if (name === correct || Math.abs(one.length - other.length) > 1) return false;

@@ -67,7 +67,7 @@ test('an error in given code without a line of the solution names what the solut
   );
   const lastCalls = [frame('cluster/store.ts'), [frame('harness/engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n')];
   expect(studentView(thrown, { root, solution, lastCalls })).toMatch(/ Its last call before it:\n {4}at work \(/);
-  // The message of a violation says everything.
+  // The message of a violation is complete, so no calls are added to it.
   expect(studentView('found nothing', { root, solution, lastCalls, lastCall: 'x' })).toBe('found nothing');
 });
 

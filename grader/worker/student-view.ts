@@ -41,7 +41,7 @@ export function studentView(message: string, options: StudentViewOptions): strin
     own.length > 0
       ? own.slice(0, FRAMES_MAX)
       : (missingAwait(earlyAnswer, solution) ?? callSite(text.join('\n'), refused, solution));
-  // The stack of a name that is misspelled begins in given code, which is right.
+  // Hide the frames of given code if a name is misspelled: the stack begins there, but the mistake is in the solution.
   const given = similar === undefined ? lines.filter((line) => isFrame(line) && !isInternal(line, root)) : [];
   const isThrown = similar === undefined && lines.some(isFrame);
   const place = frames.length > 0 ? frames : [...given, ...(isThrown ? nearestPlace(options) : [])];
@@ -53,8 +53,8 @@ export function studentView(message: string, options: StudentViewOptions): strin
 }
 
 /**
- * Given code threw, probably because of a value of the solution: where the solution was last, or what the test had
- * called.
+ * Locates the likely cause if given code threw because of a value from the solution: the solution's last call, or else
+ * the test's last call to it.
  */
 function nearestPlace({ solution, lastCalls = [], lastCall }: StudentViewOptions): string[] {
   if (lastCall !== undefined)
@@ -80,7 +80,7 @@ function endlessLoop(message: string, calls: readonly string[], solution: readon
   const loops = frames.map((own) => loopsAround(own));
   const [loop, ...inner] = loops[0]!.filter((each) => loops.every((others) => others.includes(each)));
   if (loop === undefined) return undefined;
-  // The last calls cannot tell whether an inner loop began long ago.
+  // The last calls do not show whether an inner loop is the endless one, so mention it as a possible cause.
   const doubt = inner.length === 0 ? '' : ` The cause may be a loop that it calls, at ${inner.join(' or ')}.`;
   const waiting = message.split('\n').filter((line) => line.startsWith('  still waiting: '));
   return [
@@ -91,7 +91,7 @@ function endlessLoop(message: string, calls: readonly string[], solution: readon
   ].join('\n');
 }
 
-/** The loops in which these frames are, the outermost first. */
+/** Returns the loops that enclose these frames, the outermost first. */
 function loopsAround(frames: readonly string[]): string[] {
   return frames.toReversed().flatMap((frame) => {
     const { file, loopLine } = callInSource(frame) ?? {};
@@ -99,7 +99,10 @@ function loopsAround(frames: readonly string[]): string[] {
   });
 }
 
-/** An early answer is always a mistake, and the result that follows from it does not show it. */
+/**
+ * Explains that a request was answered before its write completed. This is always a mistake, and the resulting failure
+ * would not reveal it.
+ */
 function missingAwait(early: EarlyAnswer | undefined, solution: readonly string[]): string[] | undefined {
   const frames = early?.stack.split('\n').filter((line) => isFrameOf(line, solution)) ?? [];
   if (early === undefined || frames.length === 0) return undefined;
@@ -110,8 +113,8 @@ function missingAwait(early: EarlyAnswer | undefined, solution: readonly string[
 }
 
 /**
- * The lines of the solution that made the failed call that the message quotes, or else the last call of the run, if it
- * failed and the solution hid its error.
+ * Returns the solution's lines that made the failed call which the message quotes. If it quotes none, uses the run's
+ * last call, provided that it failed and the solution hid the error.
  */
 function callSite(message: string, refused: readonly RefusedCall[], solution: readonly string[]): string[] {
   const quoted = refused.find(({ error }) => quotes(message, error));
@@ -122,7 +125,10 @@ function callSite(message: string, refused: readonly RefusedCall[], solution: re
   return [title, ...frames.slice(0, FRAMES_MAX)];
 }
 
-/** The text may be quoted once more, as in an object that is printed. The stack of an error has no code. */
+/**
+ * Whether a message contains an error's text. The text may be escaped again, as in a printed object, or lack the
+ * error's code, as in a stack.
+ */
 function quotes(message: string, error: string): boolean {
   const withoutCode = `TypeKVError: ${error.slice(error.indexOf(': ') + 2)}`;
   return [error, JSON.stringify(error).slice(1, -1), withoutCode].some((text) => message.includes(text));

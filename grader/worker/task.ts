@@ -21,7 +21,7 @@ export interface SeedsTask {
   readonly firstSeed: number;
   readonly seeds: number;
   readonly variation?: RunVariation;
-  /** The answer contains what the solution wrote in the last run. */
+  /** Whether the answer includes the solution's output from the last run. */
   readonly keepsOutput?: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface ExplainTask {
   readonly folders: PartFolders;
   readonly seed: number;
   readonly variation?: RunVariation;
-  /** The answer contains the trace of the run itself, to compare it with another run of the seed. */
+  /** Whether the answer includes the unshrunk trace, for comparison with another run of the seed. */
   readonly compares?: boolean;
   /** The budget of shrinking, in events of the simulation. 0: do not shrink. */
   readonly maxEvents: number;
@@ -57,7 +57,7 @@ export interface SeedsResult {
   readonly covered: readonly string[];
   /** The files of the overlay that were loaded. See `ModuleLoader.overlaid`. */
   readonly overlaid?: readonly string[];
-  /** Empty if the task does not ask for it. */
+  /** The solution's output; empty unless the task sets `keepsOutput`. */
   readonly output: RunOutput;
 }
 
@@ -72,7 +72,7 @@ export interface RunOutput {
 export interface OutputLine {
   /** Virtual microseconds since the start of the run. */
   readonly at: number;
-  /** `store 1` */
+  /** The actor that wrote the line, for example `store 1`. */
   readonly actor: string;
   readonly line: string;
 }
@@ -82,7 +82,7 @@ export const NO_OUTPUT: RunOutput = { lines: [], omitted: 0 };
 export interface ExplainResult {
   readonly kind: 'explain';
   readonly traceHash: string;
-  /** The trace of the run itself, to compare two runs of one seed. Only if `compares` is set. */
+  /** The unshrunk trace, for comparing two runs of one seed. Only filled if `compares` is set. */
   readonly original: readonly TraceEvent[];
   /** `undefined` if the run passed. */
   readonly explained: ExplainedFailure | undefined;

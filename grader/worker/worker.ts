@@ -1,4 +1,4 @@
-/** The program of the grader's child processes. */
+/** The entry point of the grader's worker processes. */
 import { lockDown } from '#harness/workers/lockdown';
 import { serveTasks } from '#harness/workers/pool/child';
 

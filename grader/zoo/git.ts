@@ -7,8 +7,8 @@ export function gitEnvironment(): NodeJS.ProcessEnv {
 }
 
 /**
- * For git on files in a temporary folder. git looks for no repository above that folder, and nobody's settings
- * (prefixes, context lines) change the patches that it makes.
+ * The environment for running git on files in a temporary folder. git then finds no repository above that folder, and
+ * no user settings (prefixes, context lines) affect its patches.
  */
 export function awayFromRepositories(): NodeJS.ProcessEnv {
   return {

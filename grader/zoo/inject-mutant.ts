@@ -41,7 +41,10 @@ function givenFiles(patch: string): Files {
 
 let files: Files | undefined;
 
-/** Read once: a zoo run injects hundreds of mutants, and an edit in the meantime must not mix two versions. */
+/**
+ * Returns the files of the reference, read only once. A zoo run injects hundreds of mutants, and an edit during the run
+ * must not mix two versions.
+ */
 export function referenceFiles(): Files {
   return (files ??= new Map(sourceFiles().map((path) => [path, decodeText(readFileSync(join(PROJECT_ROOT, path)))])));
 }

@@ -14,14 +14,14 @@ export interface KnownKill {
 /** Keyed by the mutant's id, `lab1/delete-does-nothing`. */
 export type KnownKills = Readonly<Record<string, KnownKill>>;
 
-/** Committed, so that `--quick` can replay only the test and seed that killed each mutant. */
+/** This file is committed, so that `--quick` can replay only the test and seed that killed each mutant. */
 const FILE = join(PROJECT_ROOT, 'grader', 'zoo', 'caught.json');
 
 export function readKnownKills(): KnownKills {
   return JSON.parse(decodeText(readFileSync(FILE))) as KnownKills;
 }
 
-/** @param order the ids that the file may contain, in the order in which it contains them */
+/** @param order the mutant ids to write, in this order */
 export function writeKnownKills(kills: KnownKills, order: readonly string[]): void {
   const known = order.filter((id) => kills[id] !== undefined);
   writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(known.map((id) => [id, kills[id]])), null, 2)}\n`);

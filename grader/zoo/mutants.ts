@@ -18,7 +18,7 @@ export function isGivenCode(path: string): boolean {
  * production suite changes given code instead.
  */
 export interface Mutant {
-  /** `lab1/delete-does-nothing` */
+  /** The mutant's id, for example `lab1/delete-does-nothing`. */
   readonly id: string;
   /** The folder of the part, or of the suite. */
   readonly part: string;

@@ -56,10 +56,16 @@ function pathOf({ oldFileName = '', newFileName = '' }: StructuredPatch): string
   return (oldFileName === '/dev/null' ? newFileName : oldFileName).replace(/^[ab]\//, '');
 }
 
-/** `@@ -12,7 +12,7 @@ export function quorum(…`: not all patches name the function. */
+/**
+ * Matches a hunk header with a function name: `@@ -12,7 +12,7 @@ export function quorum(…`. Not all patches have these
+ * names.
+ */
 const HEADING = /^(@@ .+? @@) .*$/gm;
 
-/** `patch` with its description, and with a new diff in its style: three lines of context, no `index` line. */
+/**
+ * Keeps the description of `patch` and replaces its diff with a new one in the same style: three lines of context, no
+ * `index` line.
+ */
 export function replaceDiff(patch: string, before: Files, after: Files): string {
   const diff = makeDiff(before, after);
   return descriptionOf(patch) + (patch.search(HEADING) < 0 ? diff.replace(HEADING, '$1') : diff);

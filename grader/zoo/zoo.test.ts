@@ -9,7 +9,10 @@ import { findMutants, isGivenCode } from './mutants';
 
 const mutants = findMutants();
 
-/** In characters. A shorter text cannot say what is wrong and how a student comes to write it. */
+/**
+ * The minimum length of a mutant's description, in characters. A shorter one cannot explain the bug and how a student
+ * would write it.
+ */
 const DESCRIPTION_LENGTH_MIN = 60;
 
 test('every mutant has a description of at most four lines, and changes only its own part or given code', () => {

@@ -46,7 +46,7 @@ export const SOLUTION_FILES = [
   'lab2b/apply.ts',
 ];
 
-/** A small TypeKV with a solution in `labs/`. For tests. */
+/** A test fixture: a miniature TypeKV project with a solution in `labs/`. */
 export interface InventedCourse {
   readonly root: string;
   readonly solution: Solution;

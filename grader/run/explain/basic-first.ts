@@ -12,32 +12,32 @@ export interface FailureKind {
 }
 
 /**
- * The levels of failures, the most basic first. A failure often causes failures of later levels. The earlier the level,
- * the nearer the failure is to its cause, and the less there is to read.
+ * The levels of failures, the most basic first. A failure often causes failures of later levels. An earlier level is
+ * closer to the cause, and its report is shorter.
  */
 const LEVELS = [
   /** Missing code explains everything that depends on it. */
   'not implemented',
-  /** Code that was refused has never run. */
+  /** The loader rejected the code, so it has never run. */
   'refused to load',
-  /** Few calls, each with its expected result. */
+  /** A scripted test has few calls, each with its expected result. */
   'scripted test',
-  /** The shortest sequence of steps that leads to the failure. */
+  /** An exploration reports the shortest sequence of steps that leads to the failure. */
   'exploration',
   /** A long run, which ends at the first wrong state. */
   'invariant',
   /**
-   * The stack names the line that failed: often an assertion about a state that was wrong before. Every level above
-   * names that state.
+   * A crash names only the line that threw, often an assertion about a state that went wrong earlier. The levels above
+   * name that state itself.
    */
   'crash',
-  /** It shows when clients compare what they saw. The wrong step was earlier. */
+  /** A violation is found only when the clients' history is checked, long after the wrong step. */
   'linearizability',
-  /** Something that should happen does not. No step is wrong by itself. */
+  /** Something that should happen never does, and no single step is wrong. */
   'liveness',
-  /** The results are right, but cost too much: a wrong result often has the same reason, and shows it. */
+  /** The results are right but too expensive. A wrong result often has the same cause, and shows it more clearly. */
   'measurement',
-  /** There is nothing to learn about the solution. */
+  /** An internal error says nothing about the solution. */
   'internal error',
 ] as const;
 
@@ -51,14 +51,14 @@ const LEVEL_IN_SIMULATION: Readonly<Record<string, Level>> = {
   coverage: 'liveness',
 };
 
-/** These properties limit a figure of a whole run. */
+/** The properties that limit a performance metric of a whole run. */
 const MEASUREMENTS: ReadonlySet<string> = new Set<GradedProperty>([
   'messages per command',
   'syncs per command',
   'time per command',
 ]);
 
-/** In a scripted test, too, these come last: many ticks have passed since the wrong step. */
+/** Properties that rank as liveness even in a scripted test, because they fail many ticks after the wrong step. */
 const LATE: Readonly<Record<string, Level>> = { liveness: 'liveness', 'elected leader': 'liveness' };
 
 const LEVEL_OF_METHOD: Readonly<Record<SimulatedTest['method'], Level | undefined>> = {

@@ -4,10 +4,7 @@ import type { ExplainTask, PartFolders } from '#grader/worker/task';
 import type { GradePool } from '#grader/run/make-pool';
 import type { TestRun } from '#grader/run/test-run';
 
-/**
- * Failures without a run that could be shown, or with one that says nothing: another process found them, or nothing
- * ran.
- */
+/** The kinds of failures that have no useful run to show, because another process detected them or nothing ran. */
 const WITHOUT_RUN = new Set([
   'does not load',
   'spinning',
@@ -26,11 +23,14 @@ const WITHOUT_RUN = new Set([
 export function isExplainable(run: TestRun): boolean {
   const smallest = run.smallestFailure;
   if (smallest === undefined || run.test.kind === 'real' || WITHOUT_RUN.has(smallest.failure.property)) return false;
-  // The run of a worker that died has no end.
+  // If the worker died, the run has no result to show.
   return run.runOf(smallest.seed) !== undefined;
 }
 
-/** A stub is one in every process. */
+/**
+ * Whether a failure must be confirmed in another process. A call of a stub need not be: it fails the same way
+ * everywhere.
+ */
 export function needsConfirmation(run: TestRun): boolean {
   return run.smallestFailure!.failure.property !== 'not implemented';
 }
@@ -52,7 +52,7 @@ export async function confirmFailure(
   const usedBefore = run.budget.usedSeconds;
   const end = await pool.runApart(task, run.budget);
   run.explainSeconds = run.budget.usedSeconds - usedBefore;
-  // Explaining is a service. If it fails, the failure is reported as it was found.
+  // The explanation is optional. If it fails, report the failure as it was found.
   if (end.kind !== 'done' || end.result.kind !== 'explain') return;
   const { traceHash, explained } = end.result;
   const hash = run.runOf(seed)!.traceHash;
@@ -62,7 +62,7 @@ export async function confirmFailure(
   if (explained !== undefined) run.replaceFailure(explained);
 }
 
-/** The first event that differs between two more runs of the seed: in a used process and in a new one. */
+/** Runs the seed twice more, in a used process and in a new one, and describes the first event that differs. */
 async function compareRuns(pool: GradePool, task: ExplainTask): Promise<string> {
   const ends = await Promise.all([pool.submit(task).end, pool.runFresh(task)]);
   const [one, other] = ends.map((end) =>

@@ -92,8 +92,8 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
 }
 
 /**
- * The stack that shows the endless loop. It leaves out correct functions that the loop calls, unless the loop is in
- * given code.
+ * Returns the stack frames that show an endless loop. Correct functions that the loop calls are omitted, unless the
+ * loop is in given code.
  */
 export function stackOfLoop(
   { stack, endless = [] }: Spin,
@@ -102,7 +102,7 @@ export function stackOfLoop(
   return endless.some(({ file }) => isSolution(pathOf(file))) ? endless : stack;
 }
 
-/** The inspector names files by their URL. */
+/** Converts a file URL, as the inspector reports it, to a path. */
 export function pathOf(file: string): string {
   return file.startsWith('file:') ? fileURLToPath(file) : file;
 }
@@ -135,7 +135,7 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
   return { verdict: 'crash', property: 'spinning', message };
 }
 
-/** The loop of the innermost function that has one. The functions that it calls are only where the time was spent. */
+/** Describes the loop of the innermost function that has one. The functions that it calls merely use the time. */
 function describeLoop(frames: readonly StackFrame[]): string {
   for (const frame of frames) {
     const code = codeOf(frame);
@@ -146,7 +146,7 @@ function describeLoop(frames: readonly StackFrame[]): string {
   return '';
 }
 
-/** The inspector gives the position in the compiled code; this is the position in the source file. */
+/** Formats a frame, mapping the inspector's position in the compiled code to the source file. */
 function printFrame(frame: StackFrame): string {
   const original = originalLine(codeOf(frame), frame.line, frame.column - 1);
   const line = original === undefined ? '' : `:${original}`;

@@ -7,7 +7,7 @@ import { groupByReason } from './reasons';
 import { shrinkBudgets } from './shrink-budgets';
 import type { TestRun } from '#grader/run/test-run';
 
-/** A test that has run, as it was planned. */
+/** A finished test run, together with its plan. */
 export interface PlannedRun {
   readonly plan: PlannedTest;
   /** The folders that it could load. */
@@ -16,10 +16,10 @@ export interface PlannedRun {
 }
 
 /**
- * Confirms and shrinks the failures, after all tests have run. Only then is it known which failures have the same
- * reason: they share a budget.
+ * Confirms and shrinks the failures. This happens after all tests have run, because failures with the same reason share
+ * a shrinking budget.
  *
- * @param onProgress called with the number of failures that are not explained yet; first with all of them
+ * @param onProgress is called with the number of failures that are not explained yet, starting with the total
  */
 export async function explainFailures(
   pool: GradePool,
@@ -41,7 +41,9 @@ export async function explainFailures(
   );
 }
 
-/** One report is enough for a stub, which ends many tests. Every other failure is confirmed. */
+/**
+ * Selects the failures to explain. A stub fails many tests but needs only one report; every other failure is selected.
+ */
 function explained(failures: readonly PlannedRun[]): readonly PlannedRun[] {
   if (failures.some(({ run }) => needsConfirmation(run))) return failures;
   return failures.slice(0, 1);

@@ -6,11 +6,11 @@ export const LOOPS = /^(?:For|ForIn|ForOf|While|DoWhile)Statement$/;
 const FUNCTIONS = /Function/;
 
 /**
- * The beginning of the loop in which a place is. Of loops inside each other it is the outermost one of the function: a
- * short inner loop may run when the stack is taken.
+ * Finds the start of the loop that contains a position. Of nested loops it returns the function's outermost one,
+ * because the stack may have been sampled in a short inner loop.
  *
- * @param code JavaScript
- * @returns `undefined` if the function has no loop around the place
+ * @param code JavaScript source
+ * @returns `undefined` if the function has no loop around the position
  */
 export function findLoop(code: string, place: CodePlace): CodePlace | undefined {
   let loop: CodePlace | undefined;

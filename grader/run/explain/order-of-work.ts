@@ -6,13 +6,16 @@ import { type FailureKind, levelOf } from './basic-first';
 import { docsOf } from './docs-of';
 
 /**
- * The one order in which to work on failures: a grade, `next` and the playground name the first one. Earlier parts come
- * first. As long as a part has failures because something is not implemented, the order is that of the tasks on its
- * page, which build on each other. After that, or in a task, a test on real sockets comes last, because it has no
- * report. Else the most basic failure comes first (see `levelOf`), then a test whose title is about the violated
- * property, then the order of the catalogue.
+ * Sorts failures in the order in which a student should fix them. A grade, `typekv next` and the playground all use it.
  *
- * Nothing else counts: neither messages nor sizes of runs, which depend on what else was graded.
+ * 1. Earlier parts come first.
+ * 2. While a part still has stubs, its failures follow the order of the tasks on its page.
+ * 3. Tests on real sockets come last, because they have no report.
+ * 4. More basic failures come first (see `levelOf`).
+ * 5. A test whose title is about the violated property comes first.
+ * 6. The order of the catalogue breaks ties.
+ *
+ * Messages and run sizes are ignored, because they depend on what else was graded.
  */
 export function inOrderOfWork<Failed>(
   failed: readonly Failed[],
@@ -32,13 +35,13 @@ function partOf({ testId }: FailureKind): string {
   return testById(testId).part;
 }
 
-/** The most important number comes first. */
+/** A sort key, compared lexicographically. */
 type Place = readonly number[];
 
 function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>): Place {
   const test = testById(failure.testId);
   const part = SUITES.findIndex(({ name }) => name === test.part);
-  // What throws says nothing about the title.
+  // Only a violation can be about a different property than the test's title. An exception has no property.
   const isAbout = failure.verdict !== 'violation' || docsOf(test, failure.property).endsWith(`#${test.docsAnchor}`);
   const task = unfinished.has(test.part) ? taskOfTest(test.id) : 0;
   return [

@@ -6,10 +6,9 @@ export interface FailureOfTest extends FailureKind {
 }
 
 /**
- * Groups failures by their reason: two are alike if they differ only in values, such as a node, an entry or a key, and
- * failed at the same place of the solution. The failures of a group, and the groups by their first failures, are in the
- * order in which to work on them; see `inOrderOfWork`. So the first failure of the first group is the one to work on
- * now.
+ * Groups failures by their reason. Two failures have the same reason if they happened at the same place in the
+ * solution, and their messages differ only in values such as a node, an entry or a key. Groups and their members are
+ * sorted by `inOrderOfWork`, so the first failure of the first group is the one to fix first.
  */
 export function groupByReason<Failed>(
   failed: readonly Failed[],
@@ -23,7 +22,7 @@ export function groupByReason<Failed>(
   return [...groups.values()];
 }
 
-/** What failures with one reason have in common. */
+/** Returns the grouping key that failures with the same reason share. */
 export function reasonOf({ property, message }: Pick<FailureOfTest, 'property' | 'message'>): string {
   const [text] = message.split('\n', 1);
   if (EARLY_ANSWER.test(message)) return `early answer\n${firstFrame(message)}`;
@@ -35,39 +34,45 @@ export function reasonOf({ property, message }: Pick<FailureOfTest, 'property' |
   return wrongResponse(message) ?? `${property}\n${withoutValues(text!)}\n${placeOf(property, message)}`;
 }
 
-/** The error in a response that should have none. `undefined` if the field is missing. */
+/** Matches the error in a response that should have none. It reads `undefined` if the field is missing. */
 const ERROR_IN_RESPONSE =
   /(?:found the error "?|RequestError: |\{ error: '|The last call to the engine failed: )([A-Z]\w+(?=: )|undefined)/;
 
-/** A loop is one reason, whether it waits for events or not. */
+/** All failures from one endless loop share a reason, whether or not the loop awaits events. */
 const ENDLESS_LOOP = /The loop that begins at \S+ does not end/;
 
-/** An open reader is one reason, in every test that notices it. */
+/** All failures from one leaked reader share a reason, whichever test detects it. */
 const OPEN_READER = 'A reader was opened here and not closed:';
 
-/** A misspelled name is one reason, wherever it is called. */
+/** All failures from one misspelled name share a reason, wherever it is called. */
 const MISSPELLED = /^Did you mean \w+ instead of \w+ /m;
 
-/** Whatever the wrong result is, the missing `await` is its cause. */
+/** All failures from a missing `await` share a reason, whatever the wrong result is. */
 const EARLY_ANSWER = / was answered before its write had completed\. /;
 
-/** The form that every response must have: `get "a": expected a response with …, found …` */
+/** Matches the message about a malformed response: `get "a": expected a response with …, found …` */
 const FORM_OF_RESPONSE = /: expected (a response .*?), found/;
 
-/** If a response itself is wrong, it does not matter which test asked for it, and what this test is about. */
+/** Returns the reason for an invalid response. It is independent of the test that sent the request. */
 function wrongResponse(message: string): string | undefined {
   const [, error] = ERROR_IN_RESPONSE.exec(message) ?? [];
   return error === undefined ? FORM_OF_RESPONSE.exec(message)?.[1] : `error ${error}`;
 }
 
-/** The innermost frame. Of an endless loop the function: the stack names the line that the loop had reached. */
+/**
+ * Returns the place of a failure: its innermost frame. For an endless loop it is only the function, because the line is
+ * arbitrary.
+ */
 function placeOf(property: string, message: string): string {
   const place = firstFrame(message) ?? '';
   if (property !== 'spinning') return place;
   return place.replace(/:\d+\)$/, '');
 }
 
-/** `rawGet (labs/lab1/raw-api.ts:33:5)`; `undefined` if the message has no stack. */
+/**
+ * Returns the first stack frame in a message, such as `rawGet (labs/lab1/raw-api.ts:33:5)`; `undefined` if it has no
+ * stack.
+ */
 export function firstFrame(message: string): string | undefined {
   return /^\s+at (.*)$/m.exec(message)?.[1];
 }

@@ -4,7 +4,7 @@ import { PARTS, partsNamed } from '#kit/parts';
 
 import type { Solution } from '#grader/run/plan/solution';
 
-/** The sources of the code that was graded. Every command that repeats a run contains them. */
+/** Identifies the code that was graded. Every replay command includes this information. */
 export interface GradedCode {
   readonly solution: Solution;
   /** Names of the parts that were taken from the reference. */
@@ -31,7 +31,7 @@ export function replayCommand(
   return words.map(system === 'win32' ? quoteForWindows : quote).join(' ');
 }
 
-/** A lab or a folder stands for its parts, if all of them are there. */
+/** Shortens a list of parts: if it has all parts of a lab or folder, that name replaces them. */
 function shortNames(parts: ReadonlySet<string>): string[] {
   const isComplete = (group: string): boolean => partsNamed(group)!.every(({ name }) => parts.has(name));
   const names = PARTS.filter(({ name }) => parts.has(name)).map(
@@ -52,7 +52,7 @@ function wordsFor(run: ReplayedRun): string[] {
   }
 }
 
-/** Quotes a word for the shells of Windows. A name of a file contains no double quotes there. */
+/** Quotes a word for Windows shells. No escaping is needed, because file names there cannot contain double quotes. */
 function quoteForWindows(word: string): string {
   return /^[\w./,=-]+$/.test(word) ? word : `"${word}"`;
 }

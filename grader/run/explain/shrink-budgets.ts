@@ -1,21 +1,21 @@
 /**
- * The budget of one grade for shrinking, in events of the simulation: about as many as its failing tests would have
- * used if they had passed.
+ * Each failing test adds this many simulation events to the grade's shrinking budget: about as many as it would have
+ * used if it had passed.
  */
 const EVENTS_PER_FAILING_TEST = 40_000;
 
-/** If few tests fail, there is time for more: about ten seconds of one core. */
+/** The minimum shrinking budget of a grade: about ten seconds of one core. */
 const EVENTS_MIN = 300_000;
 
 /** The budget of one failure: at most 20 seconds of one core. */
 const EVENTS_MAX_PER_FAILURE = 400_000;
 
-/** The share of the budget of a reason that goes to one of its failures. The other failures share the rest. */
+/** The share of a reason's budget that its first failure gets. The other failures share the rest. */
 const FIRST_SHARE = 1 / 2;
 
 /**
- * How many events shrinking may use for each failure. It is not a time: the report of a seed must be the same on every
- * machine. Each reason has an equal share of the budget. In a reason, the first failure has the largest budget, because
+ * Returns how many events shrinking may use for each failure. Budgets count events and not time, so that a report is
+ * the same on every machine. Each reason gets an equal share. Within a reason the first failure gets the most, because
  * it is the one that is shown.
  *
  * @param reasons the failures, grouped by their reason

@@ -5,7 +5,7 @@ const isText = (value: unknown): boolean => typeof value === 'string';
 const isWhole = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 const isTime = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0;
 
-/** Whether a value can be that of a field, by what is decided. */
+/** The validators for the fields of a decision, keyed by the kind of decision. */
 const FIELDS: Readonly<Record<Decision['do'], Readonly<Record<string, (value: unknown) => boolean>>>> = {
   run: { event: isText },
   drop: { event: isText },
@@ -22,7 +22,7 @@ const FIELDS: Readonly<Record<Decision['do'], Readonly<Record<string, (value: un
   heal: {},
 };
 
-/** Whether a value from a file is a decision at a step. */
+/** Whether a value from a replay file is a valid decision of the debugger. */
 export function isDecision(value: unknown): boolean {
   if (!isRecord(value) || !isWhole(value.step) || value.step === 0) return false;
   if (typeof value.do !== 'string' || !Object.hasOwn(FIELDS, value.do)) return false;

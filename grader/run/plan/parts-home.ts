@@ -7,8 +7,8 @@ import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
 
 /**
- * The folder that has a folder for each part: `path`, its `labs/`, or the same in the only folder inside, because
- * archives often add a level.
+ * Finds the folder that contains the parts' folders. It tries `path` and its `labs/`, and then the same in its only
+ * subfolder, because archives often add a level.
  *
  * @returns `undefined` if there is none
  */
@@ -22,7 +22,7 @@ function hasPart(folder: string): boolean {
   return PART_FOLDERS.some((part) => findFile(folder, join(folder, part)) !== undefined);
 }
 
-/** A folder in `home` that a person may have meant by the missing folder of `part`: `lab1 (1)` for `lab1`. */
+/** Finds a folder in `home` that is probably the missing folder of `part` under a wrong name: `lab1 (1)` for `lab1`. */
 export function similarFolder(home: string, part: string): string | undefined {
   return foldersIn(home).find((name) => isSimilar(name, part));
 }

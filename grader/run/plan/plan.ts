@@ -17,7 +17,7 @@ export interface PlannedTest {
   readonly seeds: number;
   /** The seed that failed in the last grade: it runs first. The result does not depend on it. */
   readonly failedSeed?: number;
-  /** How the run differs from the seed's own run: the shrunk run of a replay file. */
+  /** The deviations from the seed's normal run. A replay file uses them to describe a shrunk run. */
   readonly variation?: RunVariation;
   /** A missing coverage point does not fail the test. Default: false. */
   readonly isCoverageOptional?: boolean;
@@ -30,7 +30,10 @@ export interface Selection {
   readonly tests: readonly PlannedTest[];
 }
 
-/** A test's name or id, or a text that the id or title contains. Of several texts, each selects its tests. */
+/**
+ * One or more test selectors: a test's name or id, or a substring of its id or title. A test is selected if any of them
+ * matches.
+ */
 export type TestTexts = string | readonly string[];
 
 export interface SelectOptions {
@@ -87,7 +90,7 @@ function namedParts(names: readonly string[], available: readonly Suite[] = PART
   return available.filter((part) => named.has(part));
 }
 
-/** The parts if nobody names any. The id of a test names its part, too. */
+/** Returns the parts to grade if the user names none. A test id among `texts` implies its part. */
 function partsWith(texts: readonly string[], available: readonly Suite[]): readonly Suite[] {
   const isNamed = (part: Part, text: string): boolean => part.optional === true && text.startsWith(`${part.name}/`);
   const optional = available.filter((part) => texts.some((text) => isNamed(part, text)));
@@ -95,7 +98,10 @@ function partsWith(texts: readonly string[], available: readonly Suite[]): reado
   return optional.length > 0 ? [...(needsOthers ? COURSE_PARTS : []), ...optional] : COURSE_PARTS;
 }
 
-/** A whole folder comes from the solution, or from the reference. */
+/**
+ * Rejects assuming only some parts of a folder: a folder comes entirely from the solution or entirely from the
+ * reference.
+ */
 function refuseHalfFolders(assumed: ReadonlySet<string>): void {
   const half = PARTS.find(
     (part) => assumed.has(part.name) && PARTS.some((other) => other.folder === part.folder && !assumed.has(other.name)),
@@ -110,7 +116,7 @@ function refuseHalfFolders(assumed: ReadonlySet<string>): void {
 function resolve(name: string): readonly Part[] {
   const parts = partsNamed(name);
   if (parts !== undefined) return parts;
-  // `2b`, `Lab-2B`, `labs/lab2b/`
+  // Guess the intended name from spellings such as `2b`, `Lab-2B` or `labs/lab2b/`.
   const meant = `lab${name.toLowerCase().replaceAll(/labs?|part|[\W_]/g, '')}`;
   if (partsNamed(meant) !== undefined) throw new UsageError(`Unknown part '${name}'. Did you mean ${meant}?`);
   throw new UsageError(`Unknown part '${name}'. Available parts: ${PARTS.map((part) => part.name).join(', ')}.`);
@@ -133,7 +139,10 @@ function withText(tests: readonly GradedTest[], text: string): readonly GradedTe
   );
 }
 
-/** A test with one seed in the catalogue runs the same with every seed, for example an exhaustive exploration. */
+/**
+ * Whether a test behaves the same with every seed, as an exhaustive exploration does. Such tests have one seed in the
+ * catalogue.
+ */
 export function isSeedless(test: GradedTest): boolean {
   return test.kind === 'real' || test.seeds === 1;
 }

@@ -18,7 +18,7 @@ export interface ReplayFile {
   readonly variation: RunVariation;
 }
 
-/** A shrunk run is small; the largest ones name a few thousand operations. */
+/** The maximum size of a replay file. The largest real ones list only a few thousand operations. */
 const MAX_BYTES = 10_000_000;
 
 /** @throws UsageError if the file cannot be read or is not a replay file; the message says what is wrong with it */
@@ -57,7 +57,7 @@ function problemOf(content: unknown): string | undefined {
   return wrong && `"${wrong[0]}" of the variation has a wrong type`;
 }
 
-/** Whether a value can be that of a field. */
+/** The validator for each field of a variation. */
 const FIELDS: Readonly<Record<keyof RunVariation, (value: unknown) => boolean>> = {
   faults: (value) => Array.isArray(value) && value.every(isFault),
   operations: (value) =>
@@ -70,7 +70,9 @@ const FIELDS: Readonly<Record<keyof RunVariation, (value: unknown) => boolean>> 
   decisions: (value) => Array.isArray(value) && value.every(isDecision),
 };
 
-/** A fault of a known kind. Its other fields are whole numbers, times or amounts, and the actors of its links. */
+/**
+ * Whether a value is a fault of a known kind with valid fields: counts, times, amounts, and the actors of its links.
+ */
 function isFault(fault: unknown): boolean {
   if (!isRecord(fault) || !KINDS.some((kind) => kind === fault.kind)) return false;
   const { time } = definitionOf(fault.kind as FaultKind);
@@ -82,7 +84,7 @@ function isFault(fault: unknown): boolean {
 }
 
 function isValue(value: unknown): boolean {
-  // One end of a link can be everybody.
+  // One end of a link can be the wildcard `any`.
   if (value === 'any') return true;
   if (typeof value === 'number') return Number.isFinite(value);
   if (Array.isArray(value)) return value.every(isValue);

@@ -1,7 +1,6 @@
 /**
- * Goal: the result of a test does not depend on the order in which its seeds run. Method: mutants that fail at
- * different seeds are graded with different seeds first, and by the obvious way: one worker runs the seeds one after
- * the other until one fails.
+ * Goal: the result of a test does not depend on the order in which its seeds run. Method: grade mutants that fail at
+ * different seeds with various seeds first. Compare with one worker that runs the seeds in sequence until one fails.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -12,7 +12,7 @@ const planned = (firstSeed: number, seeds: number, failedSeed?: number): Planned
   failedSeed,
 });
 
-/** The seeds of each chunk, with its order without the place of the test. */
+/** Formats each chunk's seeds and its order, without the fraction that ranks the test. */
 const rangesOf = (plan: PlannedTest): string[] =>
   chunksOf(plan).map(({ firstSeed, seeds, order }) => `${firstSeed}-${firstSeed + seeds - 1}: ${Math.floor(order)}`);
 
@@ -40,7 +40,7 @@ test('an exploration, which takes long, runs after the first seeds of the other 
 
 test('of the first seeds, those run first that find most mistakes in the least time', () => {
   const orderOf = (id: string): number => chunksOf({ test: testById(id), firstSeed: 1, seeds: 1 })[0]!.order;
-  // It reads while the store writes, which takes long.
+  // The scan test is slow, because it reads while the store writes.
   expect(orderOf('lab1/delete')).toBeLessThan(orderOf('lab1/scan-is-one-moment'));
   expect(orderOf('lab1/scan-is-one-moment')).toBeLessThan(orderOf('lab2aa/explored-elections'));
 });

@@ -21,7 +21,7 @@ export interface Solution {
 }
 
 /**
- * With the npm package, `labs` is a folder of the user's project.
+ * Finds the solution that `--solution` names. With the npm package, `labs` is a folder of the user's project.
  *
  * @param name `labs`, `reference`, or the path of a folder with a folder for each part, or of a checkout that has
  *   `labs/`
@@ -59,10 +59,10 @@ export function findSolution(name: string): Solution {
 }
 
 /**
- * The folder of the reference solution. The students' edition of a course may be without it.
+ * Returns the folder of the reference solution. The students' edition of a course may not include it.
  *
- * @param what needs it
- * @param instead what to do without it
+ * @param what names the feature that needs the reference, for the error message
+ * @param instead tells the user what to do without the reference
  * @throws UsageError if there is no such folder
  */
 export function referenceFolder(what: string, instead: string, root = PROJECT_ROOT): string {
@@ -129,7 +129,10 @@ function referenceOf(part: string, what: string, instead: string): string {
   return folder;
 }
 
-/** A part that was not handed in is in no folder. Its tests fail and name the file that they need. */
+/**
+ * Returns the folder of a part in a solution. If the part was not handed in, its tests fail later and name the missing
+ * file.
+ */
 function folderIn({ name, folder }: Solution, part: string): string {
   if (name === 'reference') return referenceOf(part, '--solution reference', 'For your own code, use --solution labs.');
   const path = join(folder, part);

@@ -2,9 +2,9 @@ import type { Transaction } from '#harness/checkers/snapshot-isolation/transacti
 import type { ScenarioContext } from '#harness/scenario/context';
 
 /**
- * Covers "write skew": two transactions that both committed, each of which read a key that the other one wrote at the
- * same time. Snapshot isolation allows it, serializability does not. A solution that prevents it refuses transactions
- * that may commit.
+ * Reports the coverage point "write skew": two concurrent transactions both committed, and each read a key that the
+ * other wrote. Snapshot isolation allows this; serializability does not. A solution that prevents it aborts
+ * transactions that may commit.
  */
 export function coverWriteSkew(context: Pick<ScenarioContext, 'cover'>, transactions: readonly Transaction[]): void {
   const writers = transactions.filter(
