@@ -5,20 +5,24 @@ import type { SequentialModel } from './model';
 import { PartitionCheck } from './partition-check';
 import { byRank } from './search/timeline';
 
-/** Why a history is not linearizable, for its shortest prefix that is not. */
+/** Explains why a history is not linearizable, in terms of its shortest illegal prefix. */
 export interface IllegalExplanation<Input, Output> {
-  /** A linearization of all operations before the first return that no linearization explains, in its order. */
+  /** A linearization of the history up to, but not including, the first illegal return. */
   readonly longestPrefix: readonly Operation<Input, Output>[];
-  /** The operation with that return, then the operations that were open with it and are not in `longestPrefix`. */
+  /**
+   * The operation with the first illegal return, followed by the operations that were open then and are not in
+   * `longestPrefix`.
+   */
   readonly stuck: readonly Operation<Input, Output>[];
   readonly message: string;
 }
 
 /**
- * Finds the first return that no linearization explains. Every prefix of a linearizable history is linearizable, so
- * there is one return before which the history is linearizable and from which on it is illegal. `check`: the check of
- * the whole partition, with the verdict `illegal`. `maxSteps`: for each prefix that is checked. A prefix that needs
- * more steps counts as linearizable; then the explanation may not be the shortest.
+ * Finds the first return that no linearization explains. Every prefix of a linearizable history is linearizable, so the
+ * history is legal up to one return and illegal from there on.
+ *
+ * `check` is the finished check of the whole partition, with the verdict `illegal`. `maxSteps` is the budget for each
+ * prefix. A prefix that exceeds it counts as linearizable, and the explanation may then not be the shortest.
  */
 export function explainIllegal<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -34,7 +38,7 @@ export function explainIllegal<State, Input, Output>(
 
 class FirstIllegalReturn<State, Input, Output> {
   longestPrefix: Operation<Input, Output>[] = [];
-  /** The check of the history up to return `high`, after it was checked. */
+  /** The check of the prefix up to return `high`, once that prefix has been checked. */
   private illegal: PartitionCheck<State, Input, Output> | undefined;
   private readonly returns: readonly number[];
   /** The history is linearizable before return `low`, and illegal with return `high`. */
@@ -54,7 +58,8 @@ class FirstIllegalReturn<State, Input, Output> {
   }
 
   /**
-   * The result is usually close to one of the bounds: the search starts there with doubling steps, and then bisects.
+   * Finds the index of the first illegal return. It is usually close to one of the bounds, so the search starts there
+   * with doubling steps, and then bisects.
    */
   find(): number {
     const fromBelow = this.low > 0;
@@ -76,7 +81,7 @@ class FirstIllegalReturn<State, Input, Output> {
     return new PartitionCheck(this.model, prefixUpTo(this.check.operations, this.returns[index]!));
   }
 
-  /** Whether the history is illegal with return `index`. */
+  /** Whether the prefix of the history that ends with return `index` is illegal. */
   private probe(index: number): boolean {
     const check = this.checkUpTo(index);
     const verdict = check.run(this.maxSteps);
@@ -88,8 +93,8 @@ class FirstIllegalReturn<State, Input, Output> {
 }
 
 /**
- * The operation that returned at `time`, then the other open operations that are not placed, in the order of their
- * returns.
+ * The operation that returned at `time`, followed by the other open operations that are not linearized, in the order of
+ * their returns.
  */
 function stuckAt<Input, Output>(
   operations: readonly Operation<Input, Output>[],

@@ -8,12 +8,12 @@ export interface Operation<Input, Output> {
   readonly client: number;
   readonly input: Input;
   /**
-   * Undefined: indeterminate. The operation may have taken effect at any time after its invocation, may do so later, or
-   * never.
+   * The operation's result, or `undefined` if it is indeterminate: it may have taken effect at any time after its
+   * invocation, may do so later, or never.
    */
   readonly output: Output | undefined;
   readonly invokedAt: number;
-  /** `Infinity` if it never returned. Ignored for an indeterminate operation. */
+  /** The time of the return; `Infinity` if the operation never returned. Ignored for an indeterminate operation. */
   readonly returnedAt: number;
 }
 

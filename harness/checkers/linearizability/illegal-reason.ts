@@ -4,9 +4,11 @@ import type { CompiledHistory } from './search/compiled-history';
 import { NONE } from './search/facts';
 
 /**
- * Explains in words why no linearization contains the return of `stuck[0]`, with the two or three operations that show
- * it, if so few do. The rest of `stuck`: the operations that were open then. `history`: up to that return.
- * `operations`: with their final outcomes.
+ * Explains in words why no linearization contains the return of `stuck[0]`. If two or three operations are enough to
+ * show this, it names them.
+ *
+ * The rest of `stuck` are the operations that were open at that return. `history` ends at that return, and `operations`
+ * have their final outcomes.
  */
 export function whyStuck<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -28,8 +30,8 @@ export function whyStuck<State, Input, Output>(
 }
 
 /**
- * The reason why one of the facts that the reader requires cannot have held. Undefined if no two or three operations
- * show it.
+ * Explains why the reader cannot have seen one of its values. Undefined if this cannot be shown with two or three
+ * operations.
  */
 function whyNotHeld(history: CompiledHistory, reader: number, name: (rank: number) => string): string | undefined {
   const derived = history.facts.derived.get(reader) ?? [];
@@ -52,12 +54,12 @@ function describeOverwriter({ write, origin, seenBy }: Overwriter, name: (rank: 
 }
 
 /**
- * A write after every operation that may have left a value, and before an operation that read this value. All numbers
- * are ranks.
+ * Evidence of a stale read: a write that comes after every possible writer of the value, and before the read.
+ * Operations are identified by rank; see `Timeline`.
  */
 interface Overwriter {
   readonly write: number;
-  /** The operation that left the value. Undefined if it is the initial value. */
+  /** The operation that wrote the stale value. Undefined if it is the initial value. */
   readonly origin: number | undefined;
   /**
    * An operation that read the newer value before the reader was invoked, if the write itself had not returned by then.
@@ -65,13 +67,16 @@ interface Overwriter {
   readonly seenBy: number | undefined;
 }
 
-/** Whether no operation invoked before the return of `reader` can have left the fact. */
+/** Whether the reader saw a value that no operation invoked before its return can have written. */
 function isInvented({ facts, timeline }: CompiledHistory, fact: number, reader: number): boolean {
   if (facts.holdsInitially[fact]) return false;
   return facts.establishedBy[fact]!.every((rank) => timeline.invokedAt[rank]! > timeline.returnedAt[reader]!);
 }
 
-/** Undefined if there is none, or if several operations may have left the value. */
+/**
+ * Finds a write that must have overwritten the value before the reader was invoked. Undefined if there is none, or if
+ * the value has several possible writers.
+ */
 function overwriterOf(history: CompiledHistory, fact: number, reader: number): Overwriter | undefined {
   const { facts, timeline } = history;
   const origins = facts.establishedBy[fact]!.filter((rank) => timeline.invokedAt[rank]! < timeline.returnedAt[reader]!);
@@ -89,7 +94,10 @@ function overwriterOf(history: CompiledHistory, fact: number, reader: number): O
   return undefined;
 }
 
-/** An operation that read a value that only `write` can have left, and returned before the reader was invoked. */
+/**
+ * Finds a witness that `write` had taken effect: an operation that read a value that only `write` can have written, and
+ * returned before the reader was invoked.
+ */
 function witness(history: CompiledHistory, write: number, reader: number): number | undefined {
   const { facts } = history;
   const fact = facts.blind[write]!;

@@ -20,7 +20,7 @@ import { randomHistory } from './random/random-history';
 import { keyValueMapWorkload, keyValueWorkload, registerWorkload, type RandomWorkload } from './random/workload';
 
 export interface LinearizabilityBenchOptions {
-  /** With `etcd/*.log` and `kv/*.txt` in it. */
+  /** A folder that contains `etcd/*.log` and `kv/*.txt`. */
   readonly histories?: string | undefined;
   readonly print?: (line: string) => void;
 }

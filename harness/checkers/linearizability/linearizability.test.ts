@@ -116,8 +116,8 @@ describe('budgets', () => {
   }
 
   /**
-   * Concurrent swaps away from the 0 that the last swap needs. Zones cannot decide this, because the last swap also
-   * leaves a 0.
+   * A history that needs an expensive search: concurrent swaps replace the 0 that the last swap expects. The zone test
+   * (`zones.ts`) cannot decide it, because the last swap also writes a 0.
    */
   function hardHistory(length: number): CasOperation[] {
     const chain = Array.from({ length }, (_, link) => cas(link, link + 1, link, 1000 + link));

@@ -29,7 +29,7 @@ export type LinearizabilityResult<Input, Output> =
    */
   | { readonly verdict: 'unknown'; readonly steps: number };
 
-/** The number of steps of a partition before the turn of the next one. */
+/** Partitions are checked round robin. Each gets this many steps per turn. */
 const TURN_STEPS = 1000;
 
 /**

@@ -20,12 +20,12 @@ export interface SequentialModel<State, Input, Output> {
    */
   step(state: State, input: Input, output: Output | undefined): State | typeof ILLEGAL;
 
-  /** Equal for two states if and only if no operation distinguishes them. */
+  /** A key for a state. Two states have the same key if and only if no operation distinguishes them. */
   fingerprint(state: State): string;
 
   /**
-   * Equal for two operations only if `step` treats them alike in every state. Such operations form one class in the
-   * search.
+   * A key for an operation. Two operations may have the same key only if `step` treats them alike in every state. They
+   * then form one class in the search.
    */
   identify(input: Input, output: Output | undefined): string;
 
@@ -42,32 +42,31 @@ export interface SequentialModel<State, Input, Output> {
   partition?(input: Input): string;
 
   /**
-   * For each operation of one partition, everything that it depends on and changes. The search uses this to prune.
-   * Without it, the search visits more configurations.
+   * For each operation of one partition, the locations that it reads and writes. The search uses this for pruning;
+   * without it, the search is slower.
    */
   effects?(operations: readonly Operation<Input, Output>[]): readonly (readonly Effect[])[];
 
-  /** The value at a location of an effect. Present if and only if `effects` is. */
+  /** The value that `state` has at a location. A model must define this if and only if it defines `effects`. */
   valueAt?(state: State, location: string): string;
 
-  /** For people: `get(k1) → "a"`, or `put(k1, "b") → ?` if the outcome is unknown. */
+  /** Describes an operation for reports: `get(k1) → "a"`, or `put(k1, "b") → ?` if the outcome is unknown. */
   describe(input: Input, output: Output | undefined): string;
 }
 
 /**
- * The dependency of an operation on one location, or its change there. An operation does not depend on or change a
- * location that its effects do not name. If an operation reads and writes, such as a successful compare-and-set, the
- * reads come first.
+ * How an operation reads or writes one location, such as a key. An operation touches no location that its effects do
+ * not name. If it both reads and writes, like a successful compare-and-set, the reads come first.
  */
 export type Effect =
-  /** Legal only if the location contains this value. */
+  /** A read: the operation is legal only if the location contains this value. */
   | { readonly kind: 'read'; readonly location: string; readonly value: string }
-  /** Replaces any value by this one. */
+  /** A write: the operation replaces the location's value with this one. */
   | { readonly kind: 'write'; readonly location: string; readonly value: string }
   /**
    * Appends `value` to the current value. In a location with appends, all values have this form: the empty string if
    * absent, else `=` and the text. Appending `a` to an absent or to an empty value leaves `=a`.
    */
   | { readonly kind: 'append'; readonly location: string; readonly value: string }
-  /** Depends on the location in another way. It leaves the current value, or one of `mayLeave`. */
+  /** Any other dependency on the location. Afterwards the location has its previous value, or one of `mayLeave`. */
   | { readonly kind: 'other'; readonly location: string; readonly mayLeave: readonly string[] };

@@ -4,7 +4,10 @@ import { type CompiledHistory, compileHistory } from './search/compiled-history'
 import { PrunedSearch, type SearchVerdict } from './search/pruned-search';
 import { decideByZones, firstIllegalByZones, linearizationByZones } from './search/zones';
 
-/** The check of one partition. It can be run in several pieces. If zones decide it, it takes no steps. */
+/**
+ * The check of one partition, which can be paused and resumed. If the zone test (`zones.ts`) decides it, it takes no
+ * steps.
+ */
 export class PartitionCheck<State, Input, Output> {
   readonly history: CompiledHistory;
   private readonly byZones: SearchVerdict | 'undecided';
@@ -30,8 +33,8 @@ export class PartitionCheck<State, Input, Output> {
   }
 
   /**
-   * After the verdict `illegal`: bounds of the return with which the history becomes illegal, counted from 0. The
-   * history is linearizable before return `low`, and illegal with return `high`.
+   * Bounds for the index of the first illegal return: the history is linearizable before return `low`, and illegal with
+   * return `high`. Call this only after the verdict `illegal`.
    */
   firstIllegalReturn(): { low: number; high: number } {
     const last = this.history.timeline.determinate - 1;

@@ -90,7 +90,7 @@ function parseLines(
     const refuse = (why: string): never => {
       throw new TypeKVError('InvalidArgument', `line ${i + 1}: ${why}: ${line.trim().slice(0, LINE_LENGTH_MAX)}`);
     };
-    // The mark of bytes that could not be decoded. Keys that differ only in such bytes would be equal.
+    // U+FFFD replaces bytes that could not be decoded. Different keys could then look equal.
     if (line.includes('\ufffd')) refuse('unknown encoding, save the file as UTF-8');
     try {
       if (line.trim() !== '' && !parse(line.trim())) refuse('this is not an event of the format');
@@ -102,7 +102,7 @@ function parseLines(
   if (calls.operations.length === 0) throw new TypeKVError('InvalidArgument', 'there are no events');
 }
 
-/** An event that does not fit the events before it, or has no value. */
+/** The error for an event that contradicts earlier events, or lacks a value. */
 class CallError extends Error {}
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
@@ -131,7 +131,7 @@ class OpenCalls<Input, Output> {
     operation.returnedAt = this.events++;
   }
 
-  /** The operation never returns: it remains indeterminate. */
+  /** Ends the client's open operation without a return, so that it remains indeterminate. */
   abandon(client: string): Mutable<Operation<Input, Output>> {
     const operation = this.openOf.get(client);
     if (operation === undefined) throw new CallError(`client ${client}: a return without an invocation`);

@@ -1,15 +1,15 @@
 import type { HardState } from '#kit/wire/raft';
 
-/** The durable hard state and log of a node: what a crash leaves. */
+/** The hard state and the log of a node that survive a crash. */
 export interface DurableLog {
   hardState(): HardState;
   /**
-   * The split that has created the node and written its state, if the node has written nothing since:
+   * If a split created the node, and the node has written nothing since, a description of that split:
    * `the split in entry 9 of region 7`.
    */
   readonly split?: string | undefined;
   readonly lastIndex: number;
-  /** The term of the entry at `index`, from the one before the first that is kept on; `undefined` if it is not kept. */
+  /** The term of the entry at `index`, if it is in the log or is the last compacted entry; otherwise `undefined`. */
   termAt(index: number): number | undefined;
   /** Whether the entry is or was durable. A discarded entry was durable, because only applied entries are discarded. */
   has(index: number, term: number): boolean;

@@ -5,18 +5,18 @@ import { type NodeView, isUnchanged, viewNode } from '#harness/checkers/raft/nod
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import type { Entry } from '#kit/wire/raft';
 
-/** A node to check, if it is alive then. */
+/** A node to check after the event, unless it has crashed by then. */
 export interface Watched {
   readonly state: Readonly<RaftState>;
   readonly incarnation: number;
   readonly isAlive: () => boolean;
 }
 
-/** Views each node after each event that may have changed it, and checks all invariants of Raft. */
+/** Checks all invariants of Raft on each node, after each event that may have changed the node. */
 export class GroupWatcher {
   private readonly invariants: readonly RaftInvariant[];
   private readonly views = new Map<number, NodeView>();
-  /** Keyed by node id, because a node may be touched more than once in one event. */
+  /** The nodes to check after this event. They are keyed by id, because one event may touch a node more than once. */
   private readonly touched = new Map<number, Watched>();
 
   /** @param more invariants and coverage points of the test */
@@ -28,7 +28,7 @@ export class GroupWatcher {
     this.touched.set(touched.state.config.id, touched);
   }
 
-  /** An invariant of the simulation. Changes of a node that crashed in this event do not count. */
+  /** Checks the nodes that this event has touched. Changes of a node that crashed in this event are ignored. */
   checkTouched(): void {
     for (const watched of this.touched.values()) this.check(watched);
     this.touched.clear();
@@ -39,7 +39,7 @@ export class GroupWatcher {
     for (const invariant of this.invariants) invariant.sendsEntries?.(state, entries);
   }
 
-  /** Checks one node at once, also within an event. */
+  /** Checks one node immediately, even in the middle of an event. */
   check({ state, incarnation, isAlive }: Watched): void {
     if (isAlive()) this.view(state, incarnation);
   }

@@ -1,4 +1,4 @@
-/** Each invariant is violated by a history that violates no other. */
+/** Goal: for each invariant, there is a history that violates it and no other invariant. */
 import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -28,12 +28,12 @@ const NEW: NodeView = {
   log: { length: 0, terms: [], data: [] },
 };
 
-/** A leader whose own vote is a majority, so that only one node has to be in a history. */
+/** The leader of a single-node group, so that a history needs only one node. */
 function leader(node: number, term: number, more: Partial<NodeView> = {}): Partial<NodeView> {
   return { node, role: 'leader', members: [node], vote: node, term, ...more };
 }
 
-/** A log by the terms of its entries; `x` is the data of each. */
+/** Builds a log whose entries have the given terms, and all the same data. */
 function log(terms: readonly number[], data = 'x'): NodeView['log'] {
   return { length: terms.length, terms: [...terms], data: terms.map(() => bytesOf(data)) };
 }
@@ -71,7 +71,7 @@ function emptyLog(hardState = { term: 0, vote: 0, commit: 0 }): DurableLog {
   };
 }
 
-/** The properties that the invariants, each on its own, find violated. */
+/** Runs each invariant separately on a history, and returns the violated properties. */
 function violatedBy(views: readonly Partial<NodeView>[], durable = emptyLog()): string[] {
   return raftInvariants(() => durable).flatMap((invariant) => check(invariant, views));
 }
@@ -131,7 +131,7 @@ test('elected by a majority: a voter that lost its vote in a crash can give anot
   ] as const;
   expect(violatedBy([lost, again, { node: 2, term: 2, vote: 1, incarnation: 2 }, wins])).toEqual([]);
   expect(violatedBy([{ ...lost, vote: 1 }, again, wins])).toEqual(['elected by a majority']);
-  // Its disk has the term of the lost vote.
+  // The node's disk has the term of the lost vote, but not the vote.
   const disk = emptyLog({ term: 2, vote: 0, commit: 0 });
   const entered = { ...again, term: 2, vote: 0 };
   expect(violatedBy([lost, entered, { ...entered, vote: 1 }, wins], disk)).toEqual([]);

@@ -13,9 +13,10 @@ import { UpToDateCandidate } from '#harness/checkers/raft/invariants/up-to-date-
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 
 /**
- * The invariants of Raft (Ongaro & Ousterhout 2014, figure 3) and the rules of figure 2 that imply them, new instances
- * for one run. The rules come first: a broken rule is the mistake, and the broken invariant its consequence. The
- * invariants of messages and readies are in `invariants/persisted-before-sent` and `invariants/ready-order`.
+ * Creates the invariants for one run: the properties of Raft (Ongaro & Ousterhout 2014, figure 3), and the rules of
+ * figure 2 that imply them. The rules are checked first, because a broken rule is the bug and a broken property only
+ * its consequence. The invariants of messages and readies are in `invariants/persisted-before-sent` and
+ * `invariants/ready-order`.
  */
 export function raftInvariants(durable: DurableLogs): readonly RaftInvariant[] {
   return [

@@ -1,4 +1,4 @@
-/** The invariant of groups whose members change: the same applied entries give the same members. */
+/** Tests the invariant for membership changes: nodes that have applied the same entries have the same members. */
 import type { RunFailed } from '#harness/scenario/verdict';
 
 import { MembersFromLog } from './invariants/members-from-log';

@@ -11,22 +11,24 @@ export interface NodeView {
   readonly incarnation: number;
   readonly role: Role;
   readonly members: readonly number[];
-  /** The groups of voters, if not simply all members vote: a decision needs a majority of each (lab5c). */
+  /**
+   * The groups of voters, each of which must have a majority for a decision (lab5c). Missing if all members form one
+   * group.
+   */
   readonly groups?: readonly (readonly number[])[];
   readonly term: number;
   readonly vote: number;
   readonly commit: number;
   readonly applied: number;
-  /** Index and term of the entry before the first of `log`. */
+  /** The index and term of the last compacted entry, which precedes `log`. */
   readonly start: number;
   readonly startTerm: number;
   readonly log: ViewedLog;
 }
 
 /**
- * The terms and the data of the entries: two arrays, because each event compares a whole log with the one before. A
- * later view of a log that has only grown appends to the same arrays. So only their first `length` elements belong to
- * this view.
+ * A view of a log, as parallel arrays of terms and data, which are fast to compare after each event. If the log has
+ * only grown, later views append to the same arrays, so only the first `length` elements belong to this view.
  */
 export interface ViewedLog {
   readonly length: number;
@@ -49,9 +51,7 @@ export interface NodeChange {
   /** `undefined` for the first view of a node. */
   readonly before: NodeView | undefined;
   readonly after: NodeView;
-  /**
-   * The first index at which the log differs from before, or became longer or shorter; `Infinity`: the log is the same.
-   */
+  /** The first index at which an entry was changed, added or removed; `Infinity` if the log is unchanged. */
   readonly firstChanged: number;
   /** Whether there was no crash since `before`. */
   readonly isSameIncarnation: boolean;
@@ -71,16 +71,16 @@ export function isElected({ before, after, isSameIncarnation }: NodeChange): boo
   return after.role === 'leader' && !(isSameIncarnation && before?.role === 'leader' && before.term === after.term);
 }
 
-/** The term at `index`, from the entry before the first one on. */
+/** The term of the entry at `index`, which may also be the last compacted entry. */
 export function termOf({ start, startTerm, log }: NodeView, index: number): number | undefined {
   if (index === start) return startTerm;
   return index <= start + log.length ? log.terms[index - start - 1] : undefined;
 }
 
 /**
- * Whether the entry at `index` is committed only in the memory of a leader. It counts its own copy before that is
- * durable. If it crashes then, the entry can be lost, and nobody knew of it. This happens to a leader without other
- * members, and to one that sends its entries before it has written them.
+ * Whether the entry at `index` is committed only in a leader's memory, because the leader counted its own copy before
+ * that was durable. If the leader crashes now, the entry can be lost before any other node learns of the commit. This
+ * happens to a leader without other members, and to one that sends entries before writing them.
  */
 export function isCommitVolatile(
   { before, after }: NodeChange,
@@ -98,7 +98,7 @@ function hasOneVoter(view: NodeView): boolean {
   return groupsOf(view).every(({ length }) => length === 1);
 }
 
-/** Whether the event left the node as it was: no invariant can be violated then that was not before. */
+/** Whether the event left the node unchanged. The invariants then need no new check. */
 export function isUnchanged({ before, after, isSameIncarnation }: NodeChange): boolean {
   return (
     isSameIncarnation &&
@@ -142,7 +142,7 @@ export function viewNode(state: Readonly<RaftState>, incarnation: number, before
     : change;
 }
 
-/** The same array as before if the groups are the same. */
+/** The groups of voters for a view. Reuses the previous view's array if they are unchanged. */
 function viewGroups(confState: ConfStateV2, before: NodeView | undefined): readonly (readonly number[])[] {
   checkPlainConfState(confState);
   const { voters, votersOutgoing } = confState;
@@ -152,14 +152,16 @@ function viewGroups(confState: ConfStateV2, before: NodeView | undefined): reado
   return isSame ? before.groups! : groups;
 }
 
-/** The node may change its own array. */
+/** The members for a view. They are copied, because the node may modify its own array. */
 function viewMembers(members: readonly number[], before: NodeView | undefined): readonly number[] {
   const isSame =
     before?.members.length === members.length && members.every((member, i) => member === before.members[i]);
   return isSame ? before.members : [...members];
 }
 
-/** Compares only the indexes of both logs: an index that the new one lacks was compacted. */
+/**
+ * The first index at which a log differs from the previous view. Entries that have been compacted since are ignored.
+ */
 function firstDifference(log: Readonly<LogState>, before: NodeView | undefined): number {
   const start = log.snapshotIndex;
   if (before === undefined || start < before.start) return start + 1;

@@ -1,6 +1,6 @@
 /**
- * The invariants read the log and the voters of a solution's node. An accessor could show them something else than the
- * solution reads. So these must have plain fields. Once an object was checked, no accessor can replace its fields.
+ * Checks that the log and the voters of a solution's node are plain data. A getter could show the invariants something
+ * other than what the solution uses. Checked objects are sealed, so that no getter can replace a field later.
  */
 import { type RunFailed, violation } from '#harness/scenario/verdict';
 import type { LogState } from '#kit/raft/state';
@@ -44,7 +44,8 @@ function checkPlain(object: object, fields: readonly string[], what: string): vo
     if (descriptor === undefined) throw notPlain(`${field} of ${what}`, 'is not a field of the object itself');
     if (!('value' in descriptor)) throw notPlain(`${field} of ${what}`, 'is an accessor (a getter or setter)');
   }
-  // Faster than a property that cannot be configured: objects that were sealed alike have the same hidden class.
+  // Sealing is faster than making each property non-configurable, because sealed objects keep sharing their V8 hidden
+  // class.
   if (!Object.isSealed(object)) Object.seal(object);
   plain.add(object);
 }

@@ -4,18 +4,18 @@ import { type RunFailed, violation } from '#harness/scenario/verdict';
 import type { RaftState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
-/** One invariant of Raft, checked by the changes of each event. It remembers the past that it needs. */
+/** One invariant of Raft. It is told how each event changed a node, and keeps whatever history it needs. */
 export interface RaftInvariant {
   /** @throws RunFailed if the change violates the invariant */
   check(change: NodeChange): void;
   /**
-   * A node sends entries that may not be durable on it (Raft thesis, section 10.2.1). If it crashes in this event, no
-   * view of it ever has them. Called only for hosts that are allowed to do this.
+   * Called when a node sends entries that it may not have persisted (Raft thesis, section 10.2.1). If the node crashes
+   * in this event, `check` never sees them. Only hosts that may send before writing call this.
    */
   sendsEntries?(state: Readonly<RaftState>, entries: readonly Entry[]): void;
 }
 
-/** @param section of the paper: `figure 3; section 5.2` */
+/** @param section the place in the Raft paper: `figure 3; section 5.2` */
 export function violated(property: Property, section: string, message: string): RunFailed {
   return violation(property, `${message} (Ongaro & Ousterhout 2014, ${section}.)`);
 }

@@ -7,9 +7,8 @@ import { checkTimestamps } from './timestamp-sweep';
 import type { Transaction } from './transaction';
 
 /**
- * Goal: the search never fails a history that has an explanation, and fails every history that has none, except for
- * deletes, which it ignores in part. Method: compare its verdicts with `hasSnapshotIsolation` on small random
- * histories.
+ * Goal: the search passes every legal history, and fails every illegal one, except that it may miss violations that
+ * involve deletes. Method: compare its verdicts with `hasSnapshotIsolation` on small random histories.
  */
 
 const SMALL = {

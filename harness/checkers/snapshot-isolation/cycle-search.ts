@@ -17,8 +17,8 @@ export interface CycleSearchOptions {
    */
   readonly realTime: boolean;
   /**
-   * The maximum number of words of bits, pairs of versions and readers to visit. After that the verdict is `unknown`. A
-   * hundred million take less than a second.
+   * The step budget; after it, the verdict is `unknown`. A step visits one word of a bit set, one pair of versions or
+   * one reader. A hundred million steps take less than a second.
    */
   readonly maxSteps: number;
 }
@@ -55,8 +55,8 @@ export function searchCycles(
 }
 
 /**
- * Searches for cycles of data first, then with sessions, then with real time: the name of a violation is the weakest
- * that applies.
+ * Searches for cycles among the data dependencies first, then adds session order, then real-time order. So a violation
+ * is named after the fewest assumptions that show it.
  */
 class CycleSearch {
   private readonly graph: ConstraintGraph;
@@ -121,7 +121,7 @@ class CycleSearch {
   }
 }
 
-/** The commit of each version comes before the snapshots of its readers. */
+/** Adds the write-read edges: the commit of each version comes before the snapshots of its readers. */
 function addReads(graph: ConstraintGraph, { key, readers }: Versions): void {
   for (const [writer, ofWriter] of readers) {
     for (const reader of ofWriter) {

@@ -9,7 +9,7 @@ export interface ExternalRead {
   readonly fromScan: boolean;
 }
 
-/** `transaction 7 (client 2) read x = "5"`, or `… found x = "5" in a scan` */
+/** Describes a read: `transaction 7 (client 2) read x = "5"`, or `… found x = "5" in a scan`. */
 export function describeRead(reader: Transaction, { key, value, fromScan }: ExternalRead): string {
   const what = describeValue(key, value);
   return fromScan
@@ -17,20 +17,20 @@ export function describeRead(reader: Transaction, { key, value, fromScan }: Exte
     : `${describeTransaction(reader)} read ${what}`;
 }
 
-/** The part of a transaction that concerns other transactions. */
+/** The reads and writes of a transaction that can interact with other transactions. */
 export interface Footprint {
   readonly transaction: Transaction;
-  /** Keyed by key, in the order of the operations. */
+  /** The external read of each key, in the order of the operations. */
   readonly reads: ReadonlyMap<string, ExternalRead>;
-  /** The last write of each key, in the order of the first. */
+  /** The last value written to each key. Keys are in the order of their first write. */
   readonly writes: ReadonlyMap<string, string | null>;
   /** A contradiction within the transaction, whatever other transactions did. */
   readonly contradiction: Violation | undefined;
 }
 
 /**
- * `keys`: all keys that any transaction writes, ascending. If a scan covers one of these and does not return it, it was
- * absent.
+ * Computes a transaction's footprint. `keys` are all keys that any transaction writes, ascending. If a scan covers one
+ * of them and does not return it, it counts as read and absent.
  */
 export function footprintOf(transaction: Transaction, keys: readonly string[]): Footprint {
   const footprint = new OpenFootprint(transaction);

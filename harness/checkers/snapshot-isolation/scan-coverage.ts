@@ -2,7 +2,8 @@ import { firstWhere } from '../linearizability/search/first-where';
 import type { TransactionScan } from './transaction';
 
 /**
- * The first mistake in a scan's answer that is a mistake for any content of the database. Undefined if there is none.
+ * The first defect in a scan's answer that is wrong whatever the database contains, such as unsorted keys. Undefined if
+ * there is none.
  */
 export function malformation({ start, end, limit, entries }: TransactionScan): string | undefined {
   if (limit !== undefined && entries.length > limit)
@@ -16,9 +17,8 @@ export function malformation({ start, end, limit, entries }: TransactionScan): s
 }
 
 /**
- * The reads to which a well-formed scan is equivalent, one per key: the values of its entries, and an absent value for
- * every other one of `keys` (ascending) in the range. A scan that stopped at its limit has no information about keys
- * after its last entry.
+ * Converts a well-formed scan to one read per key: its entries, and an absent value for each other key of `keys`
+ * (ascending) in its range. A scan that stopped at its limit says nothing about the keys after its last entry.
  */
 export function* readsOfScan(
   scan: TransactionScan,

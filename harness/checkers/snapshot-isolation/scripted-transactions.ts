@@ -10,7 +10,7 @@ export function writes(key: string, value: string | null): TransactionWrite {
   return { kind: 'write', key, value };
 }
 
-/** `scans('a', 'd', { a: '1', b: '2' })` */
+/** Creates a scan of a range with its result: `scans('a', 'd', { a: '1', b: '2' })`. */
 export function scans(
   start: string,
   end: string | undefined,

@@ -71,8 +71,8 @@ export interface Violation {
 
 export type WrongOperation =
   /**
-   * The first of the transactions read the key. `expected`: the id of the transaction whose write is the latest version
-   * in its snapshot; undefined: the initial state.
+   * A wrong read by the first of the violation's transactions. `expected` is the id of the writer of the latest version
+   * in its snapshot, or undefined for the initial state.
    */
   | { readonly kind: 'read'; readonly key: string; readonly expected: number | undefined }
   /** The first two transactions wrote the key at the same time, and both committed. */

@@ -41,7 +41,10 @@ export class SourceIndex {
     }
   }
 
-  /** Writes are added last one first: a value that a transaction writes twice counts as final if its last write was. */
+  /**
+   * Adds a write. A transaction's writes must be added in reverse order, so that a value that it wrote twice counts as
+   * final if its last write was.
+   */
   private add(key: string, value: string | null, source: Source): void {
     let byValue = this.sources.get(key);
     if (byValue === undefined) this.sources.set(key, (byValue = new Map()));

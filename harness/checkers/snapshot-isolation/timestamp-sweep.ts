@@ -8,8 +8,8 @@ import { TransactionHistory } from './transaction-history';
 
 export interface TimestampSweepOptions {
   /**
-   * The maximum number of events and reads to visit. After that the verdict is `unknown`. Twice those of the history
-   * are enough, unless indeterminate transactions deleted keys or wrote values that others wrote too.
+   * The maximum number of events and reads to visit. After that the verdict is `unknown`. Twice the size of the history
+   * is enough, unless indeterminate transactions deleted keys or wrote values that others wrote too.
    */
   readonly maxSteps: number;
 }

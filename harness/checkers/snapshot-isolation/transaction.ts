@@ -30,38 +30,39 @@ export interface TransactionScan {
  * sees earlier writes of the same transaction. Only operations that returned are listed.
  */
 export interface Transaction {
-  /** Distinct within a history. */
+  /** An id that is unique within a history. */
   readonly id: number;
   /** The session. Two transactions of one client are ordered if one ended before the other began. */
   readonly client: number;
   /** Reads see what was committed at this timestamp or before it. */
   readonly startTimestamp: bigint;
-  /** Undefined if it has none (it wrote nothing), or if it is not known. */
+  /** Undefined if the transaction wrote nothing, or if its commit timestamp is unknown. */
   readonly commitTimestamp: bigint | undefined;
   /** Indeterminate: it may have committed, may still commit after `endedAt`, or may never commit. */
   readonly status: 'committed' | 'aborted' | 'indeterminate';
   /**
-   * Position in one total order of events in real time, before the start timestamp was requested. Distinct from all
-   * other positions.
+   * The logical time at which the transaction began, before it requested its start timestamp. Logical times follow real
+   * time, and are all distinct.
    */
   readonly beganAt: number;
   /**
-   * Position at which the client knew the outcome, or gave up. `Infinity` if never; then the transaction is
-   * indeterminate.
+   * The logical time at which the client learned the outcome or gave up. `Infinity` if it never did; the transaction is
+   * then indeterminate.
    */
   readonly endedAt: number;
-  /** In the order in which the client executed them. */
+  /** The operations, in the order in which the client executed them. */
   readonly operations: readonly (TransactionRead | TransactionWrite | TransactionScan)[];
 }
 
 /**
- * The position by which all effects of the transaction have happened: its end, or `Infinity` if the outcome is unknown.
+ * The logical time by which all effects of the transaction have happened: its end, or `Infinity` if the outcome is
+ * unknown.
  */
 export function settledAt(transaction: Transaction): number {
   return transaction.status === 'indeterminate' ? Infinity : transaction.endedAt;
 }
 
-/** `transaction 7 (client 2)` */
+/** Names a transaction in messages: `transaction 7 (client 2)`. */
 export function describeTransaction({ id, client }: Transaction): string {
   return `transaction ${id} (client ${client})`;
 }

@@ -9,14 +9,14 @@ export interface RegionStep {
   readonly regionId: number;
   readonly before: RegionStates;
   readonly after: RegionStates;
-  /** The last write to each entry of its log that the batch wrote, by index. */
+  /** For each log index of the region that the batch wrote, the type of the last write. */
   readonly entries: ReadonlyMap<number, WriteOperation['type']>;
   readonly recordBefore: RegionRecord | undefined;
   readonly record: RegionRecord | undefined;
 }
 
 export interface DividedBatch {
-  /** The entries in the log of each region. */
+  /** The batch's writes to the log of each region, keyed by region id. */
   readonly logs: ReadonlyMap<number, RegionStep['entries']>;
   readonly data: readonly WriteOperation[];
   /** The ids of the regions whose records have changed. */
@@ -42,7 +42,7 @@ export function divideBatch(batch: WriteBatch): DividedBatch {
   return { logs, data, changedRecords };
 }
 
-/** A region with a peer on the store. */
+/** Whether the record describes a region with a peer on this store. */
 export function isHosted(record: RegionRecord | undefined): boolean {
   return record !== undefined && !record.isTombstone;
 }

@@ -18,7 +18,8 @@ export class DataCheck {
   ) {}
 
   /**
-   * Checks what a batch wrote. Usually it wrote what its entries say, and then no key is looked up.
+   * Checks the data that a batch wrote. In the common case it equals the writes of the applied entries, and no key has
+   * to be looked up.
    * @throws RunFailed
    */
   checkBatch(steps: readonly RegionStep[], data: readonly WriteOperation[], tree: MemTree, who: string): void {
@@ -64,7 +65,7 @@ export class DataCheck {
     throw this.wrongValue(tree, cf, key, owner.id, to, `${who}: the batch ${moved}`);
   }
 
-  /** A key that no region of the store has. */
+  /** Checks a key that belongs to none of the store's regions. */
   private checkOther(cf: string, key: Uint8Array, found: Uint8Array | undefined, who: string): void {
     const message = (): string =>
       `${who}: ${cf}/${printBytes(key)} is in no region of the store. Expected that it is not on the disk, found ` +
@@ -72,7 +73,10 @@ export class DataCheck {
     check(found === undefined || this.records.isLeftover(key), 'data of removed peers', message);
   }
 
-  /** Checks that all keys of a range that are on the disk belong to a region. @throws RunFailed */
+  /**
+   * Checks that every key of a range that is on the disk belongs to a region.
+   * @throws RunFailed
+   */
   checkOthers(range: KeyRange, tree: MemTree, who: string): void {
     for (const cf of DATA_COLUMN_FAMILIES) {
       const cursor = tree.cursor(cf, range);
@@ -81,7 +85,10 @@ export class DataCheck {
     }
   }
 
-  /** Checks all data of a region, which has this range on the disk. @throws RunFailed */
+  /**
+   * Checks all data of a region, whose record on the disk has this range.
+   * @throws RunFailed
+   */
   checkRegion(regionId: number, range: KeyRange, tree: MemTree, who: string): void {
     const states = this.expected.statesIn(tree, regionId);
     const { appliedIndex } = states.applyState;
@@ -113,7 +120,7 @@ export class DataCheck {
   }
 }
 
-/** The batch only applied entries, or changed the log. */
+/** Whether the batch only applied entries or changed the log, which is the common case. */
 function isUsual({ record, recordBefore, before, after }: RegionStep): boolean {
   return (
     isHosted(record) &&

@@ -6,9 +6,9 @@ import type { RegionStep } from './batch-steps';
 import type { ExpectedStates } from './expected-states';
 import type { StoreRecords } from './store-records';
 
-/** Checks that the records of regions on a store's disk are those after the applied indexes. */
+/** Checks that each region's record on a store's disk matches the region's state at its applied index. */
 export class RecordCheck {
-  /** The last record of each region that was compared, and the region that it was compared with. Keyed by region id. */
+  /** Caches the last successful comparison per region id: the record on disk, and the expected region. */
   private readonly verified = new Map<number, { readonly found: Region; readonly region: Region }>();
   /** The split that has created a region on this store, until its peer writes. Keyed by region id. */
   private readonly splits = new Map<number, string>();
@@ -24,12 +24,15 @@ export class RecordCheck {
     return this.splits.get(regionId);
   }
 
-  /** The peer of a region has written. */
+  /** Records that the peer of a region has written to the disk. */
   written(regionId: number): void {
     this.splits.delete(regionId);
   }
 
-  /** Checks a region with a peer on the store. @throws RunFailed */
+  /**
+   * Checks the record of a region that has a peer on the store.
+   * @throws RunFailed
+   */
   checkHosted({ regionId, record, before, after }: RegionStep, who: string): void {
     const { region } = this.expected.at(regionId, after, who);
     const { region: found } = record!;
@@ -47,13 +50,13 @@ export class RecordCheck {
     );
     this.checkSame(found, region, index, who);
     const first = before.applyState.appliedIndex;
-    // A snapshot replaces the entries, and creates no region.
+    // Splits that a snapshot has skipped create no region on this store.
     if (after.applyState.truncatedIndex > first) return;
     const history = this.expected.map.history(regionId)!;
     for (let i = first + 1; i <= index; i++) this.checkCreated(history.at(i)?.created, { regionId, index: i }, who);
   }
 
-  /** After a split, the store has the right half too. */
+  /** Checks that a store that has applied a split also has the new right half. */
   private checkCreated(
     created: Region | undefined,
     { regionId, index }: { regionId: number; index: number },
@@ -70,7 +73,11 @@ export class RecordCheck {
     );
   }
 
-  /** Checks that the store may have removed its peer. @param region as the store had it. @throws RunFailed */
+  /**
+   * Checks that the store was allowed to remove its peer.
+   * @param region the region as the store had it
+   * @throws RunFailed
+   */
   checkRemoved(region: Region, who: string): void {
     const { peers } = this.expected.map.history(region.id)!.newest.region;
     const own = region.peers.find(({ storeId }) => storeId === this.storeId)!;
@@ -83,7 +90,7 @@ export class RecordCheck {
     );
   }
 
-  /** @throws RunFailed */
+  /** @throws RunFailed if the region on the disk differs from the expected one */
   checkSame(found: Region, expected: Region, appliedIndex: number, who: string): void {
     check(
       printRegion(found) === printRegion(expected),

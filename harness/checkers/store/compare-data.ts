@@ -2,7 +2,7 @@ import { compareBytes, equalBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import type { MemTreeCursor } from '#kit/engines/mem-tree';
 
-/** The smallest key that only one of the two has, or that has different values. */
+/** The smallest key that only one of the two cursors has, or for which they have different values. */
 export function firstDifference(actual: MemTreeCursor, expected: MemTreeCursor): Uint8Array | undefined {
   for (;;) {
     const [found, wanted] = [actual.next(), expected.next()];

@@ -8,8 +8,8 @@ import {
 } from '#kit/store/records';
 
 /**
- * The records of a disk, decoded. Bytes on a disk do not change, so each record is decoded once, and is always the same
- * object.
+ * Memoized decoders for the records on a disk. The stored bytes are immutable, so each record is decoded once and
+ * always gives the same object.
  */
 export const raftStateOf = once<DurableRaftState>(decodeRaftState);
 export const applyStateOf = once<DurableApplyState>(decodeApplyState);
@@ -22,7 +22,7 @@ export const termOfEntry = once((bytes) => decodeEntry(bytes!).term);
 
 function once<Decoded>(decode: (bytes: Uint8Array | undefined) => Decoded): (bytes: Uint8Array | undefined) => Decoded {
   const decoded = new WeakMap<Uint8Array, Decoded>();
-  // For a record that is not on the disk.
+  // The cache key for a record that is not on the disk.
   const absent = new Uint8Array();
   return (bytes) => {
     const known = decoded.get(bytes ?? absent);

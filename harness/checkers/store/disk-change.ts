@@ -2,7 +2,7 @@ import type { WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import type { DurableApplyState, DurableRaftState } from '#kit/store/records';
 
-/** The states of a region on a disk. */
+/** The Raft state and the apply state of a region on a disk. */
 export interface RegionStates {
   readonly raftState: DurableRaftState;
   readonly applyState: DurableApplyState;
@@ -10,7 +10,7 @@ export interface RegionStates {
 
 /** The changes that a batch made to the log of one region on a disk. */
 export interface DiskChange {
-  /** The last write to each entry that the batch wrote, by index. */
+  /** For each log index that the batch wrote, the type of the last write. */
   readonly entries: ReadonlyMap<number, WriteOperation['type']>;
   readonly before: RegionStates;
   readonly after: RegionStates;

@@ -8,7 +8,7 @@ import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 
 /** The durable Raft state of a region on a store's disk, read through the given key layout. */
 export class DurableDisk implements DurableLog {
-  /** A tree does not change. */
+  /** Caches the decoded states per tree, which is immutable. */
   private readonly known = new WeakMap<MemTree, RegionStates>();
   private readonly raftStateKey: Uint8Array;
   private readonly applyStateKey: Uint8Array;
@@ -41,8 +41,8 @@ export class DurableDisk implements DurableLog {
   }
 
   /**
-   * The states in a tree of this disk. Most are asked for several times: when a batch has made the tree, and when it
-   * has become durable. A state that two trees share is the same object.
+   * The region's states in one version of the disk's data. They are cached, because most are read at least twice: after
+   * the batch, and when it becomes durable. A state that two versions share is the same object.
    */
   statesOf(tree: MemTree): RegionStates {
     let states = this.known.get(tree);

@@ -7,7 +7,7 @@ import { DurableDisk } from './durable-disk';
 import type { RegionAt } from './region-history';
 import type { RegionMap } from './region-map';
 
-/** What the committed entries say about the disk of a store, by the applied indexes on it. */
+/** Computes what a store's disk must contain, from the committed entries and the applied indexes on that disk. */
 export class ExpectedStates {
   private readonly logs = new Map<number, DurableDisk>();
 
@@ -26,7 +26,11 @@ export class ExpectedStates {
     return this.log(regionId).statesOf(tree);
   }
 
-  /** The region after the applied index on disk. @param who names the store in messages. @throws RunFailed */
+  /**
+   * The expected state of a region at the applied index on disk.
+   * @param who names the store in messages
+   * @throws RunFailed
+   */
   at(regionId: number, { applyState }: RegionStates, who: string): RegionAt {
     const { appliedIndex } = applyState;
     const state = this.map.history(regionId)?.at(appliedIndex);

@@ -5,9 +5,8 @@ import type { DurableLog } from '#harness/checkers/raft/durable-log';
 const { raftState: FIRST } = initialLog();
 
 /**
- * The durable log of a peer of a region that a split creates. The entries with which its log starts count as durable at
- * once. If a crash loses the records of the new region, the store splits the old one again: the entry of the split is
- * durable.
+ * The durable log of a peer that a split has created. Its initial entries count as durable immediately: if a crash
+ * loses the new region's records, the store applies the split again, because the split's entry is durable.
  */
 export class LogAfterStart implements DurableLog {
   constructor(private readonly log: DurableLog) {}

@@ -6,10 +6,11 @@ import { termOfEntry } from '#harness/checkers/store/decoded';
 import { check } from '#harness/scenario/check';
 
 /**
- * The log of a region on a disk must have no gap, and must begin and end where the states of the region say. Its end
- * must contain the applied index and the commit index.
+ * Checks a region's log on a disk. It must have no gap, begin and end where the region's states say, and reach the
+ * applied index and the commit index.
  *
- * @throws RunFailed @param who names the disk: `store 1 after a crash`
+ * @param who names the disk: `store 1 after a crash`
+ * @throws RunFailed
  */
 export function checkLogOnDisk(tree: MemTree, regionId: number, states: RegionStates, who: string): void {
   const { truncatedIndex: index, truncatedTerm: term } = states.applyState;
@@ -29,8 +30,8 @@ export function checkLogOnDisk(tree: MemTree, regionId: number, states: RegionSt
 }
 
 /**
- * The same after a batch, if it held before: checks only the entries that the batch wrote, and those for which the
- * states of the region changed.
+ * An incremental version of `checkLogOnDisk` for one batch. It checks only the entries that the batch wrote, and those
+ * that the changed states affect.
  */
 export function checkLogAfterBatch({ entries, before, after, tree, who }: DiskChange, regionId: number): void {
   const { truncatedIndex, truncatedTerm } = after.applyState;

@@ -2,11 +2,14 @@ import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import type { HardState } from '#kit/wire/raft';
 
 /**
- * The durable log of one peer. A store has one log per region, and another peer of the region may have written what is
- * durable: one that was removed since. Its term and vote stay those of the store.
+ * The durable log of one peer. A store has one log per region, so the durable entries may belong to an earlier peer
+ * that has since been removed. The term and the vote carry over from that peer.
  */
 export class PeerLog implements DurableLog {
-  /** @param isOwn whether the durable log was written by this peer @param splitOf see `DurableLog.split` */
+  /**
+   * @param isOwn whether the durable log was written by this peer
+   * @param splitOf see `DurableLog.split`
+   */
   constructor(
     private readonly log: DurableLog,
     private readonly isOwn: () => boolean,

@@ -1,4 +1,7 @@
-/** The rules by which a command changes a region, as a second opinion about what the parts do. */
+/**
+ * The rules by which a command changes a region. They are implemented independently of the solution, in order to check
+ * it.
+ */
 import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { contains } from '#kit/store/key-range';
@@ -19,8 +22,8 @@ export interface RegionChange {
 }
 
 /**
- * Why a command takes no effect: it is for another epoch of the region, or for other keys. `undefined` if it takes
- * effect.
+ * The reason why a command must be ignored: it is for another epoch of the region, or for keys outside it. `undefined`
+ * if it takes effect.
  */
 export function whyNotCurrent(region: Region, { header, requests, adminRequest }: RaftCmdRequest): string | undefined {
   const sent = header?.regionEpoch ?? { version: 0, confVer: 0 };
@@ -42,7 +45,7 @@ export function whyNotCurrent(region: Region, { header, requests, adminRequest }
     case AdminCmdType.ChangePeer:
       return otherVersion ?? otherConfVer;
     case AdminCmdType.ChangePeerV2:
-      // Raft itself proposes to leave a joint configuration.
+      // A command without changes leaves a joint configuration. Raft itself proposes it, so its epoch is not checked.
       return adminRequest.changePeerV2!.changes.length === 0 ? undefined : (otherVersion ?? otherConfVer);
     case AdminCmdType.Split:
       return otherVersion ?? otherConfVer ?? outside(adminRequest.split!.splitKey);
@@ -60,7 +63,7 @@ export function changedPeers(region: Region, { changeType, peer }: ChangePeerReq
   return { ...region, peers: inOrder, regionEpoch: { confVer: confVer + 1, version } };
 }
 
-/** The left half and the right half. */
+/** The two regions that result from a split: the left half and the right half. */
 export function splitHalves(region: Region, { splitKey, newRegionId, newPeerIds }: SplitRequest): [Region, Region] {
   const { endKey, peers, regionEpoch } = region;
   const epoch = { confVer: regionEpoch!.confVer, version: regionEpoch!.version + 1 };

@@ -9,7 +9,7 @@ import { RegionHistory } from './region-history';
 
 const header = { regionId: 7, regionEpoch: { confVer: 1, version: 1 }, peer: undefined, term: 0 };
 
-/** A log whose entries from index 1 on have these terms. Each puts its term. */
+/** A log whose entries from index 1 on have these terms. Each entry writes its own term as the value. */
 function logOf(terms: readonly number[], committed = terms.length): LogState {
   const entries = terms.map((term, i) => {
     const data = encodeCommand(

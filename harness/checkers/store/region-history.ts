@@ -14,14 +14,14 @@ import { check } from '#harness/scenario/check';
 
 import { type RegionChange, changedPeers, splitHalves, whyNotCurrent } from './region-change';
 
-/** A region after one of its entries. */
+/** The state of a region after one of its log entries. */
 export interface RegionAt {
   readonly region: Region;
   /** The data of the region's keys. */
   readonly data: MemTree;
   /** The writes of the entry. A command with another epoch than the region, or for other keys, writes nothing. */
   readonly writes: readonly WriteOperation[];
-  /** The region that the entry created: it was a split. */
+  /** The new region, if the entry is a split. */
   readonly created?: Region;
   /** Only for a command that has no effect: the writes that it would have made, and the reason. */
   readonly ignored?: { readonly writes: readonly WriteOperation[]; readonly why: string };
@@ -34,9 +34,9 @@ export class RegionHistory {
   private readonly terms = [0];
 
   /**
-   * @param first the index of the entry after which the region begins
-   * @param start the region then
-   * @param changes called with a change of the region, when its entry is committed. Missing: the entries change only
+   * @param first the log index at which the region's history begins
+   * @param start the region's state at that index
+   * @param changes called when an entry that changes the region is committed. If it is missing, entries change only
    *   data
    */
   constructor(
@@ -88,8 +88,8 @@ export class RegionHistory {
   }
 
   /**
-   * The only voter of a region commits an entry as soon as it is in its log. A crash can lose the entry before it is
-   * on the disk. Nobody has seen its effect, so another entry can take its index.
+   * Forgets committed entries that a crash has lost. The only voter of a region commits an entry as soon as it appends
+   * it, before it is durable. Its effect was never visible, so another entry can take its index.
    * @param isOther whether there is now another entry at an index
    */
   private forgetLost(isOther: (index: number) => boolean): void {
@@ -117,7 +117,7 @@ export class RegionHistory {
     return { ...change, data: change.created === undefined ? data : only(data, rangeOf(change.region)), writes };
   }
 
-  /** The value of a key after entry `index`, and the entry that wrote it, for people. */
+  /** Describes the value of a key after entry `index`, and the entry that wrote it, for a failure message. */
   explain(cf: string, key: Uint8Array, index: number): string {
     const isToKey = (write: WriteOperation): boolean => write.cf === cf && equalBytes(write.key, key);
     const position = this.states.slice(0, index - this.first + 1).findLastIndex(({ writes }) => writes.some(isToKey));
@@ -166,7 +166,7 @@ function changeOf(region: Region, { adminRequest }: RaftCmdRequest): Omit<Region
   }
 }
 
-/** No store could apply another one. */
+/** Checks that a write names a valid column family. No store could apply it otherwise. */
 function checkFamily({ type, cf, key }: WriteOperation, index: number): void {
   const message = (): string =>
     `Entry ${index} is committed, with the command ${type} ${cf}/${printBytes(key)}. Expected only commands ` +

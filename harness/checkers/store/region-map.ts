@@ -23,7 +23,7 @@ export class RegionMap {
   /** The store of each peer that a region has or had, keyed by the id of the peer. */
   private readonly stores = new Map<number, number>();
 
-  /** @param changesRegions false: the entries change only data */
+  /** @param changesRegions false if entries change only data, and never the regions */
   constructor(
     regions: readonly Region[],
     readonly changesRegions: boolean,

@@ -37,7 +37,7 @@ const LOG = [
 
 const REGION = sampleRegion();
 
-/** Adds entries 1 to `commit`, as a node has them that has discarded the entries up to `start`. */
+/** Adds the committed entries 1 to `commit`, from a node that has compacted its log up to `start`. */
 function committed(commit: number, start = 0, map = new RegionMap([REGION], false)): RegionMap {
   const entries = LOG.map(({ term, data: command }, i) => makeEntry(term, i + 1, command)).slice(start);
   map.committed(7, {
@@ -216,7 +216,7 @@ describe('after a batch', () => {
   const hardState = { term: 2, vote: 1, commit: 4 };
   const states = { appliedIndex: 3, truncatedIndex: 0, truncatedTerm: 0 };
 
-  /** The property that a batch on the disk above violates, and the message. */
+  /** The property that a batch violates when it is written to the default `disk`, and the message. */
   function violationAfter(batch: WriteBatch, map = committed(5)): string[] {
     const { checks, write } = checked(disk(), map);
     checks.checkAll(WHO);

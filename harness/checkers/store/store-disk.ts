@@ -21,9 +21,9 @@ import { type RegionRecord, StoreRecords } from './store-records';
 const NONE: ReadonlySet<number> = new Set();
 
 /**
- * Checks that the disk of a store agrees with the committed entries: for each region it has exactly the data and the
- * region after the applied index, and a log that matches its states. It has no other data. The cost of a batch depends
- * on what it wrote, not on the number of regions.
+ * Checks that a store's disk agrees with the committed entries. For each region, the data and the record must match the
+ * applied index, and the log must match the region's states. The disk must have no other data. Checking a batch costs
+ * time in proportion to its size, not to the number of regions.
  */
 export class StoreDisk {
   private readonly expected: ExpectedStates;
@@ -64,8 +64,8 @@ export class StoreDisk {
   }
 
   /**
-   * Whether what is durable of a log was written by this peer. If no region is durable, only a peer without log entries
-   * can have written it.
+   * Whether this peer wrote the durable part of the region's log. If the region has no durable record, only a peer
+   * without log entries can have written it.
    */
   private isDurable(regionId: number, peerId: number): boolean {
     const record = this.durableRecord(regionId);
@@ -86,18 +86,28 @@ export class StoreDisk {
     return this.records.regions();
   }
 
-  /** A batch took effect. It is checked later: the entries that it applied may be committed in the same event. */
+  /**
+   * Queues a batch that has taken effect. It is checked later, because the entries that it applied may be committed in
+   * the same event.
+   */
   written(batch: WriteBatch): void {
     this.unchecked.push({ batch, tree: this.disk.tree });
   }
 
-  /** Checks what was written since the last check. @throws RunFailed */
+  /**
+   * Checks the batches that were written since the last check.
+   * @throws RunFailed
+   */
   check(): void {
     for (const { batch, tree } of this.unchecked.splice(0))
       this.checkBatch(batch, tree, `store ${this.storeId} wrote a batch`);
   }
 
-  /** Checks the whole disk, which a crash may have changed. @param who names it in messages. @throws RunFailed */
+  /**
+   * Checks the whole disk, which a crash may have changed.
+   * @param who names the disk in messages
+   * @throws RunFailed
+   */
   checkAll(who: string): void {
     this.unchecked.length = 0;
     const { tree } = this.disk;

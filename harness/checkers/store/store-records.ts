@@ -14,7 +14,7 @@ export interface RegionRecord {
   readonly isTombstone: boolean;
 }
 
-/** The records of the regions on a store's disk, and which region has a key. */
+/** The records of the regions on a store's disk, with a lookup by key. */
 export class StoreRecords {
   private records = new Map<number, RegionRecord>();
   private index = new RegionIndex();
@@ -24,7 +24,7 @@ export class StoreRecords {
     for (const region of fixed) this.set(region.id, { region, isTombstone: false });
   }
 
-  /** Takes over the records of a disk. */
+  /** Loads all region records from a disk. */
   load(tree: MemTree): void {
     [this.records, this.index] = [new Map(), new RegionIndex()];
     const cursor = tree.cursor(RAFT_COLUMN_FAMILY, regionStateRange());
@@ -34,7 +34,10 @@ export class StoreRecords {
     }
   }
 
-  /** Takes over the records that a batch has changed. @returns those before, by region */
+  /**
+   * Reloads the records that a batch has changed.
+   * @returns the previous records, by region id
+   */
   update(regionIds: ReadonlySet<number>, tree: MemTree): Map<number, RegionRecord | undefined> {
     const before = new Map<number, RegionRecord | undefined>();
     for (const id of regionIds) {
@@ -77,7 +80,9 @@ export class StoreRecords {
     return this.index.find(key);
   }
 
-  /** Whether the key was of a removed peer, and may be on the disk until the store has deleted the peer's data. */
+  /**
+   * Whether the key belonged to a removed peer. It may stay on the disk until the store has deleted that peer's data.
+   */
   isLeftover(key: Uint8Array): boolean {
     for (const { region, isTombstone } of this.records.values())
       if (isTombstone && contains(rangeOf(region), key)) return true;

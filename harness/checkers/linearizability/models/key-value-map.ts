@@ -17,7 +17,10 @@ export interface KeyValueMapOutput extends KeyValueOutput {
 /** Keys and values as binary strings, in the order of the keys. */
 export type KeyValueMapState = ReadonlyMap<string, string>;
 
-/** A map with gets, puts, deletes and atomic scans. For few keys, because it is searched as one object. */
+/**
+ * A map with gets, puts, deletes and atomic scans. It is not partitioned by key, so it is practical only for a few
+ * keys.
+ */
 export const keyValueMapModel: SequentialModel<KeyValueMapState, KeyValueMapInput, KeyValueMapOutput> = {
   name: 'key-value map',
   initial: () => new Map(),
@@ -64,7 +67,7 @@ function scanned(output: KeyValueMapOutput): [string, string][] {
   return (output.entries ?? []).map((entry) => [binaryString(entry.key), binaryString(entry.value)]);
 }
 
-/** The form of effects: an absent value differs from every value. */
+/** Encodes a value for an `Effect`, so that an absent value differs from every real value. */
 function valueOf(value: string | undefined): string {
   return value === undefined ? '' : `=${value}`;
 }

@@ -51,8 +51,8 @@ function describeRead(output: KeyValueOutput): string {
 }
 
 /**
- * The form of effects. An absent value is the empty string, so that it is a prefix of every value; other values begin
- * with `=`.
+ * Encodes a state for an `Effect`. An absent value is the empty string, so that it is a prefix of every value; other
+ * values begin with `=`.
  */
 function stateValue(state: KeyValueState): string {
   return state === null ? '' : `=${state}`;
@@ -66,7 +66,10 @@ function effectsOf(input: KeyValueInput, output: KeyValueOutput | undefined): re
   return output === undefined ? [] : [{ kind: 'read', location, value: stateValue(stateRead(output)) }];
 }
 
-/** One character per byte, for use as the key of a map. Equality and the order by `<` are those of the bytes. */
+/**
+ * Converts bytes to a string with one character per byte, for use as a map key. Such strings compare in the same way as
+ * the bytes.
+ */
 export function binaryString(bytes: Uint8Array): string {
   let text = '';
   for (const byte of bytes) text += String.fromCharCode(byte);

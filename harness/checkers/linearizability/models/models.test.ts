@@ -1,6 +1,6 @@
 /**
- * Goal: each model behaves as the object of the random workloads. Method: sequences of operations with correct and
- * wrong results.
+ * Goal: each model agrees with the independent implementation in the random workloads. Method: sequences of operations
+ * with correct and wrong results.
  */
 import { ILLEGAL } from '../model';
 import { RANDOM_CASES } from '../random/cases';

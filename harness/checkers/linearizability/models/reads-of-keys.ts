@@ -13,9 +13,9 @@ interface KeyHistory<Name> {
 }
 
 /**
- * A history in which each scan became one get of each key in its range: all keys from its start on, up to the last
- * entry if it found as many entries as its limit. For scans that are not atomic: each key is read at some time during
- * the scan.
+ * Replaces each scan in a history by one get per key in its range. The range begins at the scan's start, and ends at
+ * its last entry if the scan reached its limit. Use this for scans that are not atomic, where each key is read at some
+ * time during the scan.
  *
  * @param keys all keys of the history
  */

@@ -27,7 +27,7 @@ export const registerModel: SequentialModel<string | null, RegisterInput, Regist
   },
 };
 
-/** The form of effects and fingerprints: null differs from every string. */
+/** Encodes a value for effects and fingerprints, so that null differs from every string. */
 export function registerValue(value: string | null | undefined): string {
   return typeof value === 'string' ? `=${value}` : 'nil';
 }

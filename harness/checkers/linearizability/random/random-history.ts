@@ -8,14 +8,13 @@ export interface RandomHistoryOptions {
   readonly operations: number;
   /** The probability that the outcome of an operation remains unknown. */
   readonly unknownPercent: number;
-  /** The probability that the object makes an `ObjectMistake` with an operation. At 0 the history is linearizable. */
+  /** The probability that an operation is affected by an `ObjectMistake`. At 0 the history is linearizable. */
   readonly mistakePercent: number;
 }
 
 /**
- * Mistakes that systems make: an old state is read; an acknowledged effect is lost, happens after the return, or
- * happens twice. The last mistake is artificial: the operation has the result of another operation of its kind, perhaps
- * of a later one.
+ * The bugs that can be injected: a stale read, or an acknowledged write that is lost, late or applied twice. `confused`
+ * is artificial: the operation returns the result of another operation of its kind, perhaps a later one.
  */
 const OBJECT_MISTAKES = ['stale', 'lost', 'late', 'twice', 'confused'] as const;
 type ObjectMistake = (typeof OBJECT_MISTAKES)[number];
@@ -46,7 +45,7 @@ class HistoryPlayer<State, Input extends { readonly kind: string }, Output> {
   private readonly operations: PlayedOperation<Input, Output>[] = [];
   private readonly confused: PlayedOperation<Input, Output>[] = [];
   private readonly open: SimulatedCall<Input, Output>[] = [];
-  /** Pending effects of operations that ended for their clients. */
+  /** Operations that have ended for their clients, but have not taken effect yet. */
   private readonly late: Input[] = [];
   private readonly past: State[];
   private time = 0;

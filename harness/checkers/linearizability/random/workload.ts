@@ -11,7 +11,7 @@ import type { RandomIntegers } from './random-integers';
  */
 export interface RandomWorkload<State, Input, Output> {
   initial(): State;
-  /** `ordinal`: the number of the operation in its history. */
+  /** Draws a random operation. `ordinal` is its number in the history. */
   draw(random: RandomIntegers, ordinal: number): Input;
   perform(state: State, input: Input): [State, Output];
 }
@@ -51,7 +51,10 @@ export function casRegisterWorkload(
   };
 }
 
-/** `kinds`: the kinds to draw from. A kind that is listed twice is drawn twice as often. */
+/**
+ * A random workload for the key-value model. `kinds` lists the kinds of operations; one that is listed twice is drawn
+ * twice as often.
+ */
 export function keyValueWorkload(
   kinds: readonly KeyValueInput['kind'][],
   keys: number,

@@ -4,17 +4,17 @@ import type { LocationValues } from './location-values';
 /** The facts of a history that are known so far. `AppendChains` adds to them. */
 interface PartialFacts {
   readonly values: LocationValues;
-  /** Per rank. */
+  /** For each operation, by rank: the facts that it requires. */
   readonly requires: number[][];
-  /** Per fact; without appends. */
+  /** For each fact: the operations that may establish it, except appends. */
   readonly establishedBy: number[][];
-  /** Per location. */
+  /** Returns the initial value of a location. */
   readonly initialValue: (location: number) => string;
 }
 
 /**
- * Finds the appends that may establish the required facts. From these it derives the facts that the appends themselves
- * require.
+ * Finds the appends that may establish the required facts (see `Facts`), and derives the facts that these appends
+ * require in turn.
  *
  * **Chains.** Suppose that a fact is required, and only one append may establish it. Then that append takes effect in
  * every linearization, in a state in which the location contains the value without the appended text. So the append
@@ -23,7 +23,7 @@ interface PartialFacts {
  */
 export class AppendChains {
   private readonly indexes: readonly SuffixIndex[];
-  /** Per rank of an append: its derived requirements. */
+  /** For each append, by rank: the facts that it was found to require. */
   readonly derived = new Map<number, number[]>();
 
   constructor(
@@ -100,7 +100,7 @@ export class AppendChains {
   }
 }
 
-/** Appends, indexed by the appended text, to find those with which a value may end. */
+/** An index of appends by their text. It finds the appends whose text is a suffix of a value. */
 class SuffixIndex {
   private readonly ranks = new Map<string, number[]>();
   private readonly lengths = new Map<number, number>();
@@ -119,7 +119,7 @@ class SuffixIndex {
     return this.lengths.get(rank)!;
   }
 
-  /** The ranks of the appends that may have left `value`: `=` and a text that ends with the appended text. */
+  /** The ranks of the appends that may have produced `value`, because their text is a suffix of it. */
   ending(value: string): number[] {
     if (!value.startsWith('=')) return [];
     const text = value.slice(1);

@@ -5,15 +5,16 @@ import { NONE } from './facts';
 import { NO_STATE } from './state-table';
 
 /**
- * The operations to try next in a configuration C. `target` is the operation that has to return first. A *completion*
- * is a legal order of the remaining operations. Each rule preserves the theorem of `pruned-search.ts`: if C has a
- * completion, then a minimal one, by (number of indeterminate operations, number of operations before the target),
- * begins with a candidate.
+ * Selects the operations that the search tries next in a configuration C. The *target* is the remaining operation that
+ * returns first. A *completion* is a legal order of the remaining operations.
+ *
+ * Each pruning rule here preserves the theorem in `pruned-search.ts`: if C has a completion, then a minimal one begins
+ * with a candidate. Completions are compared by their number of indeterminate operations, then by their number of
+ * operations before the target.
  */
 export class Candidates {
   /**
-   * Marks: an entry is set if it equals `mark`, the number of the current configuration, so that no entry has to be
-   * cleared.
+   * Sets that never need clearing: an entry is in the set if it equals `mark`, the number of the current configuration.
    */
   private readonly classSeen: Int32Array;
   private readonly factNeeded: Int32Array;
@@ -39,7 +40,10 @@ export class Candidates {
     this.indeterminateUse = indeterminateUseOf(history);
   }
 
-  /** Adds the ranks to `found`, in the order in which to try them: by return time, indeterminate operations last. */
+  /**
+   * Adds the candidates' ranks to `found`, in the order in which to try them: by return time, indeterminate operations
+   * last.
+   */
   collect(found: number[]): void {
     this.mark++;
     this.noteNeeds();
@@ -70,7 +74,7 @@ export class Candidates {
     const end = timeline.openStart[configuration.target + 1]!;
     for (let at = timeline.openStart[configuration.target]!; at < end; at++) {
       const rank = timeline.open[at]!;
-      // A read that is legal now has already been linearized.
+      // Skip reads: any read that is legal now has already been linearized.
       if (isReadOnly[rank] === 1 || configuration.isLinearized(rank) || !this.isFirstOfClass(rank)) continue;
       if (next(configuration.state, rank) === NO_STATE) continue;
       if (rank === configuration.target || !this.canWait(rank)) found.push(rank);
@@ -89,9 +93,9 @@ export class Candidates {
   }
 
   /**
-   * **No effect.** An indeterminate operation that does not change the state can be removed from any completion that it
-   * begins. The exception is a write over open garbage: it represents the garbage followed by itself, which does not
-   * change the state either.
+   * **Pruning rule: no effect.** An indeterminate operation that does not change the state can be removed from the
+   * front of any completion. The exception is a write while an operation that leaves garbage (see `Facts`) is open.
+   * Trying that write stands for the garbage followed by the write, which does not change the state either.
    */
   private hasNoEffect(rank: number): boolean {
     const { facts, next } = this.history;
@@ -101,10 +105,10 @@ export class Candidates {
   }
 
   /**
-   * **Symmetry.** Of the open operations of one class, only the one that returns first is tried. In a completion that
-   * begins with another, swap the two (or replace the other, if this one does not occur). All are open, so each may
-   * come first, and the other one keeps a position before the earlier return. Indeterminate operations come last: they
-   * are used only if no determinate one of the class is open.
+   * **Pruning rule: symmetry.** Among equivalent open operations (one class), only the one that returns first is tried.
+   * If a completion begins with another one, swap the two, or replace the other if this one does not occur. Both are
+   * open, so either may come first, and the other still precedes its own, later return. Indeterminate operations are
+   * tried only if no determinate one of the class is open.
    */
   private isFirstOfClass(rank: number): boolean {
     const operationClass = this.history.classOf[rank]!;
@@ -114,10 +118,12 @@ export class Candidates {
   }
 
   /**
-   * **A write that no operation awaits (indeterminate).** It only writes one location, and no open operation requires
-   * its value or depends on the location. All operations before the target in a completion are open. So between this
-   * write and the target, no operation uses the location before its next write. If there is a next write, remove this
-   * one; else move it directly after the target. In both cases the completion becomes smaller.
+   * **Pruning rule: an indeterminate write that no open operation needs.** The operation only writes one location, and
+   * no open operation requires its value or depends on the location.
+   *
+   * In a completion, all operations before the target are open. So between this write and the target, no operation uses
+   * the location before its next write. If there is a next write, remove this one; otherwise move it directly after the
+   * target. Either way the completion becomes smaller.
    */
   private isUseless(rank: number): boolean {
     const fact = this.history.facts.blind[rank]!;
@@ -125,12 +131,14 @@ export class Candidates {
   }
 
   /**
-   * **A write that no operation awaits (determinate, not the target).** As above, but it cannot be removed. If no other
-   * write of the location is open, or another write would lose the value permanently, there is none before the target,
-   * and this write moves directly after the target. **An operation that leaves garbage** always moves: directly before
-   * the next write of its location, where `PrunedSearch` places it when it tries that write (reads between them would
-   * be illegal, and appends leave garbage), or directly after the target. Garbage directly before a write does not
-   * affect the two rules above for that write: it moves with the write.
+   * **Pruning rule: a determinate write, other than the target, that no open operation needs.** This is like
+   * `isUseless`, but the write cannot be removed. If no other write of the location is open, or another write would
+   * lose the value permanently, no such write precedes the target. This write can then move directly after the target.
+   *
+   * **An operation that leaves garbage** (see `Facts`) can always move: directly after the target, or directly before
+   * the next write of its location. `PrunedSearch` places it there when it tries that write; reads in between would be
+   * illegal, and appends leave garbage. Garbage directly before a write moves with that write, so it does not affect
+   * the two rules for writes.
    */
   private canWait(rank: number): boolean {
     const { facts } = this.history;
@@ -149,7 +157,7 @@ export class Candidates {
     return opened || this.factNeeded[fact] === this.mark || this.locationNeeded[location] === this.mark;
   }
 
-  /** Whether another open operation than the given one, which is open itself, writes the location. */
+  /** Whether a second open operation writes the location, besides the one that is being considered. */
   private isWrittenByAnother(location: number): boolean {
     return this.writers[location]! > 1 || this.isOpenAt(this.indeterminateUse.written[location]!);
   }
@@ -160,8 +168,8 @@ export class Candidates {
 }
 
 /**
- * Per location, the invocation of the first indeterminate operation that writes it, and of the first that depends on
- * it, linearized or not.
+ * For each location, the earliest invocation times of an indeterminate operation that writes it, and of one that
+ * depends on it, whether linearized or not.
  */
 function indeterminateUseOf({ timeline, facts }: CompiledHistory): { written: Float64Array; dependedOn: Float64Array } {
   const written = new Float64Array(facts.locations.length).fill(Infinity);

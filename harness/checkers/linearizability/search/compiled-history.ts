@@ -8,22 +8,25 @@ import { byRank, timelineOf, type Timeline } from './timeline';
 /** One partition of a history in numeric form. */
 export interface CompiledHistory {
   readonly timeline: Timeline<unknown, unknown>;
-  /** Per rank. Operations of one class behave alike in every state. */
+  /** The equivalence class of each operation, by rank. Operations of one class behave alike in every state. */
   readonly classOf: Int32Array;
   readonly classes: number;
-  /** Per rank, 1 for a determinate operation that changes no state. */
+  /** For each operation, by rank: 1 if it is determinate and changes no state. */
   readonly isReadOnly: Uint8Array;
   readonly facts: Facts;
   /** Whether `facts` describe everything that the operations depend on and change. If not, they are empty. */
   readonly hasEffects: boolean;
-  /** The state after the operation. `NO_STATE` if it is illegal, or in no linearization of the history. */
+  /**
+   * The state after the operation. `NO_STATE` if the operation is illegal here, or if no linearization can contain this
+   * step.
+   */
   readonly next: (state: number, rank: number) => number;
   /** The fact about a location that holds in a state. Undefined if no operation reads or writes this value. */
   readonly factAt: (state: number, location: number) => number | undefined;
   readonly valueAt: (state: number, location: number) => string;
 }
 
-/** Removes the operations that cannot affect the verdict. */
+/** Converts a partition to numeric form, without the operations that cannot affect the verdict. */
 export function compileHistory<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
@@ -77,8 +80,8 @@ function classify<State, Input, Output>(
 }
 
 /**
- * **All garbage is equal.** Garbage is a value that no read sees, and that no read sees after appends to it. States
- * that differ only in garbage are one state for the search: a read there is illegal in both, an append leaves garbage
+ * Returns a fingerprint function that treats all garbage as equal. Garbage is a value that no read sees, even after
+ * appends to it. States that differ only in garbage are equivalent: a read is illegal in both, an append leaves garbage
  * in both, and a write makes them equal.
  */
 function fingerprintBy<State>(

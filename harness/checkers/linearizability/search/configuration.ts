@@ -1,9 +1,9 @@
 import type { Timeline } from './timeline';
 
 /**
- * The position of the search: the linearized operations, and the state after them. Every rank below `target` is
- * linearized. `bits` contains the others: one bit per slot for the open determinate operations, then, in new words, one
- * bit per indeterminate operation.
+ * A node of the search: the set of linearized operations, and the state after them. Every operation with a rank below
+ * `target` is linearized (see `Timeline`). `bits` marks the other linearized operations: one bit per slot for the open
+ * determinate ones, and then, in separate words, one bit per indeterminate one.
  */
 export class Configuration {
   target = 0;

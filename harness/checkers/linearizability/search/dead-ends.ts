@@ -2,10 +2,14 @@ import type { CompiledHistory } from './compiled-history';
 import type { Configuration } from './configuration';
 import { firstWhere } from './first-where';
 
-/** Finds configurations without a completion. All its rules are violations of necessary conditions, so it is sound. */
+/**
+ * Detects configurations from which the remaining operations have no legal order. Each rule checks a necessary
+ * condition, so no linearization is missed.
+ */
 export class DeadEnds {
   /**
-   * Per location, the determinate operations that require its value, ascending. Empty if the location has no appends.
+   * For each location with appends, the determinate operations that read it, by ascending rank. Empty for other
+   * locations.
    */
   private readonly readersOf: readonly (readonly number[])[];
   /** Per location, the indeterminate operations that may overwrite it. */
@@ -42,8 +46,8 @@ export class DeadEnds {
   }
 
   /**
-   * **A lost value.** The fact does not hold, a remaining operation requires it, and no remaining operation establishes
-   * it, except possibly `except`.
+   * **Dead end: a lost value.** A remaining operation requires the fact, but it does not hold now, and no remaining
+   * operation other than `except` establishes it.
    */
   isLostForGood(fact: number, except = -1): boolean {
     return (
@@ -54,7 +58,7 @@ export class DeadEnds {
 
   private anyRemains(ranks: readonly number[], except: number): boolean {
     const { configuration } = this;
-    // From the end, because the operations that returned last usually remain.
+    // Search from the end, because the operations that return last are the most likely to be not linearized yet.
     for (let index = ranks.length - 1; index >= 0; index--) {
       if (ranks[index] !== except && !configuration.isLinearized(ranks[index]!)) return true;
     }
@@ -62,9 +66,9 @@ export class DeadEnds {
   }
 
   /**
-   * **An outgrown value.** Consider the reader of the location that returns next. All operations before it were invoked
-   * before it returned. If none of these overwrites the location, its value only grows until then, so its value must be
-   * a prefix of what the reader sees.
+   * **Dead end: a value that is no prefix of the next read.** Consider the reader of the location that returns next.
+   * Only operations invoked before its return can precede it. If none of them overwrites the location, the value only
+   * grows by appends, so it must be a prefix of what the reader sees.
    */
   private hasOutgrown(location: number): boolean {
     const { facts, valueAt } = this.history;

@@ -11,7 +11,7 @@ function factsFrom(initial: string, ...effects: Effect[][]): Facts {
   return factsOf(effects, () => initial);
 }
 
-/** The derived requirements of a rank. */
+/** The facts that `AppendChains` has derived as requirements of the operation with this rank. */
 function derived(facts: Facts, rank: number): string[] {
   return (facts.derived.get(rank) ?? []).map((fact) => facts.valueOf[fact]!);
 }

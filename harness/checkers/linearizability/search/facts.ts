@@ -6,41 +6,46 @@ import { LocationValues } from './location-values';
 export const NONE = -1;
 
 /**
- * The *facts* of a history: "this location contains this value". Facts and locations are numbers. *Garbage* is a value
- * of a location that no operation depends on, neither on the value itself nor on any value that begins with it. All
- * lists of ranks are ascending.
+ * An index of the *facts* of a history. A fact says "this location contains this value". A read *requires* a fact, and
+ * a write *establishes* one. Facts and locations are numbered, and operations are identified by rank (see `Timeline`).
+ * All lists of ranks are ascending.
+ *
+ * *Garbage* is a value that no operation depends on, neither on the value itself nor on any value that begins with it.
  */
 export interface Facts {
   readonly count: number;
   readonly locations: readonly string[];
-  /** Per fact. */
+  /** For each fact: its location. */
   readonly locationOf: readonly number[];
   readonly valueOf: readonly string[];
   /**
-   * Per fact: the operations that require it in every linearization. Indeterminate ones among them occur in every
+   * For each fact: the operations that require it in every linearization. Indeterminate ones among them occur in every
    * linearization.
    */
   readonly requiredBy: readonly (readonly number[])[];
-  /** Per fact: all operations that may establish it. Appends are included only if the fact is required. */
+  /** For each fact: all operations that may establish it. Appends are included only if the fact is required. */
   readonly establishedBy: readonly (readonly number[])[];
   readonly holdsInitially: readonly boolean[];
-  /** Per rank: the facts that it requires. */
+  /** For each operation: the facts that it requires. */
   readonly requires: readonly (readonly number[])[];
   /**
-   * Keyed by rank: the facts in `requires` that do not follow from its own effects, but from chains (`AppendChains`).
+   * For each operation: the facts in `requires` that `AppendChains` has derived, and that do not follow from its own
+   * effects.
    */
   readonly derived: ReadonlyMap<number, readonly number[]>;
-  /** Per rank: the facts that hold after it. */
+  /** For each operation: the facts that hold after it. */
   readonly leaves: readonly (readonly number[])[];
-  /** Per rank: the locations that it may overwrite with a value that does not begin with the previous one. */
+  /** For each operation: the locations that it may overwrite with a value that does not begin with the previous one. */
   readonly overwrites: readonly (readonly number[])[];
-  /** Per rank: the locations that it depends on in another way than by requiring a fact. */
+  /** For each operation: the locations that it depends on other than by requiring a fact. */
   readonly dependsOn: readonly (readonly number[])[];
-  /** Per rank: the fact that it leaves, if a write is its only effect; else `NONE`. */
+  /** For each operation: the fact that it establishes if it is a blind write, otherwise `NONE`. */
   readonly blind: Int32Array;
-  /** Per rank: the location in which it always leaves garbage, if that is its only effect; else `NONE`. */
+  /**
+   * For each operation: the location in which it always leaves garbage, if that is its only effect; otherwise `NONE`.
+   */
   readonly garbageAt: Int32Array;
-  /** Per location. */
+  /** For each location: whether any operation appends to it. */
   readonly hasAppends: readonly boolean[];
   readonly hasOthers: readonly boolean[];
   readonly isGarbage: (location: number, value: string) => boolean;
@@ -48,7 +53,7 @@ export interface Facts {
   readonly find: (location: number, value: string) => number | undefined;
 }
 
-/** `effects`: by rank. `initialValue`: the initial value of a location. */
+/** Builds the index of facts. `effects` has the effects of each operation, by rank. */
 export function factsOf(effects: readonly (readonly Effect[])[], initialValue: (location: string) => string): Facts {
   const values = new LocationValues();
   const requires = effects.map((list) =>

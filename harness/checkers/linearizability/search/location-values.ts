@@ -15,7 +15,8 @@ export class LocationValues {
   private readonly numbers = new Map<string, number>();
   private readonly facts: Map<string, number>[] = [];
   /**
-   * Per location, the required values in order, and those of them that are no prefix of another. Computed at first use.
+   * For each location, the sorted values that reads see, and those of them that are not a prefix of another. Computed
+   * lazily.
    */
   private readonly seen: (readonly string[])[] = [];
   private readonly longest: (readonly string[])[] = [];
@@ -31,7 +32,10 @@ export class LocationValues {
     return fact;
   }
 
-  /** The facts that an effect may leave. Those of an append depend on the value before it (`AppendChains`). */
+  /**
+   * The facts that may hold after an effect. For an append, they depend on the previous value, so `AppendChains` finds
+   * them.
+   */
   establish(effect: Effect): number[] {
     const location = this.location(effect.location);
     if (effect.kind === 'append') this.hasAppends[location] = true;
@@ -93,7 +97,7 @@ export class LocationValues {
     return (this.seen[location] = required.map((entry) => entry[0]).sort());
   }
 
-  /** The required values that are no prefix of another. */
+  /** The values that reads of the location see, without those that are a prefix of another. */
   private longestSeen(location: number): readonly string[] {
     return (this.longest[location] ??= this.seenAt(location).filter(
       (value, index, seen) => !seen[index + 1]?.startsWith(value),

@@ -8,36 +8,44 @@ import { VisitedConfigurations } from './visited-configurations';
 export type SearchVerdict = 'linearizable' | 'illegal' | 'unknown';
 
 /**
- * Depth-first search for a linearization (Wing & Gong 1993, with the cache of Lowe 2017), with pruning. It can be
- * paused: the same budget in one or in several pieces gives the same verdict after the same steps. A step is a visited
- * configuration.
+ * A depth-first search for a linearization (Wing & Gong 1993, with the cache of Lowe 2017), with pruning. A step visits
+ * one configuration. The search can be paused, which changes neither its verdict nor its number of steps.
  *
- * **Theorem.** If the search ends without a linearization, there is none. Proof: order the configurations that have a
- * completion by (remaining determinate operations, indeterminate operations in a minimal completion, operations before
- * the target in it, positions of garbage in it). Let C be a minimal visited one. If a read is linearized at once in C,
- * that configuration has a completion too (below). Otherwise a minimal completion begins with an operation x in
- * `Candidates`. The successor of C by x, or the configuration that replaces it because garbage is placed before x, has
- * a completion, so it is no dead end. It is smaller than C: it has fewer remaining determinate operations, or a
- * completion with one indeterminate operation less. Because it is smaller, it was not visited. So it was dominated by a
- * visited configuration, which has a completion that is not greater (the same one): a contradiction.
+ * **Theorem.** If the search ends without a linearization, there is none.
+ *
+ * **Proof.** A *completion* of a configuration is a legal order of its remaining operations. Order the configurations
+ * that have a completion by (remaining determinate operations, indeterminate operations in a minimal completion,
+ * operations before the target in it, positions of garbage in it). Let C be a minimal visited one.
+ *
+ * If a read is linearized at once in C, that configuration has a completion too (see `takeReads`). Otherwise a minimal
+ * completion begins with an operation x in `Candidates`. The successor of C by x, or the configuration that replaces it
+ * because garbage is placed before x, has a completion, so it is no dead end. It is smaller than C: it has fewer
+ * remaining determinate operations, or a completion with one indeterminate operation less.
+ *
+ * Because it is smaller, it was not visited. So it was dominated by a visited configuration, which has the same
+ * completion and so is not greater: a contradiction.
  */
 export class PrunedSearch {
   /** The number of visited configurations. */
   steps = 0;
-  /** The highest target so far: the history before the return of this target is linearizable. */
+  /**
+   * The highest target that the search has reached. The history before the return of that operation is linearizable.
+   */
   furthestTarget = 0;
   private readonly configuration: Configuration;
   private readonly visited: VisitedConfigurations;
   private readonly deadEnds: DeadEnds;
   private readonly candidates: Candidates;
-  /** Per level of the search: the contents of `Configuration`, with only the length of the path. */
+  /**
+   * The search stack: for each level, the saved fields of the `Configuration`. Of the path, only the length is saved.
+   */
   private readonly targets: number[] = [];
   private readonly states: number[] = [];
   private readonly bits: Int32Array[] = [];
   private readonly pathLengths: number[] = [];
   /**
-   * Per level, the position of its first candidate in `choices`, and of the next one to try. They end where those of
-   * the next level begin.
+   * For each level, the index in `choices` of its first candidate, and of the next one to try. A level's candidates end
+   * where those of the next level begin.
    */
   private readonly choiceStarts: number[] = [];
   private readonly cursors: number[] = [];
@@ -124,10 +132,11 @@ export class PrunedSearch {
   }
 
   /**
-   * **Garbage is overwritten.** `rank` always writes a location, or always leaves garbage in it. Before it, all open
-   * determinate operations that leave garbage there are linearized. No completion is lost: if a completion contains one
-   * of them later, no operation reads the location between it and the next write (that would be illegal), and appends
-   * between them leave garbage. So it can be moved here, where no operation sees it.
+   * Before `rank` overwrites a location, linearizes all open determinate operations that leave garbage (a value that no
+   * read sees) there.
+   *
+   * This loses no linearization. If one of these operations came later, no read of the location could lie between it
+   * and the next write, and appends there would leave garbage. So it can be moved here, where no operation sees it.
    */
   private hideGarbage(rank: number, location: number): void {
     const { configuration } = this;
@@ -141,8 +150,8 @@ export class PrunedSearch {
   }
 
   /**
-   * **Reads at once.** An open determinate operation that changes no state is linearized as soon as it is legal. No
-   * completion is lost: in any completion, moving it to the front does not change the state before any other operation.
+   * Linearizes each open determinate read as soon as it is legal. This loses no linearization, because moving a read
+   * earlier does not change the state that any other operation sees.
    */
   private takeReads(): void {
     const { configuration } = this;

@@ -4,7 +4,7 @@ import { LocationValues } from './location-values';
 
 export interface OperationWithEffects<Input, Output> {
   readonly operation: Operation<Input, Output>;
-  /** Empty if the model has no `effects`. */
+  /** The operation's effects; empty if the model does not define `effects`. */
   readonly effects: readonly Effect[];
 }
 

@@ -13,7 +13,7 @@ export class StateTable<State, Input, Output> {
   private readonly numbers = new Map<string, number>();
   private readonly transitions = new TransitionCache();
 
-  /** `classes`: one operation of each class. `fingerprint`: states with equal fingerprints count as one state. */
+  /** `classes` has one representative operation per class. States with equal `fingerprint` count as one state. */
   constructor(
     private readonly model: SequentialModel<State, Input, Output>,
     private readonly classes: readonly Operation<Input, Output>[],
@@ -49,8 +49,8 @@ export class StateTable<State, Input, Output> {
 const UNUSED = -2;
 
 /**
- * (state, class) → next state, all small integers. A hash table in one typed array, because a `Map` is several times
- * slower.
+ * Caches the next state for each state and class of operations. It is a hash table in one typed array, because a `Map`
+ * is several times slower.
  */
 class TransitionCache {
   private entries = new Int32Array(3 * 64).fill(UNUSED);

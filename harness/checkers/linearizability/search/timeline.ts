@@ -13,19 +13,19 @@ export interface Timeline<Input, Output> {
   /** The number of determinate operations. */
   readonly determinate: number;
   readonly invokedAt: Float64Array;
-  /** `Infinity` for an indeterminate operation. */
+  /** The return time of each operation; `Infinity` for an indeterminate one. */
   readonly returnedAt: Float64Array;
   /**
-   * The determinate ranks from `target` on that may come next, ascending: `open` from `openStart[target]` to
-   * `openStart[target + 1]`.
+   * Index into `open`: the determinate operations that may come next for a target are in `open`, from
+   * `openStart[target]` to `openStart[target + 1]`, by ascending rank.
    */
   readonly openStart: Int32Array;
   readonly open: Int32Array;
-  /** For a determinate rank, the lowest target with which it is open. */
+  /** For each determinate operation, the lowest target at which it is open, that is, may come next. */
   readonly openSince: Int32Array;
   /**
-   * For a determinate rank, a number that no other operation has while both are open: its bit in the set of linearized
-   * operations.
+   * For each determinate operation, its bit in the set of linearized operations. Operations that are open at the same
+   * time have different slots.
    */
   readonly slot: Int32Array;
   readonly slots: number;
@@ -33,13 +33,13 @@ export interface Timeline<Input, Output> {
   readonly indeterminateOpen: Int32Array;
 }
 
-/** The order of ranks. */
+/** Compares two operations in the order that defines their ranks. */
 export function byRank(left: Operation<unknown, unknown>, right: Operation<unknown, unknown>): number {
   const [leftDeadline, rightDeadline] = [deadline(left), deadline(right)];
   return leftDeadline === rightDeadline ? left.invokedAt - right.invokedAt : leftDeadline < rightDeadline ? -1 : 1;
 }
 
-/** `operations`: by rank. */
+/** Builds the timeline. `operations` must be sorted by rank. */
 export function timelineOf<Input, Output>(operations: readonly Operation<Input, Output>[]): Timeline<Input, Output> {
   const determinate =
     firstWhere(0, operations.length, (rank) => operations[rank]!.output === undefined) ?? operations.length;

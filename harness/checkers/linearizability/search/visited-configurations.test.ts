@@ -1,6 +1,6 @@
 import { VisitedConfigurations } from './visited-configurations';
 
-/** One word for determinate operations, and one for indeterminate operations. */
+/** A bit set with one word for the determinate operations, and one for the indeterminate ones. */
 function bits(determinate: number, indeterminate: number): Int32Array {
   return Int32Array.of(determinate, indeterminate);
 }

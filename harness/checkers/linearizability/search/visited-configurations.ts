@@ -11,7 +11,10 @@ const NONE = -1;
  */
 export class VisitedConfigurations {
   private readonly width: number;
-  /** Each entry has: the next entry with the same hash, the target, the state, the bits. */
+  /**
+   * The entries of the hash table. Each has the index of the next entry in its bucket, the target, the state and the
+   * bits.
+   */
   private entries: Int32Array;
   private heads = new Int32Array(64).fill(NONE);
   private size = 0;
@@ -25,7 +28,7 @@ export class VisitedConfigurations {
     this.entries = new Int32Array(this.width * 32);
   }
 
-  /** False if the configuration, or one that dominates it, was visited before. */
+  /** Marks a configuration as visited. Returns false if it, or one that dominates it, was visited before. */
   enter(target: number, state: number, bits: Int32Array): boolean {
     const bucket = this.hash(target, state, bits, 0) & (this.heads.length - 1);
     for (let entry = this.heads[bucket]!; entry !== NONE; entry = this.entries[entry * this.width]!) {
@@ -55,7 +58,7 @@ export class VisitedConfigurations {
     if (this.size > this.heads.length) this.growHeads();
   }
 
-  /** Without the indeterminate operations, so that a dominating configuration is in the same bucket. */
+  /** The hash ignores the indeterminate operations, so that a dominating configuration is in the same bucket. */
   private hash(target: number, state: number, bits: Int32Array, offset: number): number {
     let hash = Math.imul(target, 0x9e3779b1) ^ Math.imul(state, 0x85ebca6b);
     for (let word = 0; word < this.determinateWords; word++)

@@ -14,19 +14,21 @@ interface Zone {
 }
 
 /**
- * Decides by zones in O(n log n), if zones are sufficient.
+ * Decides linearizability in O(n log n) by comparing zones (see `Zone`), if that is possible for this history.
  *
  * **Illegal.** Consider the facts that have one origin: an operation, or the initial state. Each holds in one interval
  * from its origin on, and the interval contains every operation that requires the fact. The history is illegal if
+ *
  * - an operation requires a fact, and returned before any origin of it was invoked;
  * - two such facts of a location have overlapping forward zones: each fact holds throughout its zone, because one
  *   operation of its interval comes before the start of the zone and another after its end;
  * - a backward zone is within a forward one of its location: one operation of the backward zone's interval comes after
- *   its start, one before its end, so the interval overlaps the forward zone. This is true for every linearization, so
- *   other effects of the operations do not matter.
+ *   its start, one before its end, so the interval overlaps the forward zone.
+ *
+ * This is true for every linearization, so other effects of the operations do not matter.
  *
  * **Linearizable.** If each operation only reads or writes the one location, and each fact has one origin, these
- * conditions are sufficient (Gibbons & Korach, theorem 4.1 and section 4.2): take the zones in the order of their
+ * conditions are sufficient (Gibbons & Korach, theorem 4.1 and section 4.2). Take the zones in the order of their
  * earlier ends, and of each zone the write and then the reads by invocation. If an operation of zone A returned before
  * one of zone B was invoked, A's first return is before B's last invocation. Then A's earlier end comes first, unless B
  * is forward and A is within it, or both are forward and overlap.
@@ -37,8 +39,8 @@ export function decideByZones(history: CompiledHistory): 'linearizable' | 'illeg
 }
 
 /**
- * The first return, counted from 0, with which zones show that the history is illegal. Undefined if this depends on
- * facts derived from later reads, or if an operation such as a failed compare-and-set may have other effects before its
+ * The index of the first return at which the zone test finds the history illegal. Undefined if this depends on facts
+ * derived from later reads, or if an operation such as a failed compare-and-set may have other effects before its
  * output is known.
  */
 export function firstIllegalByZones(history: CompiledHistory): number | undefined {
@@ -100,7 +102,10 @@ function hasOneOrigin({ facts }: CompiledHistory, fact: number): boolean {
   return facts.establishedBy[fact]!.length + Number(facts.holdsInitially[fact]) === 1;
 }
 
-/** Undefined if no return by `time` shows that the fact ever held. (A zone that never ends is within no other zone.) */
+/**
+ * The zone of a fact in the history up to `time`. Undefined if no return by then shows that the fact ever held; such a
+ * zone has no end, so it cannot lie within another.
+ */
 function zoneOf({ facts, timeline }: CompiledHistory, fact: number, time: number): Zone | undefined {
   const origin = facts.establishedBy[fact]![0];
   const zone = { fact, firstReturn: facts.holdsInitially[fact] ? -Infinity : Infinity, lastInvocation: -Infinity };
@@ -129,7 +134,7 @@ function conflict(zones: readonly Zone[]): boolean {
   });
 }
 
-/** `forward`: disjoint zones, in order. */
+/** The last zone that begins before `time`. The zones in `forward` must be disjoint and sorted. */
 function lastBeginningBefore(forward: readonly Zone[], time: number): Zone | undefined {
   const after = firstWhere(0, forward.length, (index) => forward[index]!.firstReturn >= time) ?? forward.length;
   return forward[after - 1];

@@ -22,8 +22,8 @@ export class CommittedByMajority implements RaftInvariant {
   }
 
   /**
-   * A host can apply a change of the members in the event that commits it. Then the members before the change have
-   * decided.
+   * Whether the entry had a majority in the previous configuration. A host can apply a membership change in the same
+   * event that commits it, and the commit was then decided by the old members.
    */
   private hadMajority(before: NodeView, after: NodeView, term: number): boolean {
     const hasChanged = before.members !== after.members || before.groups !== after.groups;
@@ -53,7 +53,10 @@ export class CommittedByMajority implements RaftInvariant {
     }
   }
 
-  /** A node that crashed when it had acknowledged the entry has it on its disk. */
+  /**
+   * Whether a member has the entry. Its disk counts, too, because it may have crashed right after acknowledging the
+   * entry.
+   */
   private has(member: number, index: number, term: number): boolean {
     const view = this.views.get(member);
     return (

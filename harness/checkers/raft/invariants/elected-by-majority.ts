@@ -6,7 +6,8 @@ import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invari
 /** A node becomes the leader of a term only when a majority of its members have voted for it in this term. */
 export class ElectedByMajority implements RaftInvariant {
   /**
-   * The candidates, keyed by term, then by voter. A voter may be in a later term before the candidate counts its vote.
+   * The candidate that each node voted for, by term and then by voter. Old terms are kept, because a voter may be in a
+   * later term before its vote is counted.
    */
   private readonly votes = new Map<number, Map<number, number>>();
 
@@ -20,7 +21,8 @@ export class ElectedByMajority implements RaftInvariant {
   }
 
   /**
-   * A vote that was not durable when the voter crashed was never given. The voter may give another one in that term.
+   * Forgets a vote that was not durable when the voter crashed. That vote was never sent, so the voter may vote again
+   * in that term.
    */
   private restart(voter: number): void {
     const hardState = this.durable(voter).hardState();
@@ -50,7 +52,7 @@ export class ElectedByMajority implements RaftInvariant {
     throw violated('elected by a majority', 'figure 2, candidates; section 5.2', message);
   }
 
-  /** A voter that crashed when it had sent its vote has it on its disk. */
+  /** A member's vote in a term. Its disk counts, too, because it may have crashed right after sending the vote. */
   private voteOf(member: number, term: number): number {
     const hardState = this.durable(member).hardState();
     return this.votes.get(term)?.get(member) ?? (hardState.term === term ? hardState.vote : 0);

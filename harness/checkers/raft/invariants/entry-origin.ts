@@ -6,7 +6,7 @@ import type { Entry } from '#kit/wire/raft';
 
 /** Only the leader of a term creates entries of this term. All other nodes receive them. */
 export class EntryOrigin implements RaftInvariant {
-  /** The terms of the entries that were in some log, by index. */
+  /** For each index, the terms of all entries that any log has had there. */
   private readonly known: Set<number>[] = [];
 
   constructor(private readonly durable: DurableLogs) {}
@@ -16,7 +16,7 @@ export class EntryOrigin implements RaftInvariant {
       const { term } = entryAt(after, index)!;
       const terms = (this.known[index] ??= new Set());
       if (terms.has(term)) continue;
-      // A new incarnation has read its log from its disk.
+      // Skip a node that has just restarted: its entries came from its own disk.
       if (isSameIncarnation && !mayCreate(after, term)) this.checkReceived(after, index, term);
       terms.add(term);
     }
@@ -26,7 +26,10 @@ export class EntryOrigin implements RaftInvariant {
     for (const { index, term } of entries) if (mayCreate(sender, term)) (this.known[index] ??= new Set()).add(term);
   }
 
-  /** A leader that crashed when it had sent the entry has it on its disk. */
+  /**
+   * Checks that a leader had created an entry that a node has received. The disks count, too, because the leader may
+   * have crashed right after sending it.
+   */
   private checkReceived({ node, role, term: nodeTerm, members }: NodeView, index: number, term: number): void {
     if (members.some((member) => member !== node && this.durable(member).has(index, term))) return;
     const message =

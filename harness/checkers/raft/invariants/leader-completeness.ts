@@ -11,7 +11,7 @@ import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invari
 
 interface Committed {
   readonly term: number;
-  /** The term in which it was committed; at least that of the entry. */
+  /** The term in which the entry was committed, which is at least the entry's own term. */
   readonly inTerm: number;
 }
 
@@ -42,8 +42,8 @@ export class LeaderCompleteness implements RaftInvariant {
   }
 
   /**
-   * The first node that knows is the leader that committed the entry. An entry that only its memory has committed is
-   * noted when the disks have it.
+   * Records newly committed entries. The first node that knows of a commit is the leader that made it. An entry that is
+   * committed only in the leader's memory is recorded once it is durable.
    */
   private note(change: NodeChange): void {
     const { after: view, isSameIncarnation } = change;

@@ -7,7 +7,7 @@ import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
  * entry changes them.
  */
 export class MembersFromLog implements RaftInvariant {
-  /** The first node that was seen with an applied index. The position in the array is the applied index. */
+  /** For each applied index, the first node that was seen with that index. */
   private readonly known: NodeView[] = [];
 
   check({ after }: NodeChange): void {

@@ -3,20 +3,20 @@ import { describeMessage } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
 
 /**
- * Messages must not change after a node has handed them out, neither while the host writes to its disk nor in the
- * network: they would promise what is not durable. They change if they share an array or an object with the state of
- * the node.
+ * Checks that messages do not change after a node has handed them out. A message changes if it shares an array or an
+ * object with the node's state. While it waits for a disk write or is in flight, it could then come to promise state
+ * that is not durable.
  */
 export class MessagesUnchanged {
-  /** The messages as they were handed out. */
+  /** Copies of the messages, taken when they were handed out. */
   readonly copies: readonly Message[];
 
-  /** @param messages as they were handed out */
+  /** @param messages the messages that the node has just handed out */
   constructor(private readonly messages: readonly Message[]) {
     this.copies = messages.map(copyOf);
   }
 
-  /** @throws RunFailed */
+  /** @throws RunFailed if a message has changed */
   check(node: number): void {
     const changed = this.copies.findIndex((copy, i) => !isSame(copy, this.messages[i]));
     if (changed < 0) return;

@@ -2,7 +2,10 @@ import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import type { NodeChange } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
 
-/** Term and commit index never go back: not in one incarnation, and after a restart not behind what was persisted. */
+/**
+ * The term and the commit index never decrease while a node runs. After a restart, they are at least the persisted
+ * values.
+ */
 export class Monotonic implements RaftInvariant {
   constructor(private readonly durable: (node: number) => Pick<DurableLog, 'hardState' | 'split'>) {}
 
@@ -22,7 +25,7 @@ export class Monotonic implements RaftInvariant {
   }
 }
 
-/** Where the higher value is from, if the node has just started. */
+/** Explains where the higher value came from, for a node that has just started with a lower one. */
 function whyOnDisk(split: string | undefined): string {
   if (split === undefined) return 'It has restarted, and its disk has the higher value.';
   return (

@@ -21,10 +21,10 @@ const PROPERTY = 'persisted before sent';
 const SECTION = 'figure 2: "updated on stable storage before responding to RPCs"';
 
 /**
- * No message is sent that depends on state that a crash could lose: the term of every message, the vote of a vote
- * request or a vote response, and the entries that an append response acknowledges.
+ * Checks that a message depends only on durable state: the term of every message, the vote of a vote request or
+ * response, and the entries that an append response acknowledges.
  *
- * Only the node's own vote counts: a response that grants something else, such as a pre-vote, depends on no vote.
+ * Only a real vote must be durable. A response that grants something else, such as a pre-vote, depends on no vote.
  */
 export function checkPersisted(message: Message, basis: Basis, durable: DurableLog): void {
   if (isAboutLaterTerm(message)) return;
@@ -53,7 +53,10 @@ export function checkPersisted(message: Message, basis: Basis, durable: DurableL
   if (message.msgType === MessageType.MsgAppendResponse && !message.reject) checkEntries(message, basis, durable);
 }
 
-/** A pre-vote and the answer yes have the term of an election that may never take place. */
+/**
+ * Whether the message is a pre-vote request or a granted pre-vote. These carry a future term, which need not be
+ * durable.
+ */
 function isAboutLaterTerm({ msgType, reject }: Message): boolean {
   return msgType === MessageType.MsgPreVote || (msgType === MessageType.MsgPreVoteResp && !reject);
 }

@@ -1,4 +1,4 @@
-/** `node 1`, `nodes 1 and 3`, `nodes 1, 2 and 3`. */
+/** Lists nodes in words: `node 1`, `nodes 1 and 3`, `nodes 1, 2 and 3`. */
 export function printNodes(nodes: readonly number[]): string {
   const [last, ...others] = [...nodes].reverse();
   if (last === undefined) return 'no node';

@@ -2,7 +2,7 @@ import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import { type RunFailed, violation } from '#harness/scenario/verdict';
 import type { Entry } from '#kit/wire/raft';
 
-/** Entries to persist follow the durable log without gaps, and none of them is handed out twice. */
+/** Checks that the entries to persist follow the durable log without gaps, and that none is handed out twice. */
 export function checkEntries(node: number, entries: readonly Entry[], durable: DurableLog): void {
   entries.forEach(({ index, term }, i) => {
     const follows = i === 0 ? index <= durable.lastIndex + 1 : index === entries[i - 1]!.index + 1;
@@ -18,7 +18,7 @@ export function checkEntries(node: number, entries: readonly Entry[], durable: D
   });
 }
 
-/** Entries to apply are durable, and are handed out once and in order. */
+/** Checks that the entries to apply are durable, and are handed out once and in order. */
 export function checkApplied(
   node: number,
   entries: readonly Entry[],

@@ -41,7 +41,7 @@ export class StateMachineSafety implements RaftInvariant {
   }
 }
 
-/** The data tell two entries of one term apart. */
+/** Prints an entry's data only if it is needed to tell the entry from another one of the same term. */
 function printData({ term, data }: ViewedEntry, other: ViewedEntry): string {
   return term === other.term ? ` with the data ${printBytes(data)}` : '';
 }

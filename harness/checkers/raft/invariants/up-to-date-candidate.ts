@@ -22,8 +22,8 @@ export class UpToDateCandidate implements RaftInvariant {
   }
 
   /**
-   * A candidate whose term was not durable when it crashed has asked for no vote. It may be a candidate of that term
-   * again.
+   * Forgets a candidacy whose term was not durable when the node crashed. The node sent no vote request, and may
+   * campaign in that term again.
    */
   private restart({ node, term }: NodeView): void {
     for (const [later, candidates] of this.candidates) if (later > term) candidates.delete(node);
@@ -35,7 +35,10 @@ export class UpToDateCandidate implements RaftInvariant {
     if (!ofTerm.has(candidate.node)) ofTerm.set(candidate.node, lastEntryOf(candidate));
   }
 
-  /** A candidate that crashed when it had sent its requests was never seen. */
+  /**
+   * Checks a vote against the candidate's last entry. The candidate may be unknown, if it crashed right after sending
+   * its requests.
+   */
   private checkVote(voter: NodeView): void {
     const candidate = this.candidates.get(voter.term)?.get(voter.vote);
     const own = lastEntryOf(voter);

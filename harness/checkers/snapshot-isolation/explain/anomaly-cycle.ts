@@ -6,7 +6,8 @@ import type { Transaction } from '../transaction';
 import type { DependencyKind } from './anomaly';
 
 /**
- * Steps of the search for a cycle: less than a second. Without an answer, the anomaly is explained without its cycle.
+ * The step budget for finding a cycle, which takes less than a second. If it runs out, the anomaly is explained without
+ * its cycle.
  */
 const MAX_STEPS = 20_000_000;
 
@@ -19,8 +20,8 @@ export interface Link {
 }
 
 /**
- * The cycle of dependencies to which a violation belongs. The timestamps explain everything before it. So a cycle among
- * the transactions that had started by then contains one of the transactions of the violation.
+ * Finds the cycle of dependencies that a violation belongs to. The history is legal up to the violation, so any cycle
+ * among the transactions that had started by then must contain one of the violation's transactions.
  */
 export function cycleOf(
   transactions: readonly Transaction[],
@@ -36,24 +37,27 @@ export function cycleOf(
   return found !== undefined && !isOfTime(found) ? found : (laterCycle(transactions, own) ?? found);
 }
 
-/** Whether a cycle exists only because of the order in time. */
+/** Whether a cycle needs session order or real-time order, and so is not a cycle of data dependencies alone. */
 export function isOfTime({ anomaly }: Violation): boolean {
   return anomaly === 'session violation' || anomaly === 'real-time violation';
 }
 
 /**
- * The maximum length of a cycle that ends after the violation. A person cannot follow more transactions. A long fork
- * has four.
+ * The maximum length of a cycle that includes transactions after the violation. Longer ones are too hard to follow; a
+ * long fork has four transactions.
  */
 const LATER_MAX = 4;
 
-/** A long fork shows only when the second reader has read. */
+/**
+ * Searches for a cycle that includes later transactions. A long fork, for example, is visible only after its second
+ * reader has read.
+ */
 function laterCycle(transactions: readonly Transaction[], own: readonly Transaction[]): CycleFound | undefined {
   const found = searchWithin(transactions, own.slice(0, 1), false);
   return found !== undefined && found.cycle.length <= LATER_MAX && !isOfTime(found) ? found : undefined;
 }
 
-/** A cycle with one of the transactions in `own`. */
+/** Searches for a cycle that contains one of the transactions in `own`. */
 function searchWithin(
   transactions: readonly Transaction[],
   own: readonly Transaction[],
@@ -66,8 +70,8 @@ function searchWithin(
 }
 
 /**
- * Later transactions show in which order blind writes took effect. Of each one, only the reads of values that `writers`
- * wrote.
+ * The later transactions, reduced to their reads of values that `writers` wrote. These reads show the order in which
+ * blind writes took effect.
  */
 function observersOf(writers: readonly Transaction[], transactions: readonly Transaction[]): Transaction[] {
   const isOfWriters = (key: string, value: string | null): boolean =>
@@ -87,7 +91,10 @@ export type CycleFound = SnapshotIsolationResult & {
   readonly cycle: readonly Dependency[];
 };
 
-/** Undefined for a history in which two transactions wrote the same value: then the writer of a value is not known. */
+/**
+ * Runs the cycle search. Undefined if two transactions wrote the same value, because the writer of a value is then
+ * ambiguous.
+ */
 function tryToSearch(transactions: readonly Transaction[], realTime: boolean): SnapshotIsolationResult | undefined {
   try {
     return searchCycles(transactions, { realTime, maxSteps: MAX_STEPS });
@@ -107,8 +114,8 @@ export function linksOf(cycle: readonly Dependency[]): Link[] {
 }
 
 /**
- * Whether the timestamps contradict a dependency. The order of a cycle does not exist in time, so at least one of its
- * dependencies is such.
+ * Whether the timestamps contradict a dependency. Timestamps are totally ordered, so this holds for at least one
+ * dependency of every cycle.
  */
 export function isContradicted({ kind }: Link, from: Transaction, to: Transaction): boolean {
   if (kind === 'read-write') return to.commitTimestamp !== undefined && from.startTimestamp > to.commitTimestamp;

@@ -5,11 +5,11 @@ import { type CycleFound, isOfTime } from './anomaly-cycle';
 import type { TransactionEvidence } from './evidence';
 
 /**
- * The name of an anomaly: its cause if that is certain, else the name of its cycle of dependencies, else what the
- * timestamps show.
+ * Names an anomaly: by its cause if that is certain, otherwise by its cycle of dependencies, otherwise as the timestamp
+ * check named it.
  *
- * @param violation found by the timestamps
- * @param cycle to which it belongs
+ * @param violation the violation that the timestamp check found
+ * @param cycle the cycle that the violation belongs to
  */
 export function nameOfAnomaly(
   history: TransactionHistory,
@@ -18,7 +18,7 @@ export function nameOfAnomaly(
   evidence: TransactionEvidence,
 ): AnomalyName {
   if (removalOf(history, violation, evidence) !== undefined) return 'dirty rollback';
-  // The name of a cycle in time says less than what the timestamps show.
+  // A cycle that needs session or real-time order has a less specific name than the timestamp check gives.
   if (cycle !== undefined && !isOfTime(cycle)) return cycle.anomaly;
   return violation.anomaly === 'stale read' && wasSeenBefore(history, violation) ? 'time travel' : violation.anomaly;
 }
@@ -40,7 +40,7 @@ function expectedWriter(
   return wrong?.kind === 'read' ? transactions.find(({ id }) => id === wrong.expected) : undefined;
 }
 
-/** Whether a transaction that had ended before the reader began had read the version that the reader did not find. */
+/** Whether the version that the reader missed was read by a transaction that ended before the reader began. */
 function wasSeenBefore(history: TransactionHistory, { transactions: [readerId], wrong }: Violation): boolean {
   const writer = expectedWriter(history, wrong);
   if (writer === undefined) return false;

@@ -1,8 +1,8 @@
 import type { AnomalyName } from '../snapshot-isolation-result';
 
 /**
- * The codes of Berenson et al. (1995): P2, P4; of Adya (1999): G0, G1a, G1b, G1c, G-single. A name without a code is
- * only a name. All anomalies of timestamps that go back or repeat are one for people: time travel.
+ * The titles of anomalies, with the codes of Berenson et al. (1995; P2, P4) and Adya (1999; G0, G1a, G1b, G1c,
+ * G-single). All anomalies in which timestamps go back or repeat are shown as "time travel".
  */
 const TITLES: Partial<Record<AnomalyName, string>> = {
   'non-repeatable read': 'non-repeatable read (P2)',

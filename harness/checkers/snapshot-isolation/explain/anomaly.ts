@@ -1,13 +1,13 @@
 /**
- * The transactions of an anomaly, for people: what a report draws and a message says. Plain data. Timestamps are
- * printed (`printTimestamp`), and so are keys and values.
+ * An anomaly as plain data for reports and messages. Timestamps (`printTimestamp`), keys and values are already printed
+ * as text.
  */
 export interface Anomaly {
-  /** With its code if it has one: `lost update (P4)`. */
+  /** The anomaly's name, with its code if it has one: `lost update (P4)`. */
   readonly name: string;
   /** The key of the wrong read or write. Undefined if the timestamps are wrong. */
   readonly key: string | undefined;
-  /** In the order of their start timestamps. */
+  /** The transactions involved, in the order of their start timestamps. */
   readonly transactions: readonly AnomalyTransaction[];
   /** The committed versions that these transactions read or wrote, by key, in the order of their timestamps. */
   readonly versions: readonly AnomalyVersion[];
@@ -20,10 +20,12 @@ export interface Anomaly {
 }
 
 export interface AnomalyTransaction {
-  /** As in the values that it wrote: `client 5, transaction 4`. */
+  /** The name that also appears in the values that the transaction wrote: `client 5, transaction 4`. */
   readonly name: string;
   readonly start: string;
-  /** Undefined if it did not commit, wrote nothing, or has an unknown commit timestamp. */
+  /**
+   * The commit timestamp. Undefined if the transaction did not commit or wrote nothing, or if the timestamp is unknown.
+   */
   readonly commit: string | undefined;
   readonly status: 'committed' | 'aborted' | 'indeterminate';
   /** The operations on the keys of the anomaly. */
@@ -33,7 +35,7 @@ export interface AnomalyTransaction {
 export interface AnomalyOperation {
   readonly kind: 'read' | 'write';
   readonly key: string;
-  /** `"5"` or `nothing`. */
+  /** The printed value: `"5"`, or `nothing` for an absent key. */
   readonly value: string;
   /** The commit timestamp of the value; undefined if it has none. */
   readonly version: string | undefined;
@@ -54,13 +56,15 @@ export interface AnomalyDependency {
   readonly from: number;
   readonly to: number;
   readonly kind: DependencyKind;
-  /** Undefined for an order of time. */
+  /** The key that causes the dependency. Undefined for the kind `time`. */
   readonly key: string | undefined;
-  /** `read-write: it read the version that the other one had replaced`. */
+  /** The text beside the arrow: `read-write: it read the version that the other one had replaced`. */
   readonly label: string;
-  /** Whether it closes the cycle: it contradicts the timestamps. */
+  /** Whether this dependency closes the cycle, because it contradicts the timestamps. */
   readonly closes: boolean;
 }
 
-/** `time`: the first one had ended, or had committed, before the second one started. */
+/**
+ * The kinds of dependencies. `time` means that the first transaction had ended or committed before the second started.
+ */
 export type DependencyKind = 'write-read' | 'write-write' | 'read-write' | 'time';

@@ -31,7 +31,7 @@ function linesOf(message: string): number {
   return message.split('\n').reduce((sum, line) => sum + Math.ceil(line.length / COLUMNS), 0);
 }
 
-/** `client 5, transaction 4 (1267.0 to 1290.1): read "a" = nothing, wrote "a"` */
+/** Describes a transaction in one line: `client 5, transaction 4 (1267.0 to 1290.1): read "a" = nothing, wrote "a"`. */
 function describeTransaction({ name, start, commit, status, operations }: AnomalyTransaction): string {
   const time = commit === undefined ? `at ${start}` : `${start} to ${commit}`;
   const end = status === 'committed' ? '' : status === 'aborted' ? ', rolled back' : ', outcome unknown';

@@ -8,7 +8,7 @@ export type KeyState = 'nothing' | 'lock' | 'version' | 'rollback' | 'removed';
 
 /** Facts about a run that are not in the history of its clients. They make an explanation more exact. */
 export interface TransactionEvidence {
-  /** As in the values that the transaction wrote: `client 5, transaction 4`. */
+  /** The name that also appears in the values that the transaction wrote: `client 5, transaction 4`. */
   nameOf(transaction: Transaction): string;
   /**
    * The record that a request of `other` found on a key that `writer` wrote. Undefined if it is not certain, because
@@ -24,7 +24,7 @@ export interface TransactionEvidence {
   removedBy(writer: Transaction, key: string): Transaction | undefined;
 }
 
-/** Only the history is known. */
+/** The evidence to use if nothing but the history is known. */
 export const NO_EVIDENCE: TransactionEvidence = {
   nameOf: ({ client, id }) => `client ${client}, transaction ${id}`,
   foundBy: () => undefined,

@@ -6,7 +6,7 @@ import type { TransactionHistory } from '../transaction-history';
 import type { KeyState, TransactionEvidence } from './evidence';
 import { printText } from './print-values';
 
-/** Sentences that say what was expected, and what the requests met: a lock, a version, or nothing. */
+/** Sentences that say what was expected, and what the requests found on the key: a lock, a version, or nothing. */
 export function expectations(
   { transactions }: TransactionHistory,
   violation: Violation,

@@ -34,7 +34,7 @@ class Explanation {
   private readonly cycle: CycleFound | undefined;
   private readonly removal: Transaction | undefined;
   private readonly links: readonly Link[];
-  /** In the order of their start timestamps. */
+  /** The transactions involved, in the order of their start timestamps. */
   private readonly involved: readonly Footprint[];
   private readonly keys: readonly VersionsOfKey[];
 
@@ -92,13 +92,13 @@ class Explanation {
       name: this.evidence.nameOf(transaction),
       start: printTimestamp(startTimestamp),
       commit: printKnown(commitTimestamp),
-      // A transaction that only reads has no outcome that could be unknown.
+      // A read-only transaction has no effect, so show it as committed even if its outcome is unknown.
       status: status === 'indeterminate' && footprint.writes.size === 0 ? 'committed' : status,
       operations: this.keysOf(transaction).flatMap((key) => key.operationsOf(footprint, isWrong(key))),
     };
   }
 
-  /** The keys of its dependencies, and the one of the wrong operation. */
+  /** The keys to show for a transaction: those of its dependencies, and that of the wrong operation. */
   private keysOf({ id }: Transaction): VersionsOfKey[] {
     const own = new Set(this.links.filter(({ from, to }) => from === id || to === id).map((link) => link.key));
     const { wrong, transactions } = this.violation;

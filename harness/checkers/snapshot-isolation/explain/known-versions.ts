@@ -4,7 +4,7 @@ import type { TransactionHistory } from '../transaction-history';
 import type { AnomalyOperation, AnomalyVersion } from './anomaly';
 import { printKnown, printText, printValue } from './print-values';
 
-/** A version with its timestamp as a number, for the order. */
+/** A version with a numeric timestamp, for sorting. */
 export type KnownVersion = Omit<AnomalyVersion, 'version'> & { readonly at: bigint };
 
 /** The versions of one key that some transactions read or wrote. */
@@ -14,7 +14,10 @@ export class VersionsOfKey {
     readonly key: string,
   ) {}
 
-  /** The read and the write of a transaction. @param isWrong whether no snapshot explains the read */
+  /**
+   * A transaction's read and write of this key.
+   * @param isWrong whether no snapshot explains the read
+   */
   operationsOf({ transaction, reads, writes }: Footprint, isWrong: boolean): AnomalyOperation[] {
     const [key, read, written] = [printText(this.key), reads.get(this.key), writes.get(this.key)];
     const operations: AnomalyOperation[] = [];
@@ -47,7 +50,9 @@ export class VersionsOfKey {
     return versions.sort((left, right) => compareTimestamps(left.at, right.at));
   }
 
-  /** Undefined for an absent key: several transactions may have deleted it. */
+  /**
+   * The transaction that wrote a value. Undefined for an absent key, because several transactions may have deleted it.
+   */
   private writerOf(value: string | null): Transaction | undefined {
     return value === null ? undefined : this.history.sources.of(this.key, value)[0]?.transaction;
   }

@@ -2,8 +2,8 @@ import type { Transaction } from '../transaction';
 import type { Link } from './anomaly-cycle';
 
 /**
- * A dependency in words. Of the one that closes the cycle: why the timestamps contradict it. Short, because the picture
- * has little space.
+ * A short label for a dependency in the picture. For the one that closes the cycle, it says why the timestamps
+ * contradict it.
  * @param from the transaction that must come first
  */
 export function labelOf({ kind }: Link, closes: boolean, from: Transaction): string {

@@ -2,7 +2,10 @@ import type { Violation, WrongOperation } from '../snapshot-isolation-result';
 import { type Transaction, settledAt } from '../transaction';
 import { isContradicted, type Link } from './anomaly-cycle';
 
-/** The dependencies of a violation that has no cycle of data, by the timestamps. `byId`: all transactions. */
+/**
+ * Derives the dependencies of a violation from the timestamps, for one that has no cycle of data dependencies. `byId`
+ * has all transactions.
+ */
 export function timestampLinks({ transactions, wrong }: Violation, byId: ReadonlyMap<number, Transaction>): Link[] {
   const [first, second] = transactions.map((id) => byId.get(id)!);
   if (wrong?.kind === 'read') return linksOfRead(first!, second, wrong);
@@ -11,7 +14,7 @@ export function timestampLinks({ transactions, wrong }: Violation, byId: Readonl
   return [{ from: first!.id, to: second.id, kind: 'write-write', key: wrong.key }];
 }
 
-/** @param writer of the value that was read, or of the one that should have been read */
+/** @param writer the writer of the value that was read, or of the one that should have been read */
 function linksOfRead(
   reader: Transaction,
   writer: Transaction | undefined,
@@ -28,7 +31,7 @@ function linksOfRead(
   ];
 }
 
-/** The transaction that had ended first comes first. */
+/** A `time` dependency from the transaction that ended first to the other one. */
 function inTime(left: Transaction, right: Transaction): Link {
   const [from, to] = settledAt(left) < right.beganAt ? [left, right] : [right, left];
   return { from: from.id, to: to.id, kind: 'time', key: undefined };

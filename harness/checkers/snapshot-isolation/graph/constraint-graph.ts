@@ -22,7 +22,7 @@ export interface Edge {
  * snapshot.
  */
 export class ConstraintGraph {
-  /** Edges by their first point. */
+  /** The outgoing edges of each point. */
   readonly successors: Edge[][] = [];
 
   /** Points from this number on are moments of real time; those below belong to transactions, two per transaction. */
@@ -63,10 +63,11 @@ export function commitOf(transaction: number): number {
 }
 
 /**
- * Adds, for each transaction in `some`: its snapshot comes after the commits of those in `some` that ended before it
- * began. `indexOf` maps a transaction to its index in the graph. The number of edges is linear: a commit leads to the
- * moment of its end, each moment leads to the next, and the last moment before a transaction began leads to its
- * snapshot.
+ * Adds real-time order among the transactions in `some`: each snapshot comes after the commits of the transactions that
+ * ended before it began. `indexOf` maps a transaction to its index in the graph.
+ *
+ * Auxiliary points (moments) keep the number of edges linear: a commit leads to the moment of its end, each moment
+ * leads to the next, and the last moment before a transaction began leads to its snapshot.
  */
 export function addPrecedence(
   graph: ConstraintGraph,

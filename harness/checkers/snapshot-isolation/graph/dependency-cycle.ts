@@ -25,7 +25,10 @@ function cyclic(successors: readonly (readonly Edge[])[]): number[][] {
   return strongComponents(successors).filter((component) => component.length > 1);
 }
 
-/** A path through moments of real time is one dependency, on the transaction at whose end the path starts. */
+/**
+ * Converts a cycle of edges to dependencies. A path through moments of real time becomes one dependency, on the
+ * transaction at whose end it starts.
+ */
 function dependenciesOf(cycle: readonly Edge[], { firstMoment, ids }: ConstraintGraph): Dependency[] {
   const dependencies: Dependency[] = [];
   let from = -1;
@@ -75,7 +78,7 @@ function cycleThrough(
 ): Edge[] | undefined {
   const cameBy = new Map<number, Edge>();
   for (let level = [root], next: number[] = []; level.length > 0; level = next, next = []) {
-    // The level grows during this iteration.
+    // The loop also visits the points that it appends to `level`.
     for (const point of level) {
       for (const edge of successors[point]!) {
         if (!members.has(edge.to) || cameBy.has(edge.to)) continue;

@@ -18,7 +18,7 @@ export function nameCycle(cycle: readonly Dependency[]): AnomalyName {
   return cycle.length === 2 ? 'fractured read' : 'read skew';
 }
 
-/** The reader of a version overwrote a later version of the same key. */
+/** Whether the cycle is a lost update: the reader of a version overwrote a later version of the same key. */
 function isLostUpdate(cycle: readonly Dependency[]): boolean {
   const place = cycle.findIndex(({ kind }) => kind === 'read-write');
   const before = cycle.at(place - 1)!;

@@ -2,16 +2,19 @@ import { commitOf, type ConstraintGraph, snapshotOf } from './constraint-graph';
 import type { OpenPair } from './version-order';
 import type { Versions } from './versions';
 
-/** An execution as a database could have made it. It affects only the speed of the search. */
+/**
+ * A guess at the order in which the database executed the transactions. It is a heuristic, and affects only the speed
+ * of the search.
+ */
 export interface LikelyExecution {
   /** The position of each transaction's commit, by the index of the transaction. */
   readonly commitAt: Int32Array;
   /**
-   * Two versions whose order made the execution fail first: when the second replaced the first, a reader of the first
-   * had no snapshot yet, or their writers overlapped. `undefined`: all reads found their values.
+   * The first pair of versions whose guessed order failed: their writers overlapped, or the second replaced the first
+   * before one of its readers had a snapshot. `undefined` if all reads found their values.
    */
   readonly conflict: OpenPair | undefined;
-  /** Points, keys and readers that were visited. */
+  /** The cost in steps: the number of points, keys and readers that were visited. */
   readonly steps: number;
 }
 
@@ -52,7 +55,10 @@ class Execution {
   private readonly keysRead: KeyState[][];
   private readonly commitAt: Int32Array;
   private readonly ready: number[] = [];
-  /** Points that may be executed only when others allow it, by kind. */
+  /**
+   * The snapshots of writers, and the commits, whose predecessors have been executed but which may have to wait for
+   * other transactions.
+   */
   private readonly writersReady = new Set<number>();
   private readonly commitsReady = new Set<number>();
   private commits = 0;
@@ -96,7 +102,7 @@ class Execution {
     }
   }
 
-  /** All points before this one have been executed. */
+  /** Handles a point whose predecessors in the graph have all been executed. */
   private arrive(point: number): void {
     const transaction = point >> 1;
     const isFree = point >= this.graph.firstMoment || this.keysWritten[transaction]!.length === 0;
@@ -144,8 +150,8 @@ class Execution {
   }
 
   /**
-   * The number of readers of the current versions of its keys that have no snapshot yet, without the transaction
-   * itself.
+   * The number of other transactions that must still take their snapshots before this one overwrites the versions that
+   * they read.
    */
   private readersBefore(transaction: number): number {
     const keys = this.keysWritten[transaction]!;
@@ -183,7 +189,7 @@ class Execution {
   }
 }
 
-/** The readers of the current version that have no snapshot yet, without the writer that replaces it. */
+/** The number of readers of the current version, other than `writer`, that have no snapshot yet. */
 function readersBefore({ waiting }: KeyState, writer: number): number {
   return waiting.size - (waiting.has(writer) ? 1 : 0);
 }

@@ -1,6 +1,6 @@
 import type { ConstraintGraph } from './constraint-graph';
 
-/** Which points of transactions can be reached from which point, as one row of bits per point. */
+/** The transitive closure of the graph on the transactions' points, as one bit set per point. */
 export class Reachability {
   private readonly words: number;
   private readonly rows: Int32Array;
@@ -14,7 +14,7 @@ export class Reachability {
     }
   }
 
-  /** The cost of building it, in words of bits. */
+  /** The cost of building the closure, as the number of bit set words that are visited. */
   static cost(graph: ConstraintGraph): number {
     const edges = graph.successors.reduce((sum, from) => sum + from.length + 1, 0);
     return edges * Math.ceil(graph.firstMoment / 32);

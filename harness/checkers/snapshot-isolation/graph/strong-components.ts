@@ -45,7 +45,7 @@ class ComponentSearch {
     }
   }
 
-  /** The next point to descend to. */
+  /** The next unvisited successor of a point, for the depth-first search to descend to. */
   private step(point: number): number | undefined {
     const edges = this.successors[point]!;
     while (this.nextEdge[point]! < edges.length) {

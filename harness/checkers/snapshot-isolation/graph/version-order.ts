@@ -16,7 +16,7 @@ export interface OpenPair {
  * second writer committed.
  */
 export class VersionOrder {
-  /** The first point of each added edge, to undo the additions. */
+  /** The source point of each added edge, so that the additions can be undone. */
   readonly trail: number[] = [];
 
   constructor(readonly graph: ConstraintGraph) {}
@@ -37,7 +37,10 @@ export class VersionOrder {
     return this.trail.length > before;
   }
 
-  /** Adds that a writer comes after the initial state. @returns whether any edge was added */
+  /**
+   * Adds the edges that order a writer after the initial state.
+   * @returns whether any edge was added
+   */
   addAfterInitial(versions: Versions, writer: number, reachability: Reachability): boolean {
     const before = this.trail.length;
     this.addReaders(versions.initialReaders, writer, versions.key, reachability);
@@ -81,7 +84,7 @@ export class OrderInference {
   /** Whether the graph got new edges. If so, they may decide pairs in `open`. */
   hasGrown = false;
   readonly open: OpenPair[] = [];
-  /** Pairs and readers that were visited. */
+  /** The cost in steps: the number of pairs and readers that were visited. */
   steps = 0;
 
   /** `rank`: the position of each point in a topological order of the graph. */
@@ -111,8 +114,8 @@ export class OrderInference {
   }
 
   /**
-   * `nearest`: writers that certainly come after `first`. A writer that comes after one of these needs no edge of its
-   * own.
+   * Orders the other versions of a key relative to `first`. `nearest` collects the writers that certainly come after
+   * `first`; a writer that comes after one of them needs no edge of its own.
    */
   private orderAfter(first: number, ofKey: Versions, inTime: readonly number[]): void {
     const nearest: number[] = [];
@@ -122,8 +125,8 @@ export class OrderInference {
       const mustPrecede = this.isImpossible(ofKey, second, first);
       const mustFollow = this.isImpossible(ofKey, first, second);
       if (!mustPrecede && !mustFollow && first < second) this.open.push({ versions: ofKey, first, second });
-      // If neither order is possible, one order is added to make the cycle. Both together would make another, less
-      // useful cycle.
+      // If neither order is possible, add only one of them to create the cycle. Adding both would create another, less
+      // informative cycle.
       if (!mustPrecede || (mustFollow && second < first)) continue;
       if (this.order.add(ofKey, first, second, this.reachability)) this.hasGrown = true;
       nearest.push(second);

@@ -24,7 +24,7 @@ export type Inference =
  * pair in both orders.
  */
 export class VersionSearch {
-  /** Words of bits, pairs and readers that were visited. */
+  /** The cost in steps: the number of bit set words, pairs and readers that were visited. */
   steps = 0;
   private readonly order: VersionOrder;
 
@@ -53,7 +53,10 @@ export class VersionSearch {
     }
   }
 
-  /** After `infer` left pairs open. @returns no pairs, or the cycle of the first attempt if every attempt has one */
+  /**
+   * Searches for an order of the pairs that `infer` has left open.
+   * @returns no open pairs on success, or the cycle of the first attempt if every attempt has one
+   */
   decide(pairs: readonly OpenPair[]): Inference {
     if (this.isAcyclicIn(pairs, this.likelyOrder)) return { kind: 'open', pairs: [] };
     let conflict: OpenPair | undefined;
@@ -74,8 +77,8 @@ export class VersionSearch {
   }
 
   /**
-   * Executes the transactions again and again. Each time, the order of the two versions on which the execution failed
-   * is fixed for the next one. That costs much less than to infer what else follows from this order.
+   * Repeats the guessed execution, each time fixing the order of the two versions on which the last attempt failed.
+   * This is much cheaper than inferring all consequences of that order.
    */
   private repairedExecution(preference: Int32Array): LikelyExecution {
     for (let repairs = 0; ; repairs++) {
@@ -108,7 +111,7 @@ export class VersionSearch {
     return isAcyclic;
   }
 
-  /** Tries both orders of a pair. One on which an execution has failed decides more than any other. */
+  /** Tries both orders of a pair. It is most effective on a pair on which a guessed execution has failed. */
   private branch(pair: OpenPair): Inference {
     const inference = this.attempt(pair);
     if (inference.kind !== 'cycle') return inference;
@@ -125,7 +128,7 @@ export class VersionSearch {
     return outcome;
   }
 
-  /** Adds all edges, because the reachability is outdated. */
+  /** Adds all edges for the pair's order, even redundant ones, because the reachability is outdated here. */
   private add({ versions, first, second }: OpenPair): void {
     this.order.add(versions, first, second, undefined);
   }
@@ -139,14 +142,15 @@ function reversed(pair: OpenPair): OpenPair {
   return { ...pair, first: pair.second, second: pair.first };
 }
 
-/** How many executions are tried before each branch. More of them find hardly more explanations. */
+/** The number of guessed executions to try before each branch. More would rarely find more legal orders. */
 const EXECUTIONS = 4;
 
 /** How many wrong orders are corrected in one execution. */
 const REPAIRS = 50;
 
 /**
- * Preferences of transactions that differ from each other: the order of the history, its reverse, and two mixed orders.
+ * Different tie-breaking orders for the guessed executions: the order of the history, its reverse, and two mixed
+ * orders.
  */
 function preferences(transactions: number): Int32Array[] {
   return Array.from({ length: EXECUTIONS }, (_, which) =>

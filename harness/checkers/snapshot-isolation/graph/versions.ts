@@ -57,8 +57,8 @@ function readersOf({ readers }: OpenVersions, writer: number): number[] {
 }
 
 /**
- * The committed transactions, and the indeterminate ones whose write another transaction read. Every value has at most
- * one writer, and no transaction reads a value that it wrote only later (`wrongSource`).
+ * The committed transactions, and the indeterminate ones whose write another transaction read. Requires that every
+ * value has at most one writer, and that `wrongSource` found nothing.
  */
 export function committedTransactions({ transactions, footprints, sources }: TransactionHistory): Set<Transaction> {
   const committed = new Set(transactions.filter(({ status }) => status === 'committed'));

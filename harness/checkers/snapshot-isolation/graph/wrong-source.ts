@@ -4,8 +4,8 @@ import { describeTransaction, sentences } from '../transaction';
 import type { TransactionHistory } from '../transaction-history';
 
 /**
- * A value was read that no commit can have made visible (Adya 1999: G1a, G1b). Requires that every value has at most
- * one writer.
+ * Finds a read of a value that no commit can have made visible (Adya 1999: G1a, G1b). Requires that every value has at
+ * most one writer.
  */
 export function wrongSource({ footprints, sources }: TransactionHistory): Violation | undefined {
   for (const { transaction, reads } of footprints) {

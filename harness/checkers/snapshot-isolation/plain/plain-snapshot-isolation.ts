@@ -23,7 +23,10 @@ export function hasSnapshotIsolation(
 interface SchedulePosition {
   readonly started: ReadonlySet<Transaction>;
   readonly committed: ReadonlySet<Transaction>;
-  /** Started transactions that overlap with a committed one that wrote one of their keys. */
+  /**
+   * The running transactions that can no longer commit, because an overlapping transaction has committed a write to one
+   * of their keys.
+   */
   readonly doomed: ReadonlySet<Transaction>;
   readonly state: DatabaseState;
 }

@@ -21,7 +21,7 @@ export function plainTimestampCheck(transactions: readonly Transaction[]): boole
   );
   const open = transactions.filter((each) => each.status === 'indeterminate' && writtenKeys(each).length > 0);
 
-  /** Positions between known timestamps: in each gap, one for each open transaction. */
+  /** The candidate commit times: each gap between known timestamps has one for each open transaction. */
   const places = scale.flatMap((_, index) => open.map((__, nth) => index + (nth + 1) / (open.length + 1)));
   const isPossible = (index: number, commits: Commits): boolean => {
     const transaction = open[index];

@@ -12,9 +12,9 @@ export interface BlindWritesOptions {
 }
 
 /**
- * Writers of several keys at once, and readers of two keys that receive any of the values. Little information
- * determines the order of the versions, so most versions together are needed to show that no order fits. All
- * transactions are concurrent. The commit timestamps are random, so a checker that trusts them fails.
+ * Generates a history that is hard for the cycle search. Writers write several keys, and readers of two keys get random
+ * values. Few reads constrain the order of the versions, so a proof that no order fits involves most of them. All
+ * transactions are concurrent, and the commit timestamps are random, so a checker that trusts them fails.
  */
 export function blindWrites({ seed, writers, readers, keys, updatePercent }: BlindWritesOptions): Transaction[] {
   const random = new RandomIntegers(seed);

@@ -1,4 +1,4 @@
-/** Mistakes that real databases make with transactions, one per transaction. */
+/** The bugs that the model database can inject, at most one per transaction. Real databases have had such bugs. */
 export const DATABASE_MISTAKES = [
   /** Reads use an older snapshot than the one of the start timestamp. */
   'old snapshot',

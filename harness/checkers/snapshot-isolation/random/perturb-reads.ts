@@ -2,9 +2,9 @@ import { RandomIntegers } from '../../linearizability/random/random-integers';
 import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from '../transaction';
 
 /**
- * The history with some reads changed: with the probability `percent`, a read returns another value that the key had,
- * or null. No transaction contradicts itself, so a checker must compare several. Such histories are closer to the limit
- * of what is allowed than a database's mistakes are.
+ * Corrupts some reads of a history: with the probability `percent`, a read returns another value that the key had, or
+ * null. Each transaction stays consistent in itself, so a checker must compare several. Such histories are closer to
+ * the boundary between legal and illegal than those of injected bugs.
  */
 export function perturbReads(
   transactions: readonly Transaction[],

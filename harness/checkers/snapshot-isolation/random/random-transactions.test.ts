@@ -25,8 +25,8 @@ function resultsOf(
 }
 
 /**
- * An anomaly that each mistake causes, by the sweep and by the search. The search detects an old timestamp only if its
- * effects were read.
+ * For each injected bug, an anomaly that the sweep reports for it, and one that the cycle search reports. The search
+ * detects an old timestamp only if its effects were read.
  */
 const SHOWS_AS: [DatabaseMistake, string, string][] = [
   ['old snapshot', 'stale read', 'session violation'],

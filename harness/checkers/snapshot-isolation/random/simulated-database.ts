@@ -66,7 +66,7 @@ export class SimulatedDatabase {
     open.record.operations.push({ kind: 'scan', start, end, limit, entries });
   }
 
-  /** The client learns the outcome. */
+  /** Commits or aborts a transaction, and tells the client the outcome. */
   end(open: OpenTransaction, wish: 'commit' | 'abort'): void {
     const hasCommitted = wish === 'commit' && this.commit(open);
     this.open.delete(open);
@@ -75,7 +75,7 @@ export class SimulatedDatabase {
     Object.assign(open.record, { status: saysCommitted ? 'committed' : 'aborted', endedAt: this.position++ });
   }
 
-  /** The client does not learn the outcome. It may nevertheless know the commit timestamp. */
+  /** Ends a transaction without telling the client the outcome. The client may still know the commit timestamp. */
   giveUp(open: OpenTransaction, { neverEnds }: { readonly neverEnds: boolean }): void {
     open.record.endedAt = neverEnds ? Infinity : this.position++;
     open.tellsTimestamp = this.random.chance(50);

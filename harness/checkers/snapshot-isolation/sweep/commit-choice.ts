@@ -10,7 +10,7 @@ import type { TimestampEvent } from './timestamp-order';
  */
 export class CommitChoice {
   private readonly sweep: Sweep;
-  /** The failure with the highest timestamp. */
+  /** Of all failed sweeps, the one that got to the highest timestamp. */
   private furthest: SweepFailure | undefined;
 
   constructor(
@@ -26,13 +26,19 @@ export class CommitChoice {
     return this.sweep.steps;
   }
 
-  /** Undefined: some choice explains all reads. `unknown`: the step budget was exhausted. */
+  /**
+   * Searches for outcomes that explain all reads. Returns undefined if there are some, `unknown` if the step budget is
+   * exhausted, and otherwise the failure.
+   */
   search(): SweepFailure | 'unknown' | undefined {
     const found = this.explains(new Set());
     return found === 'no' ? this.furthest : found === 'unknown' ? found : undefined;
   }
 
-  /** `excluded`: known not to have committed, given those that have. If the answer is no, the choice is unchanged. */
+  /**
+   * Whether the current choice of commits can be extended to explain all reads, without the transactions in `excluded`.
+   * If not, the choice is left unchanged.
+   */
   private explains(excluded: ReadonlySet<Transaction>): 'yes' | 'no' | 'unknown' {
     if (this.steps >= this.maxSteps) return 'unknown';
     const failure = this.sweep.run();

@@ -31,8 +31,8 @@ interface WrongRead {
 }
 
 /**
- * Names the anomaly of a read that is not of the latest version in the reader's snapshot. The origin of the value
- * decides.
+ * Names the anomaly of a read that did not return the latest version in its snapshot. The name depends on where the
+ * value came from.
  */
 export function explainMismatch(
   latestVersion: LatestVersion,
@@ -82,7 +82,10 @@ function explainOrigin({ kind, writer }: Origin, { reader, read, isPhantom }: Wr
   };
 }
 
-/** A value was read that may once have been the latest version, but is not the latest in the reader's snapshot. */
+/**
+ * Explains a read of a value that may once have been the latest version, but is not the latest in the reader's
+ * snapshot.
+ */
 function explainStaleness(latestVersion: LatestVersion, { reader, read, isPhantom }: WrongRead): Explanation {
   const { startTimestamp, status } = reader.transaction;
   const anomaly = isPhantom ? 'phantom' : 'stale read';
@@ -125,7 +128,9 @@ function isOf(writer: Footprint, { value }: ExternalRead, latest: CommittedVersi
   return latest?.writer === writer && latest.value === value;
 }
 
-/** Two committed transactions wrote `key`, and `second` started before `first` had committed. */
+/**
+ * Explains a write conflict: two committed transactions wrote `key`, and `second` started before `first` had committed.
+ */
 export function explainConflict(first: Footprint, second: Footprint, key: string): Violation {
   const [firstName, secondName] = [describeTransaction(first.transaction), describeTransaction(second.transaction)];
   const last = commitOf(second) > commitOf(first) ? second : first;
@@ -149,7 +154,7 @@ export function explainConflict(first: Footprint, second: Footprint, key: string
   };
 }
 
-/** An unknown commit counts as later than all known ones. */
+/** A transaction's commit timestamp. An unknown one counts as later than all known ones. */
 function commitOf({ transaction }: Footprint): bigint | number {
   return transaction.commitTimestamp ?? Infinity;
 }
@@ -157,7 +162,9 @@ function commitOf({ transaction }: Footprint): bigint | number {
 /** The source of a value that was read. `past`: a version that may once have been the latest, or the initial state. */
 interface Origin {
   readonly kind: 'past' | 'future' | 'intermediate' | 'aborted' | 'nowhere';
-  /** Undefined for a value that nobody wrote, and for the initial state. */
+  /**
+   * The transaction that wrote the value. Undefined for the initial state, and for a value that no transaction wrote.
+   */
   readonly writer: Transaction | undefined;
 }
 

@@ -15,7 +15,7 @@ export interface ReadOf {
 export interface SweepFailure {
   readonly timestamp: bigint;
   readonly violation: Violation;
-  /** If another writer of one of these values had committed, the sweep might have continued. */
+  /** The reads that might be explained if another writer of the same value had committed. */
   readonly doubtful: readonly ReadOf[];
 }
 
@@ -37,14 +37,14 @@ interface Mark {
  * timestamp explains more.
  */
 export class Sweep {
-  /** Events and reads that were visited. */
+  /** The cost in steps: the number of events and reads that were visited. */
   steps = 0;
   private readonly latest = new UndoMap<CommittedVersion>();
   private readonly writing = new UndoMap<Footprint>();
   private readonly forcing: ReadOf[] = [];
   /** The indeterminate transactions that are assumed to have committed. */
   private readonly committed = new Set<Transaction>();
-  /** For each event so far, the state to restore before it. */
+  /** For each visited event, the undo mark that restores the state before it. */
   private readonly marks: Mark[] = [];
   private readonly startEvents = new Map<Transaction, number>();
 
@@ -62,7 +62,7 @@ export class Sweep {
     return transaction.status === 'committed' || this.committed.has(transaction);
   }
 
-  /** Changes the choice for an indeterminate transaction. */
+  /** Sets whether an indeterminate transaction is assumed to have committed. */
   choose(transaction: Transaction, hasCommitted: boolean): void {
     if (hasCommitted) this.committed.add(transaction);
     else this.committed.delete(transaction);
@@ -70,8 +70,8 @@ export class Sweep {
   }
 
   /**
-   * The first violation, or undefined if there is none. Continues after the last visited event: after a failure, call
-   * it only after the choice has changed for a transaction that started earlier.
+   * Resumes the sweep after the last visited event, and returns the first violation, if any. After a failure, call it
+   * only once the choice has changed for a transaction that started earlier.
    */
   run(): SweepFailure | undefined {
     while (this.marks.length < this.timeline.length) {
@@ -111,7 +111,10 @@ export class Sweep {
     }
   }
 
-  /** Both have committed, whatever the other choices, so no read is in doubt. */
+  /**
+   * Finds a write conflict with an overlapping transaction. Both have committed whatever the other choices are, so no
+   * read is in doubt.
+   */
   private conflictOf(footprint: Footprint): Wrong | undefined {
     for (const key of footprint.writes.keys()) {
       const other = this.writing.get(key);
@@ -128,7 +131,7 @@ export class Sweep {
     for (const read of footprint.reads.values()) {
       if (!this.isLatest(read) && this.commitForReadOf(read)) this.forcing.push({ reader, read });
     }
-    // In a second pass, because a commit that one read forces may make an earlier read wrong.
+    // Compare in a second pass, because a commit that one read forces may make an earlier read wrong.
     for (const read of footprint.reads.values()) {
       if (this.isLatest(read)) continue;
       const violation = explainMismatch((key) => this.latest.get(key), this.sources, footprint, read);
@@ -142,7 +145,8 @@ export class Sweep {
   }
 
   /**
-   * Whether the read saw a transaction in flight with an unknown commit timestamp. That transaction has then committed.
+   * If the read saw the write of a running transaction with an unknown commit timestamp, commits that transaction now.
+   * Returns whether it did.
    */
   private commitForReadOf({ key, value }: ExternalRead): boolean {
     const writer = this.writing.get(key);

@@ -76,7 +76,10 @@ function sessionViolation(transactions: readonly Transaction[]): Violation | und
   return undefined;
 }
 
-/** One pass through real time, with the highest timestamp of all transactions that have ended. */
+/**
+ * Checks that a transaction's start timestamp is above the timestamps of all transactions that ended before it began.
+ * It makes one pass in real-time order.
+ */
 function precedenceViolation(transactions: readonly Transaction[], anomaly: AnomalyName): Violation | undefined {
   const endings = transactions
     .filter((each) => settledAt(each) < Infinity)
@@ -104,7 +107,7 @@ function startsTooEarly(transaction: Transaction, earlier: Transaction, anomaly:
   return { anomaly, message, transactions: [earlier.id, transaction.id] };
 }
 
-/** A commit that is not after its start has already been reported. */
+/** A transaction's highest timestamp. An earlier check has ensured that a commit is after its start. */
 function lastTimestamp({ startTimestamp, commitTimestamp }: Transaction): bigint {
   return commitTimestamp ?? startTimestamp;
 }

@@ -8,7 +8,7 @@ export class UndoMap<Value> {
     return this.values.get(key);
   }
 
-  /** `undefined` deletes. */
+  /** Sets the value of a key. `undefined` deletes the key. */
   set(key: string, value: Value | undefined): void {
     this.changedKeys.push(key);
     this.replaced.push(this.values.get(key));
