@@ -2,12 +2,14 @@ import { shrunkRun } from '#harness/report/shrunk-run';
 import { omission } from '#harness/report/omission';
 import { hintCommand } from '#harness/report/hint-command';
 import { whatToRead } from '#harness/report/what-to-read';
-import { runModelOf } from '#harness/report/model/run-model';
+import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import type { FailureReport, ReportFault } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
 import { printAnomaly } from '#harness/report/text/anomaly-table';
-import { printFinalStates } from '#harness/report/text/final-states';
+import { describeField, describeStoreStatus } from '#harness/report/model/describe-event';
+import type { TimelineSpan } from '#harness/report/model/actor-timelines';
+import { splitState, statesAt } from '#harness/report/model/state-at';
 import { printTable } from '#harness/report/text/table';
 import { visibleText } from '#kit/visible-text';
 
@@ -74,4 +76,24 @@ function leftOut(report: FailureReport): string {
 
 function indent(text: string): string {
   return text.replace(/^(?=.)/gm, '  ');
+}
+
+/**
+ * The section with the final state of each store and node: its status in one line, and its internal state below. Empty
+ * if there are no states.
+ */
+function printFinalStates(run: RunModel): string[] {
+  const lines = statesAt(run, run.report.events.length - 1).flatMap((state) =>
+    state.kind === 'client' ? [] : state.peers.flatMap(({ region, span }) => printPeer(state.actor, region, span)),
+  );
+  return lines.length === 0 ? [] : [`State when the run ended:\n${lines.join('\n')}`];
+}
+
+function printPeer(actor: string, region: number | undefined, { condition, status }: TimelineSpan): string[] {
+  const { fields, details } = splitState(status);
+  const name = region === undefined ? actor : `${actor}, region ${region}`;
+  if (condition !== 'up') return [`  ${name}: ${condition}`];
+  const standing = describeStoreStatus(fields);
+  if (standing === '' && details.length === 0) return [];
+  return [`  ${name}: ${standing}`.trimEnd(), ...details.map(([field, value]) => `    ${describeField(field, value)}`)];
 }

@@ -3,7 +3,7 @@ import { isBuiltin } from 'node:module';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
-import { absentPart } from '#harness/workers/loader/absent-part';
+import { NotImplemented } from '#kit/errors';
 import { type ModuleFunction, compileModule } from '#harness/workers/loader/compile';
 import { ForbiddenCall } from '#harness/workers/loader/forbidden-call';
 import { showPath } from '#harness/workers/loader/show-path';
@@ -259,4 +259,25 @@ function isPart(name: string): boolean {
 
 function show(file: string | undefined): string {
   return file === undefined ? 'the host' : showPath(file);
+}
+
+/**
+ * A module of a part that is neither graded nor needed by a graded part. Every use of it throws `NotImplemented`. The
+ * given hosts import all parts. They get this module for later parts, so that unfinished later work costs no points.
+ *
+ * @param name `#labs/lab2c/raft-snapshot`
+ */
+function absentPart(name: string): unknown {
+  const [, part] = name.split('/');
+  return new Proxy(
+    { __esModule: true },
+    {
+      get(target, property): unknown {
+        if (property in target || typeof property === 'symbol') return Reflect.get(target, property);
+        return function notImplemented(): never {
+          throw new NotImplemented(`${part}: ${property}`);
+        };
+      },
+    },
+  );
 }
