@@ -5,8 +5,6 @@ import { suiteOfTest } from '#grader/catalogue/suite-list';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
-import { taskOf } from './page-tasks';
-
 const pages = new Map<string, string>();
 
 /** The position of the test's task on the page of its part: see `taskOf`. */
@@ -20,4 +18,25 @@ export function taskOfTest(id: string): number {
 function readPage(page: string): string {
   const file = join(PROJECT_ROOT, 'docs', `${page}.md`);
   return existsSync(file) ? decodeText(readFileSync(file)) : '';
+}
+
+/**
+ * Returns the position of the first task on a page that names a test, either in a command
+ * (`npx typekv grade lab1 --test scan`) or as inline code. A command without `--test` stands for all tests of its part
+ * that no task names individually. A test that no task names comes last.
+ *
+ * @param id the test's id, for example `lab1/scan-bounds`
+ */
+export function taskOf(page: string, id: string): number {
+  const [part, name = ''] = id.split('/');
+  const tasks = page.split(/^(?=###? )/m).filter((section) => section.startsWith('### Task '));
+  const byName = tasks.findIndex(
+    (task) =>
+      task.includes(`\`${name}\``) ||
+      [...task.matchAll(/^\$ npx typekv grade (\S+) --test (\S+)$/gm)].some(
+        ([, graded, text]) => graded === part && id.includes(text!),
+      ),
+  );
+  const named = byName < 0 ? tasks.findIndex((task) => task.includes(`\n$ npx typekv grade ${part}\n`)) : byName;
+  return named < 0 ? tasks.length : named;
 }

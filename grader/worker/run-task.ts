@@ -18,7 +18,6 @@ import { errorName, textOf } from '#harness/simulation/failure-from';
 
 import { lastCallOf } from './last-call';
 import { runReal } from './run-real';
-import { outputOf } from './run-output';
 import { loadShared } from './shared-modules';
 import { studentView } from './student-view';
 import {
@@ -28,7 +27,9 @@ import {
   type GradeTask,
   NO_OUTPUT,
   OVERLAY,
+  type OutputLine,
   type PartFolders,
+  type RunOutput,
   type SeedResult,
   type SeedsResult,
   type SeedsTask,
@@ -206,4 +207,30 @@ export function loaderFor(folders: PartFolders): ModuleLoader {
     if (loaders.size > MAX_LOADERS) loaders.delete(loaders.keys().next().value!);
   }
   return loader;
+}
+
+/** The maximum number of output lines to keep. More would be unreadable on a terminal. */
+const MAX_OUTPUT_LINES = 200;
+
+/** The maximum length of an output line, in characters. */
+const MAX_OUTPUT_LINE_LENGTH = 500;
+
+/** For each kind of output event, the field that holds its text. */
+const TEXT_OF: Readonly<Record<string, string>> = { output: 'line', log: 'message' };
+
+/** The output of the solution in a run whose events were kept. */
+function outputOf(trace: readonly TraceEvent[]): RunOutput {
+  const all = trace.flatMap((event) => outputLineOf(event) ?? []);
+  return { lines: all.slice(-MAX_OUTPUT_LINES), omitted: Math.max(0, all.length - MAX_OUTPUT_LINES) };
+}
+
+function outputLineOf({ at, actor, kind, data }: TraceEvent): OutputLine | undefined {
+  const field = TEXT_OF[kind];
+  if (field === undefined) return undefined;
+  const text = String(data[field]);
+  return {
+    at,
+    actor,
+    line: text.length <= MAX_OUTPUT_LINE_LENGTH ? text : `${text.slice(0, MAX_OUTPUT_LINE_LENGTH)}…`,
+  };
 }

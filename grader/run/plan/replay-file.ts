@@ -1,13 +1,12 @@
 import { readFileSync, statSync } from 'node:fs';
 
 import { NotText, decodeText } from '#kit/decode-text';
+import type { Decision } from '#harness/simulation/decisions/decision';
 import type { RunVariation } from '#harness/scenario/context';
 import { definitionOf, type Fault, type FaultKind, KINDS } from '#harness/simulation/faults/kinds';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { currentVariation } from '#releases/renamed';
 import { UsageError } from '#grader/usage-error';
-
-import { isDecision } from './is-decision';
 
 /** A shrunk failing run as a file, for `--replay`. */
 export interface ReplayFile {
@@ -96,4 +95,31 @@ function isValue(value: unknown): boolean {
 
 function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+const isText = (value: unknown): boolean => typeof value === 'string';
+const isTime = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0;
+
+/** The validators for the fields of a decision, keyed by the kind of decision. */
+const DECISION_FIELDS: Readonly<Record<Decision['do'], Readonly<Record<string, (value: unknown) => boolean>>>> = {
+  run: { event: isText },
+  drop: { event: isText },
+  duplicate: { event: isText },
+  delay: { event: isText, ms: isTime },
+  crash: { store: isCount, unsynced: (value) => value === 'lost' || value === 'kept' },
+  restart: { store: isCount },
+  pause: { store: isCount },
+  resume: { store: isCount },
+  isolate: { store: isCount },
+  rejoin: { store: isCount },
+  cut: { from: isCount, to: isCount },
+  connect: { from: isCount, to: isCount },
+  heal: {},
+};
+
+/** Whether a value from a replay file is a valid decision of the debugger. */
+function isDecision(value: unknown): boolean {
+  if (!isRecord(value) || !isCount(value.step) || value.step === 0) return false;
+  if (typeof value.do !== 'string' || !Object.hasOwn(DECISION_FIELDS, value.do)) return false;
+  return Object.entries(DECISION_FIELDS[value.do as Decision['do']]).every(([name, isValid]) => isValid(value[name]));
 }

@@ -3,6 +3,7 @@
  * client proposes changes, transfers, compactions and data at random, while faults are injected. Then all faults end,
  * and a leader must be elected that its members follow, and that commits.
  */
+import type { NodeChange } from '#harness/checkers/raft/node-view';
 import { MembersFromLog } from '#harness/checkers/raft/invariants/members-from-log';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import { check } from '#harness/scenario/check';
@@ -22,7 +23,6 @@ import { describeConfChange } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 
 import { addNode, foundersStorage, removeNode } from './changes';
-import { MemberCoverage } from './member-coverage';
 import { TICK_MS, poll } from './simulation-run';
 
 const FOUNDERS = purpose('members: founders');
@@ -217,4 +217,17 @@ function followedLeader(group: SimulatedRaftGroup): RaftStore | undefined {
     );
   };
   return members.every(follows) ? store : undefined;
+}
+
+/** Reports coverage points of membership changes. */
+class MemberCoverage implements RaftInvariant {
+  constructor(private readonly cover: (point: string) => void) {}
+
+  check({ before, after, isSameIncarnation }: NodeChange): void {
+    if (before === undefined || !isSameIncarnation) return;
+    if (before.members.length > 0 && after.members.length > before.members.length) this.cover('a member was added');
+    if (after.members.length < before.members.length) this.cover('a member was removed');
+    if (before.role === 'leader' && before.members.includes(before.node) && !after.members.includes(after.node))
+      this.cover('a leader removed itself');
+  }
 }

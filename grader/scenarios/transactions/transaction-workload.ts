@@ -1,4 +1,5 @@
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';
+import type { Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 import { type Purpose, chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { BESIDE_OPERATIONS, type ScenarioContext } from '#harness/scenario/context';
 import { checkSnapshotIsolation } from '#harness/scenario/transactions/check-snapshot-isolation';
@@ -12,7 +13,6 @@ import {
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
 import { OPENING, checkTotal, openAccounts } from './bank';
-import { coverWriteSkew } from './write-skew';
 import type { TransactionKind } from './transaction-kinds';
 
 const KIND = purpose('transactions: kind');
@@ -155,4 +155,28 @@ export class TransactionWorkload {
     };
     await Promise.all(this.sessions.filter(({ id }) => this.context.shouldRun(id, LAST_READ)).map(read));
   }
+}
+
+/**
+ * Reports the coverage point "write skew": two concurrent transactions both committed, and each read a key that the
+ * other wrote. Snapshot isolation allows this; serializability does not. A solution that prevents it aborts
+ * transactions that may commit.
+ */
+function coverWriteSkew(context: Pick<ScenarioContext, 'cover'>, transactions: readonly Transaction[]): void {
+  const writers = transactions.filter(
+    ({ status, commitTimestamp }) => status === 'committed' && commitTimestamp !== undefined,
+  );
+  const hasSkew = writers.some((left) => writers.some((right) => left.id < right.id && isSkew(left, right)));
+  if (hasSkew) context.cover('write skew');
+}
+
+function isSkew(left: Transaction, right: Transaction): boolean {
+  const areConcurrent = left.startTimestamp < right.commitTimestamp! && right.startTimestamp < left.commitTimestamp!;
+  return areConcurrent && readsWriteOf(left, right) && readsWriteOf(right, left);
+}
+
+/** Whether `reader` read a key that `writer` wrote. */
+function readsWriteOf(reader: Transaction, writer: Transaction): boolean {
+  const written = new Set(writer.operations.flatMap((operation) => (operation.kind === 'write' ? operation.key : [])));
+  return reader.operations.some((operation) => operation.kind === 'read' && written.has(operation.key));
 }

@@ -5,7 +5,7 @@ import { testsOf } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS, type Part } from '#kit/parts';
 
-import { taskOf } from './page-tasks';
+import { taskOf } from './task-order';
 
 function readPage({ page }: Part): string {
   return readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8');
