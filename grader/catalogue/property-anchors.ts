@@ -193,7 +193,7 @@ const PROPERTY_ANCHORS: Readonly<
   'messages per command': 'lab5d#messages',
   'order of applying': 'lab5d#applying',
   'syncs per command': 'lab5d#syncs',
-  // Each of these tests has a section of its own.
+  // No common anchor: each test of this property links to its own section.
   'time per command': {},
 
   'data of removed peers': 'lab3b#removing-this-peer',

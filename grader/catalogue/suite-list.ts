@@ -33,7 +33,7 @@ const PRODUCTION: Suite = {
 /** The suites of all parts, in the order of the course, and then the other suites. */
 export const SUITES: readonly Suite[] = [...PARTS, PRODUCTION];
 
-/** @param testId `lab1/delete` */
+/** @param testId for example `lab1/delete` */
 export function suiteOfTest(testId: string): Suite | undefined {
   return SUITES.find(({ name }) => testId.startsWith(`${name}/`));
 }

@@ -10,7 +10,9 @@ export interface PageSection {
   readonly beginning: string;
   /** The first hint of the group of hints that fits the failure; see `findSection`. */
   readonly hint: string | undefined;
-  /** All hints of this group: a question, what you need, the algorithm in words. */
+  /**
+   * All hints of the group, in three levels: a guiding question, the state that is needed, and the algorithm in words.
+   */
   readonly hints: readonly string[];
 }
 

@@ -12,7 +12,7 @@ import { printTable } from './print-table';
 import { firstTypeErrors } from './type-errors';
 
 export interface PrintOptions extends TextStyle {
-  /** One per line: `labs/lab1/raw-api.ts(3,1): error TS…`. */
+  /** The compiler's errors, one line each: `labs/lab1/raw-api.ts(3,1): error TS…`. */
   readonly typeErrors: readonly string[];
   /** Ids of tests that did not run, because they passed before with the same inputs. Default: none. */
   readonly remembered?: ReadonlySet<string>;

@@ -16,7 +16,7 @@ export class FailedSeeds {
     this.seeds = this.cache.read();
   }
 
-  /** `undefined` if the test passed, or never ran. */
+  /** Returns the seed at which the test last failed; `undefined` if it passed or never ran. */
   of(testId: string): number | undefined {
     return this.seeds[testId];
   }

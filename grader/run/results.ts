@@ -48,7 +48,7 @@ export interface TestResult {
   /** The CPU time of all runs of the test, including shrinking. It varies from grade to grade. */
   readonly cpuSeconds: number;
   readonly failure?: TestFailure;
-  /** Only for a suite without points. */
+  /** The coverage points reached. Present only for a suite without points. */
   readonly coverage?: Coverage;
 }
 
@@ -59,7 +59,7 @@ export interface Coverage {
 }
 
 export interface TestFailure {
-  /** `null` for a test on real sockets. */
+  /** The failing seed; `null` for a test on real sockets. */
   readonly seed: number | null;
   /** The violated property. */
   readonly rule: string;

@@ -110,7 +110,7 @@ export function drawKeys(draws: Draws, count: number): readonly Uint8Array[] {
   return draws.some(awkwardKeys(), count).sort(compareBytes);
 }
 
-/** One of `awkwardValues`. */
+/** Draws one of `awkwardValues`. */
 export function drawValue(draws: Draws): Uint8Array {
   return draws.oneOf(VALUES)();
 }

@@ -25,7 +25,7 @@ export function describeContent({ region, leader, term, pendingPeers, approximat
   );
 }
 
-/** One line per region. */
+/** Formats the regions, one per line. */
 export function describeInfos(infos: readonly RegionInfo[]): string {
   return infos.length === 0 ? 'no regions' : infos.map(describeInfo).join('\n');
 }

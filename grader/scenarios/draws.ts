@@ -31,7 +31,7 @@ export class Draws {
     return items[this.below(items.length)]!;
   }
 
-  /** `count` of the items, in random order. */
+  /** Draws `count` of the items, in random order. */
   some<Item>(items: readonly Item[], count: number): Item[] {
     const left = [...items];
     return Array.from({ length: count }, () => left.splice(this.below(left.length), 1)[0]!);

@@ -84,7 +84,7 @@ export interface ExplainResult {
   readonly traceHash: string;
   /** The unshrunk trace, for comparing two runs of one seed. Only filled if `compares` is set. */
   readonly original: readonly TraceEvent[];
-  /** `undefined` if the run passed. */
+  /** The shrunk failure; `undefined` if the run passed. */
   readonly explained: ExplainedFailure | undefined;
 }
 

@@ -7,7 +7,7 @@ import { PROJECT_ROOT } from '#grader/root';
 /** The test and seed that killed a mutant before. */
 export interface KnownKill {
   readonly test: string;
-  /** `null` for a test on real sockets. */
+  /** The seed that killed the mutant; `null` for a test on real sockets. */
   readonly seed: number | null;
 }
 

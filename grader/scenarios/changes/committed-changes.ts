@@ -38,7 +38,7 @@ export function transactionsOf(changes: readonly Change[]): readonly ChangedTran
   }));
 }
 
-/** For messages: `transaction 5, committed at 8: "a"="1", "b" deleted`. */
+/** Formats a transaction for messages: `transaction 5, committed at 8: "a"="1", "b" deleted`. */
 export function describeTransaction({ startTimestamp, commitTimestamp, changes }: ChangedTransaction): string {
   const texts = changes.map((change) => describeChange(change));
   return (

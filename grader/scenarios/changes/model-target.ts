@@ -31,7 +31,10 @@ export class ModelTarget implements CopyTarget {
   private data = new Map<string, string>();
   private readonly history: readonly PrintedTransaction[];
 
-  /** @param history the transactions of the source @param faultOf the fault of the n-th transaction */
+  /**
+   * @param history the transactions of the source
+   * @param faultOf returns the fault to inject into the n-th transaction
+   */
   constructor(
     history: readonly ChangedTransaction[],
     private readonly faultOf: (transaction: number) => TargetFault = () => undefined,

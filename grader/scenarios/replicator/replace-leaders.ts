@@ -14,7 +14,7 @@ import { CmdType } from '#kit/wire/raft-command';
 
 const REPLACEMENTS = purpose('replicators: replaced leaders');
 
-/** In the second round, a store whose entries were replaced can lead again. */
+/** Two rounds, so that a store whose entries were replaced in the first can lead in the second. */
 const ROUNDS = 2;
 /** More commands than the next two leaders append, so that the old leader's log is truncated to a shorter one. */
 const LOST_COMMANDS = 8;

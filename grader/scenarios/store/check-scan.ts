@@ -4,7 +4,7 @@ import { equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 
-/** For longer results, only the first difference is shown. */
+/** The longest scan result that a message shows in full. For longer ones it shows only the first difference. */
 const SHOWN_MAX = 6;
 
 /** Checks the entries that a scan returned. @param what names the scan: `scan from "a", limit 3` */

@@ -144,7 +144,7 @@ export class CheckedRegion {
   }
 }
 
-/** @param needless see `needlessWrites` */
+/** @param needless the writes that changed nothing, as returned by `needlessWrites` */
 export function describeNeedless(needless: readonly string[]): string {
   return (
     'The response and the records are right. Expected that it writes only what changes. Found:\n' +

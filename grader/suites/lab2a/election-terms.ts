@@ -46,7 +46,7 @@ async function followsHigherTerm(
   role: Role,
   make: (envelope: Envelope) => Message,
 ): Promise<void> {
-  // Also with `checkQuorum`: a leader has no lease in which it ignores later terms.
+  // This also holds with `checkQuorum`: a leader has no lease during which it could ignore later terms.
   const group = await groupWith(context, role, { size: 3, replicates: false, checkQuorum: true });
   const message = make({ from: 3, to: 1, term: group.status(1).term + 3 });
   group.step(1, message);

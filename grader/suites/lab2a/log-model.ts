@@ -64,7 +64,9 @@ export class LogModel {
     return Math.max(this.snapshotIndex, index + entries.length);
   }
 
-  /** The last entry of the window at or before `index` with at most `term`. */
+  /**
+   * Returns the index of the last uncompacted entry whose index is at most `index` and whose term is at most `term`.
+   */
   lastAtMost(index: number, term: number): number | undefined {
     for (let i = Math.min(index, this.lastIndex); i >= this.snapshotIndex; i--)
       if (this.wholeTermAt(i)! <= term) return i;

@@ -9,7 +9,7 @@ export class LeaderModel {
   commit = 0;
   /** The number of heartbeats to each follower. */
   readonly heartbeats: Map<number, number>;
-  /** The highest index that a response of each follower has confirmed. */
+  /** The highest index that each follower has acknowledged. */
   private readonly matches: Map<number, number>;
 
   constructor(
@@ -57,7 +57,7 @@ export class FollowerModel {
   /** The terms of its entries. */
   terms: number[];
   commit = 0;
-  /** Its log before the last message, for failures: `1@1 2@1 3@4`. */
+  /** The follower's log before the last message, for failure messages: `1@1 2@1 3@4`. */
   before = '';
   /** Whether the last message showed that its last entry conflicts. */
   private isLastInConflict = false;

@@ -43,7 +43,7 @@ function entryOfOther(term: number, index: number): Entry {
   return makeEntry(term, index, encodeCommand(writeRequest(putOperation('other', `of term ${term}`))));
 }
 
-/** The leader steps down. The next leaders have its entries and commit them. */
+/** The leader steps down. Later leaders have its entries and commit them, so its commands succeed. */
 async function committedByNextLeader(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const waiting = [1, 2, 3].map(() => propose(store, peer));
@@ -95,7 +95,10 @@ async function committedAfterOverwriting(store: ScriptedStore): Promise<void> {
   later.expectStale('entry 3 is of term 1');
 }
 
-/** The log ends before the index of the lost commands. Without new commands, it never reaches that index. */
+/**
+ * The log ends before the indexes of the lost commands. They must be answered anyway: without new commands, the log
+ * never reaches those indexes.
+ */
 async function lostBeforeItsIndex(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(3);
   const [kept, ...lost] = [1, 2, 3, 4].map(() => propose(store, peer));

@@ -39,7 +39,7 @@ export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follo
     await group.settle();
     const { lastIndex } = group.status(1);
     applyAndCompact(group);
-    // `sendSnapshots` is called after each event.
+    // Tick the leader, because `sendSnapshots` runs only after an event.
     group.tick(1);
     const late = group.sent.slice(before).filter(({ to, entries }) => to === SLOW && entries.length > 0);
     expectNoSnapshot(

@@ -52,7 +52,7 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
 
 const TERMS = [1, 1, 1, 1, 2, 2, 2, 2, 3, 3];
 
-/** All entries are applied and discarded. The index and term of the last one, 10@3, must stay known. */
+/** Compacts the whole log. The index and term of its last entry (10 and 3) must remain known. */
 async function wholeLog(code: ScriptedCode): Promise<void> {
   const log = await CompactedLog.start(code, { appliedIndex: 10, truncatedIndex: 4, truncatedTerm: 1 });
   await log.compact(2, { kept: '5@2 6@2 7@2 8@2 9@3 10@3', truncated: '4@1' });

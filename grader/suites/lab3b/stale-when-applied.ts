@@ -93,7 +93,9 @@ async function afterSplit(context: ScenarioContext): Promise<void> {
   expectRegion(regionRecord(store.disk.tree, 7)?.region, left, PROPERTY, `${when}. The record of the region`);
 }
 
-/** The same in two rounds. After that, commands of the new epoch take effect. */
+/**
+ * Like `afterSplit`, but the stale commands are applied in a later round. Commands of the new epoch then take effect.
+ */
 async function inLaterRound(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();

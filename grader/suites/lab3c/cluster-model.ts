@@ -7,7 +7,7 @@ import { peerOnStore } from '#kit/store/region';
 export class ClusterModel {
   private infos: RegionInfo[] = [];
 
-  /** In ascending order of the start keys. */
+  /** The known regions, sorted by start key. */
   get regions(): readonly RegionInfo[] {
     return this.infos;
   }

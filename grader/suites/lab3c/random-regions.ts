@@ -17,7 +17,7 @@ export class RandomRegions {
 
   constructor(private readonly draws: Draws) {}
 
-  /** In ascending order of the start keys. */
+  /** All regions, sorted by start key. */
   get all(): readonly RegionInfo[] {
     return this.infos;
   }

@@ -67,7 +67,7 @@ export class ReportedCluster {
     for (const [storeId, counters] of recount(infos)) this.cluster.counters.set(storeId, counters);
   }
 
-  /** One line per region. */
+  /** The known regions, formatted one per line. */
   get regions(): string {
     return describeInfos(this.cluster.regions.all());
   }

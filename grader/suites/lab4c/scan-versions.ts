@@ -18,7 +18,7 @@ const HISTORY: WriteBatch = [
   ...committedPut('b', 'b2', 21n, 30n),
   // Written only after 20, by a transaction that had started before.
   ...committedPut('c', 'c1', 19n, 40n),
-  // Only rolled back.
+  // This key has only a rollback record.
   rolledBack('d', 12n),
   // Written, and then followed by a rollback record and a lock-only record, which do not change the value.
   ...committedPut('e', 'e1', 10n, 11n),

@@ -26,7 +26,10 @@ export const newLeader = gradedTest('lab5b', 'new-leader-waits', {
   },
 });
 
-/** Node 1 has committed an entry and acknowledged it. Node 2 has the entry, but does not know that it is committed. */
+/**
+ * A new leader must not serve reads until it has committed an entry of its own term. Here node 1 has committed and
+ * acknowledged an entry; node 2 has it, but does not know that it is committed.
+ */
 async function waitsForFirstEntry(context: ScenarioContext, size: number, readers: readonly number[]): Promise<void> {
   const group = await ReadGroup.led(context, { size });
   const { index } = group.propose(1, bytesOf('acknowledged'));

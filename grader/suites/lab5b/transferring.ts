@@ -36,7 +36,7 @@ async function replacedAtOnce(context: ScenarioContext): Promise<void> {
   await expectReplaced(group, 'Node 1 had a lease, and transferred its leadership to node 2');
 }
 
-/** The reads of a follower need rounds, too. A round that ends during the transfer gives no lease. */
+/** During a transfer, even a follower's reads need a heartbeat round, and such a round gives no lease. */
 async function roundsDuringTransfer(context: ScenarioContext): Promise<void> {
   for (const reader of [1, 3]) {
     const group = await LeaseGroup.led(context, GROUP);
@@ -113,7 +113,10 @@ async function leasesOfNextTerm(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['a'], PROPERTY, `${what}. Then it read, and no message was delivered`);
 }
 
-/** A node may keep its lease for a later term. It must still wait for an entry of that term. */
+/**
+ * A re-elected leader may keep its lease from the earlier term, but must still wait until an entry of the new term is
+ * committed.
+ */
 async function leadsAgainAtOnce(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, GROUP);
   await group.extendLease('first');

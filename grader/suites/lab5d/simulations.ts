@@ -6,7 +6,7 @@ import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-d
 
 const UNTIL_MS = 2_500;
 
-/** So fast that a follower can have an entry on its disk before the leader has, also without faults. */
+/** A network so fast that a follower can persist an entry before the leader does, even without faults. */
 const FAST_NETWORK = { latencyMin: 50, latencyMax: 500 } as const;
 
 type Definition = Pick<

@@ -56,7 +56,7 @@ function changesTest(
   { goods, files }: OtherParts,
 ): SimulatedTest {
   return gradedTest('lab6a', name, {
-    // Nothing is random.
+    // One seed is enough, because the test has no random choices.
     seeds: 1,
     recordsName: true,
     references: 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3',

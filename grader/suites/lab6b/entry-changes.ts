@@ -110,7 +110,7 @@ function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
   return similarValues().flatMap(([type, values], i) => {
     const columns = ['a', 'b'].map((name): Column => ({ name, type, isNullable: true, state: 'public' }));
     const table = frozen({ ...numbersTable(2, indexes), columns, order: [0, 1], primaryKey: [], nextIndexId: 8 });
-    // Each bit chooses one of two values.
+    // Builds a row from a bit mask: each bit selects one of two values for the handle or a column.
     const rowAt = (bits: number): StoredRow => ({
       handle: handles[i % handles.length]![bits >> 2]!.slice(),
       row: [values[bits & 1]!, values[(bits >> 1) & 1]!].map((value) =>

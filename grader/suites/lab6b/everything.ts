@@ -23,7 +23,7 @@ const SPLIT_KEYS = [
   rowKey(TABLE, handleOfId(ROW_IDS[6]!)),
 ].map(lockKey);
 
-/** Random faults begin before this time, in virtual milliseconds. */
+/** Random faults start only before this time, in virtual milliseconds. */
 const FAULTS_MS = 1_500;
 
 /** The time allowed after the faults end, in which the leases of dead nodes expire and other nodes finish the job. */

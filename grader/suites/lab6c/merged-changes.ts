@@ -193,7 +193,7 @@ interface Answer {
   readonly resolved: bigint;
 }
 
-/** Asks for random ranges, and adds the answers in random order. */
+/** Requests the changes of random key ranges, and adds the responses to the merger in random order. */
 async function randomRanges(context: ScenarioContext): Promise<void> {
   const shapes = new Draws(context, CHOICE, 1);
   const origin = drawFirstTimestamp(context);
