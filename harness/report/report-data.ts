@@ -34,7 +34,7 @@ export interface FailureReport {
   /** The actors in the picture, in the order of the lanes: `client 1`, …, `store 1`, …, `scheduler`. */
   readonly actors: readonly string[];
   readonly faults: readonly ReportFault[];
-  /** In the order in which they happened. */
+  /** The events, in the order in which they happened. */
   readonly events: readonly ReportEvent[];
   /** The client operations whose results no order of the operations explains. */
   readonly illegalOperations: readonly OperationName[];
@@ -63,12 +63,12 @@ export type ReportEventData = Readonly<Record<string, string | number | boolean>
 export interface ReportFault {
   /** One line: `store 1 is partitioned from store 2 and store 3`. */
   readonly label: string;
-  /** `partition`, `crash`, `slow disk`. */
+  /** The display name of the fault's kind: `partition`, `crash`, `slow disk`. */
   readonly kind: string;
   /** The actors that it affects; for a partition, the smaller side. */
   readonly actors: readonly string[];
   readonly fromMicros: number;
-  /** `null`: until the end of the run. JSON has no Infinity. */
+  /** When the fault ends; `null` if it lasts until the end of the run, because JSON has no Infinity. */
   readonly toMicros: number | null;
 }
 

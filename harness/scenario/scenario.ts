@@ -10,7 +10,7 @@ export interface Scenario {
   readonly faults: readonly FaultKind[];
   /** @throws RunFailed, made by the functions of `verdict.ts`, if a property is violated */
   run(context: ScenarioContext): Promise<void>;
-  /** Default: 50 to 500 virtual microseconds one way. */
+  /** The one-way latency of the network. Default: 50 to 500 virtual microseconds. */
   readonly network?: NetworkOptions;
   /** The bounds of a run. A longer run is `stuck`. Default: 200,000 events, 60,000 virtual milliseconds. */
   readonly maxEvents?: number;

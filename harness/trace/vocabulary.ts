@@ -110,7 +110,7 @@ export type NoteKind = keyof NoteData;
 /** How a run ended: the violated property, and a readable description of what happened. */
 export type RunEnd = { property: string; message?: string };
 
-/** `unknown`: the operation may or may not have been applied. */
+/** How a call ended. `unknown` means that the operation may or may not have been applied. */
 export type CallEnd = 'answered' | 'refused' | 'unknown';
 
 /**

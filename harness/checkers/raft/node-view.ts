@@ -48,7 +48,7 @@ export function groupsOf({ groups, members }: NodeView): readonly (readonly numb
 
 /** How an event changed a node. */
 export interface NodeChange {
-  /** `undefined` for the first view of a node. */
+  /** The node's previous view; `undefined` if this is the first one. */
   readonly before: NodeView | undefined;
   readonly after: NodeView;
   /** The first index at which an entry was changed, added or removed; `Infinity` if the log is unchanged. */

@@ -53,7 +53,7 @@ export type AnomalyName =
 
 export interface Violation {
   readonly anomaly: AnomalyName;
-  /** Sentences for people: the operations of the transactions, and what is wrong with them. */
+  /** A readable explanation: the operations of the transactions, and what is wrong with them. */
   readonly message: string;
   /** The ids of the transactions in the message, each once. */
   readonly transactions: readonly number[];

@@ -16,7 +16,7 @@ export interface TransactionWrite {
 export interface TransactionScan {
   readonly kind: 'scan';
   readonly start: string;
-  /** Undefined: no upper bound. */
+  /** The exclusive end of the range. Undefined if there is no upper bound. */
   readonly end?: string;
   /** The maximum number of entries. Undefined: no limit. */
   readonly limit?: number;
@@ -38,7 +38,10 @@ export interface Transaction {
   readonly startTimestamp: bigint;
   /** Undefined if the transaction wrote nothing, or if its commit timestamp is unknown. */
   readonly commitTimestamp: bigint | undefined;
-  /** Indeterminate: it may have committed, may still commit after `endedAt`, or may never commit. */
+  /**
+   * The outcome. An indeterminate transaction may have committed, may still commit after `endedAt`, or may never
+   * commit.
+   */
   readonly status: 'committed' | 'aborted' | 'indeterminate';
   /**
    * The logical time at which the transaction began, before it requested its start timestamp. Logical times follow real
@@ -67,7 +70,7 @@ export function describeTransaction({ id, client }: Transaction): string {
   return `transaction ${id} (client ${client})`;
 }
 
-/** `x = "5"`, or `x = nothing` if the key is absent. */
+/** Describes a key's value: `x = "5"`, or `x = nothing` if the key is absent. */
 export function describeValue(key: string, value: string | null): string {
   return `${key} = ${value === null ? 'nothing' : `"${value}"`}`;
 }

@@ -71,7 +71,7 @@ class TransactionSearch {
   private readonly reader: FinalReader;
   private readonly found: Found[] = [];
   private readonly seen = new Set<string>();
-  /** Keyed by the states of the clients and regions. */
+  /** Caches the results of the final check, keyed by the states of the clients and regions. */
   private readonly explanations = new Map<string, Explanation | Problem>();
   private readonly ends = { 'serial order': 0, 'write skew': 0 };
   private failure: TransactionExploration['failure'];

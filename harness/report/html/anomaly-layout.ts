@@ -177,7 +177,7 @@ function gapOf({ from, to }: AnomalyDependency): number {
   return Math.min(from, to);
 }
 
-/** `reads "a" = "1" (version 1177.0)`, without the value if that is too long. */
+/** Describes an operation: `reads "a" = "1" (version 1177.0)`. The value is omitted if the text would be too long. */
 function describeOperation({ kind, key, value, version }: AnomalyOperation, withValue: boolean): string {
   if (kind === 'write')
     return value === 'nothing' ? `deletes ${key}` : `writes ${key}${withValue ? ` = ${value}` : ''}`;

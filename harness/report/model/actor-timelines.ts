@@ -7,7 +7,7 @@ export type Condition = 'not started' | 'up' | 'paused' | 'down';
 /** The conditions and statuses of one actor over the run. A store with several regions has one timeline per peer. */
 export interface ActorTimeline {
   readonly actor: string;
-  /** Undefined if the statuses name no region. */
+  /** The peer's region; undefined if the statuses name none. */
   readonly region: number | undefined;
   /** The spans, which cover the whole run without gaps. */
   readonly spans: readonly TimelineSpan[];

@@ -129,7 +129,8 @@ export function describeField(name: string, value: TraceValue): string {
 }
 
 /**
- * `leader, term 3, commit 7, applied 6`, then any other fields. Begins with `region 2: ` if the status names a region.
+ * Describes a status: `leader, term 3, commit 7, applied 6`, then any other fields. Begins with `region 2: ` if the
+ * status names a region.
  */
 export function describeStoreStatus(status: StoreStatus): string {
   const { region, role, term, ...rest } = status;

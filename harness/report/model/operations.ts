@@ -59,7 +59,7 @@ export function operationKey(actor: string, operation: number): string {
   return `${actor} #${operation}`;
 }
 
-/** `get x → 1`, `put x=2 → ok`, or `put x=2 …` while it is in flight. */
+/** Describes an operation: `get x → 1`, `put x=2 → ok`, or `put x=2 …` while it is in flight. */
 export function describeOperation({
   what,
   outcome,

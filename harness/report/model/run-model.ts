@@ -21,7 +21,7 @@ export interface RunModel {
   readonly statusChanges: ReadonlyMap<number, StoreStatus>;
   /** The step of each event; see `stepsOf`. The position in the array is the index of the event. */
   readonly steps: readonly number[];
-  /** In virtual microseconds. */
+  /** The time at which the run ended, in virtual microseconds. */
   readonly endOfRun: number;
 }
 

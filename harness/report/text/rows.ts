@@ -97,8 +97,8 @@ function isProgress({ report, statusChanges }: RunModel, index: number): boolean
 }
 
 /**
- * `… 3 disk events, 2 heartbeat events` for each actor. Changes of internal state and timers are not counted: the next
- * status shows their effect.
+ * Counts each actor's folded events: `… 3 disk events, 2 heartbeat events`. Changes of internal state and timers are
+ * not counted, because the next status shows their effect.
  */
 function countByActor(folded: readonly { actor: string; what: Routine }[]): Cell[] {
   const counts = new Map<string, Map<Routine, number>>();

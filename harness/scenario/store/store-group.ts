@@ -52,7 +52,9 @@ export type KvStore = SimulatedNode<KvStoreService>;
 export interface StoreGroupOptions {
   readonly stores: number;
   readonly config?: Omit<Partial<StoreConfig>, 'storeId' | 'regions' | 'clusterId'>;
-  /** Default: one region with all keys and a peer on every store. The id of a peer is that of its store. */
+  /**
+   * The initial regions. Default: one region with all keys and a peer on every store, whose id is that of the store.
+   */
   readonly regions?: readonly Region[];
   /** Invariants and coverage points in addition to those of Raft. */
   readonly invariants?: readonly RaftInvariant[];

@@ -51,7 +51,7 @@ function run(StoreClass: typeof Store): Promise<RunResult> {
   return runScenario({ id: 'volatile commit', faults: [], run: script }, { seed: 1, code, keepEvents: false });
 }
 
-/** Its messages carry the commit index that its peer has in memory. */
+/** Bug: sends the commit index that its peer has in memory, even if the entries are not durable yet. */
 class BoastingStore extends Store {
   constructor(config: StoreConfig, environment: StoreEnvironment) {
     const { transport } = environment;

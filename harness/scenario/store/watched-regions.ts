@@ -123,8 +123,8 @@ export class WatchedRegions {
   }
 
   /**
-   * In the production profile, a leader sends entries before they are durable, and before the event ends in which it
-   * has created them.
+   * Tells the invariants about entries that a leader sends before they are durable. In the production profile, this
+   * happens during the event that creates them, before the usual check.
    */
   sendsEarly(peer: ObservedPeer, { message }: RaftMessage): void {
     if (message?.msgType === MessageType.MsgAppend)

@@ -38,7 +38,7 @@ export interface Message {
    * individually.
    */
   readonly region?: number;
-  /** Assigned by the network, unique in a run. */
+  /** The message's number, which the network assigns. It is unique in a run. */
   readonly number?: number;
 }
 

@@ -76,7 +76,7 @@ export abstract class Replica {
     this.interfaces.runtime.setTimer(milliseconds, () => this.every(milliseconds, action));
   }
 
-  /** For work that nobody awaits. An exception in it, such as a disk error, ends this incarnation. */
+  /** Runs work in the background. An exception in it, such as a disk error, ends this incarnation. */
   protected inBackground(work: Promise<unknown>): void {
     work.catch((error: unknown) => {
       this.interfaces.runtime.setTimer(0, () => {

@@ -66,7 +66,7 @@ export class LocationValues {
     return !this.hasAppends[location]! || !this.seenBeginsWith(location, value);
   }
 
-  /** The location of an effect that always leaves garbage, or undefined. */
+  /** The location of an effect that always leaves garbage (a value that no read sees), or undefined. */
   garbageLocation(effect: Effect): number | undefined {
     const location = this.location(effect.location);
     if (effect.kind === 'write') return this.isGarbage(location, effect.value) ? location : undefined;

@@ -29,7 +29,7 @@ export interface Timeline<Input, Output> {
    */
   readonly slot: Int32Array;
   readonly slots: number;
-  /** For a target, the number of indeterminate operations that were invoked before it returned. */
+  /** For each target, the number of indeterminate operations that were invoked before it returned. */
   readonly indeterminateOpen: Int32Array;
 }
 
@@ -70,7 +70,10 @@ function openSinceOf(determinate: number, invokedAt: Float64Array, returnedAt: F
   return openSince;
 }
 
-/** Visits the targets in order, and assigns a free slot to each operation when it becomes open. */
+/**
+ * Computes which operations are open at each target (see `Timeline`), and assigns a free slot to each operation when it
+ * becomes open.
+ */
 function openOf(
   determinate: number,
   openSince: Int32Array,

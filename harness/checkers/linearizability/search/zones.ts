@@ -50,8 +50,8 @@ export function firstIllegalByZones(history: CompiledHistory): number | undefine
 }
 
 /**
- * Whether zones show that the history up to `time` is illegal. Operations that had not returned by then count as
- * indeterminate.
+ * Whether the zone test (see `decideByZones`) finds the history up to `time` illegal. Operations that had not returned
+ * by then count as indeterminate.
  */
 function isIllegalBy(history: CompiledHistory, time: number): boolean {
   return readsTheFuture(history, time) || zonesOf(history, time).some((ofLocation) => conflict(ofLocation));

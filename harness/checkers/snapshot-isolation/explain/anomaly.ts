@@ -5,7 +5,7 @@
 export interface Anomaly {
   /** The anomaly's name, with its code if it has one: `lost update (P4)`. */
   readonly name: string;
-  /** The key of the wrong read or write. Undefined if the timestamps are wrong. */
+  /** The key of the wrong read or write. Undefined if the anomaly is in the timestamps themselves. */
   readonly key: string | undefined;
   /** The transactions involved, in the order of their start timestamps. */
   readonly transactions: readonly AnomalyTransaction[];

@@ -56,7 +56,10 @@ export class CommitChoice {
     return 'no';
   }
 
-  /** The transactions whose commit would explain one of the reads differently. */
+  /**
+   * The indeterminate transactions that wrote the value of one of these reads, and so might explain it if they had
+   * committed.
+   */
   private candidates(doubtful: readonly ReadOf[]): Set<Transaction> {
     const candidates = new Set<Transaction>();
     for (const { reader, read } of doubtful) {
