@@ -38,3 +38,14 @@ test('a line of code has at most 120 columns', () => {
   );
   expect(longLines).toEqual([]);
 });
+
+test('every link in the README of a folder leads to a file', () => {
+  const folders = new Set(CODE.filter((file) => /^(?:cluster|server|sql|harness)\//.test(file)).map(posix.dirname));
+  const targets = [...folders]
+    .filter((folder) => existsSync(join(PROJECT_ROOT, folder, 'README.md')))
+    .flatMap((folder) =>
+      [...read(`${folder}/README.md`).matchAll(/\]\(([^)#]+)/g)].map(([, target]) => `${folder}/${target}`),
+    );
+  expect(targets).toContain('cluster/assemble-store.ts');
+  expect(targets.filter((target) => !existsSync(join(PROJECT_ROOT, target)))).toEqual([]);
+});
