@@ -125,7 +125,7 @@ function isAtMostOneLeave(changes: readonly EntryType[]): boolean {
 async function campaignsWithUnapplied(
   context: ScenarioContext,
   confState: typeof BEFORE,
-  data: typeof DATA,
+  data: Readonly<Record<keyof typeof DATA, Uint8Array>>,
   cases: readonly (typeof UNAPPLIED)[number][],
 ): Promise<void> {
   for (const [types, committed, mayCampaign] of cases) {
