@@ -81,6 +81,19 @@ test('a region that hibernates has a new leader sooner than after two election t
   await cluster.until(() => [2, 3].some((storeId) => leads(cluster, storeId)), 17);
 });
 
+test.each([2, 3])(
+  'a hibernating follower helps store %i at once, which has noticed the silence first',
+  async (first) => {
+    const cluster = await started({ hibernateTicks: 6 });
+    await cluster.elect(1);
+    await cluster.put(REGION, 'a', '1');
+    await ticks(cluster, 40);
+    cluster.passes = without(1);
+    await ticks(cluster, 2, first);
+    await cluster.until(() => [2, 3].some((storeId) => leads(cluster, storeId)), 13);
+  },
+);
+
 test('a peer whose term is behind that of the others can still be elected', async () => {
   const cluster = await started();
   await cluster.elect(1);
@@ -160,6 +173,27 @@ test.each([2, 3])(
     expect([2, 3].filter((storeId) => leads(cluster, storeId)).map((id) => termOf(cluster, id))).toEqual([term + 1]);
   },
 );
+
+test('two peers whose election timeouts elapse together do not split the vote', async () => {
+  const cluster = await started();
+  await cluster.elect(1);
+  const term = termOf(cluster, 1);
+  const held: RaftMessage[] = [];
+  cluster.passes = (message) => without(1)(message) && held.push(message) === 0;
+  const askers = (): Set<number> => new Set(held.map(({ fromPeer }) => fromPeer!.storeId));
+  await cluster.until(() => askers().size === 2, 20);
+  cluster.passes = without(1);
+  await cluster.deliver(...held);
+  expect(cluster.peer(3, REGION)!.status()).toMatchObject({ role: 'leader', term: term + 1 });
+});
+
+test('a better candidate that receives nothing does not keep the others from electing a leader', async () => {
+  const cluster = await started();
+  cluster.passes = ({ toPeer }) => toPeer!.storeId !== 3;
+  cluster.peer(3, REGION)!.raft.campaign();
+  await cluster.until(() => cluster.leader(REGION) !== undefined, 60);
+  expect(leads(cluster, 3)).toBe(false);
+});
 
 test('a pre-vote that was ignored is repeated after a heartbeat interval', async () => {
   const cluster = await started();

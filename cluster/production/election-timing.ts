@@ -8,12 +8,14 @@ import { type Message, MessageType } from '#kit/wire/raft';
  * The production profile has a long election timeout, so that a busy leader keeps its term. With that timeout alone,
  * every failover would take one to two seconds. These rules make it faster:
  *
- * 1. If the leader's store is known to be silent, the round starts at once. All followers learn this at about the same
- *    time and would split the vote, so a peer abandons such a round when a better candidate asks.
+ * 1. If the leader's store is known to be silent, the round starts at once.
  * 2. The requests of a round are retransmitted at every heartbeat interval. A member ignores them for as long as it
  *    still trusts the old leader.
  * 3. A peer that is asked by a member with an older log starts its own round at once: that member cannot win.
  * 4. The election timer runs twice as fast while there is no leader and no election in progress.
+ * 5. Two peers that ask at the same time would both campaign, and split the vote. So a peer abandons its round when a
+ *    better candidate asks: one with a newer log, or with an equal log and a higher id. It does so only once per term
+ *    without a leader, because the better candidate may be unable to receive answers.
  *
  * None of the rules affects safety: Raft allows an election at any time, and the network may duplicate messages.
  */
@@ -21,8 +23,8 @@ export class ElectionTiming {
   private ticks = 0;
   /** The latest `MsgPreVote` to each member, by the member's id. */
   private readonly requests = new Map<number, Message>();
-  /** The number of the latest round that rule 1 started. */
-  private failoverRound: number | undefined;
+  /** The term in which this peer has abandoned a round (rule 5); `undefined` again as soon as it has a leader. */
+  private yieldedInTerm: number | undefined;
   /** The tick until which the candidate that has this peer's vote gets time to win. */
   private voteDeadline = 0;
 
@@ -37,7 +39,10 @@ export class ElectionTiming {
     this.ticks++;
     this.raft.tick();
     const { leader, config } = this.raft.inspect();
-    if (leader !== 0) return;
+    if (leader !== 0) {
+      this.yieldedInTerm = undefined;
+      return;
+    }
     const requests = this.openRequests();
     if (requests.length === 0 && !this.isWaitingForVotes()) this.raft.tick();
     if (this.ticks % config.heartbeatTicks === 0) for (const request of requests) this.send(request);
@@ -47,10 +52,9 @@ export class ElectionTiming {
   leaderIsSilent(): void {
     this.raft.forgetLeader();
     this.raft.campaign();
-    this.failoverRound = this.raft.inspect().preVoteRound;
   }
 
-  /** Called after the Raft node has handled `message` (rules 1 and 3). */
+  /** Called after the Raft node has handled `message` (rules 3 and 5). */
   received({ msgType, from, term, index, logTerm }: Message): void {
     const state = this.raft.inspect();
     const { config } = state;
@@ -62,8 +66,12 @@ export class ElectionTiming {
     const own = this.raft.lastEntry();
     const senderLead = logTerm - own.logTerm || index - own.index;
     const isSenderBetter = senderLead > 0 || (senderLead === 0 && from > config.id);
-    if (isSenderBetter && state.preVoteRound === this.failoverRound) this.raft.forgetLeader();
-    else if (senderLead < 0 && !this.isAsking() && !this.isWaitingForVotes()) this.raft.campaign();
+    if (!this.isAsking()) {
+      if (senderLead < 0 && !this.isWaitingForVotes()) this.raft.campaign();
+    } else if (isSenderBetter && this.yieldedInTerm !== state.term) {
+      this.yieldedInTerm = state.term;
+      this.raft.forgetLeader();
+    }
   }
 
   /** Called for each message that the Raft node sends. */

@@ -84,7 +84,7 @@ export class Hibernation implements PeerHibernation {
     const silent: Peer[] = [];
     for (const [peer, { since, until }] of this.hibernatingPeers) {
       if (peer.inspect().role === 'leader') for (const { storeId } of peer.region.peers) followers.add(storeId);
-      else if (this.isSilent(leaderStoreOf(peer), since)) silent.push(peer);
+      else if (this.silentTicks(leaderStoreOf(peer), since) > this.config.electionTicks) silent.push(peer);
       else if (this.ticks >= until) this.wake(peer);
     }
     for (const peer of silent) {
@@ -95,8 +95,8 @@ export class Hibernation implements PeerHibernation {
     for (const storeId of followers) this.tellAlive(storeId);
   }
 
-  private isSilent(storeId: number, since: number): boolean {
-    return this.ticks - Math.max(this.heard.get(storeId) ?? 0, since) > this.config.electionTicks;
+  private silentTicks(storeId: number, since: number): number {
+    return this.ticks - Math.max(this.heard.get(storeId) ?? 0, since);
   }
 
   /** Called after each tick of a peer that is awake. */
@@ -123,7 +123,18 @@ export class Hibernation implements PeerHibernation {
     if (message?.msgType === MessageType.MsgHeartbeatResponse) return this.receivedResponse(peer, message, hibernates);
     if (hibernates && message?.msgType === MessageType.MsgHeartbeat && hasFollowed(peer, message))
       return this.hibernate(peer);
+    if (message?.msgType === MessageType.MsgPreVote && this.isAlmostSilent(peer)) peer.leaderIsSilent();
     this.activate(peer);
+  }
+
+  /**
+   * Whether a hibernating follower is about to find its leader silent. The follower that notices it first wakes the
+   * others with its pre-vote. Their election timers have not run, so they would ignore it for a whole election timeout.
+   */
+  private isAlmostSilent(peer: Peer): boolean {
+    const since = this.hibernatingPeers.get(peer)?.since;
+    if (since === undefined || !this.config.preVote || peer.inspect().role === 'leader') return false;
+    return this.silentTicks(leaderStoreOf(peer), since) > this.config.electionTicks - 2 * this.config.heartbeatTicks;
   }
 
   private receivedResponse(peer: Peer, { from, term }: Message, hibernates: boolean): void {
