@@ -35,9 +35,9 @@ const ALL: Readonly<Record<string, string>> = {
 };
 
 /** The commands for instructors. The npm package for students does not include their files. */
-const OF_INSTRUCTORS = ['class', 'worker', 'pack', 'gradescope'];
+const INSTRUCTOR_COMMANDS = ['class', 'worker', 'pack', 'gradescope'];
 const OF_DEVELOPERS = ['zoo', 'bench', 'stubs', 'proto'];
-const OF_CHECKOUTS = [...OF_INSTRUCTORS, ...OF_DEVELOPERS];
+const OF_CHECKOUTS = [...INSTRUCTOR_COMMANDS, ...OF_DEVELOPERS];
 
 /** The commands of a checkout, or of a project in which TypeKV is a package: name and description. */
 export function commandsIn(place: 'checkout' | 'project'): Readonly<Record<string, string>> {
@@ -51,7 +51,7 @@ export const COMMANDS = commandsIn(IS_INSTALLED ? 'project' : 'checkout');
 
 /** Explains why a checkout-only command is not available in a project. `undefined` if `name` is not such a command. */
 export function whyNotInProject(name: string): string | undefined {
-  if (OF_INSTRUCTORS.includes(name))
+  if (INSTRUCTOR_COMMANDS.includes(name))
     return (
       `${name} is for instructors, in a checkout of TypeKV; to hand in your work, read: ` +
       `${pagePaths('docs/start.md#hand-in')}`
@@ -71,7 +71,7 @@ interface CommandFile {
 
 /** The import name of the file of a command. */
 export function fileOf(name: string): string {
-  if (OF_INSTRUCTORS.includes(name)) return `#teach/commands/${name}`;
+  if (INSTRUCTOR_COMMANDS.includes(name)) return `#teach/commands/${name}`;
   return OF_DEVELOPERS.includes(name) ? `#tools/commands/${name}` : `#cli/commands/${name}`;
 }
 

@@ -50,12 +50,12 @@ function messageOf({ code, message }: CommanderError, command: Command): string 
 }
 
 /** Errors that are about a solution, not about TypeKV. */
-const OF_THE_SOLUTION = new Set(['NotImplemented', 'SolutionError', 'ForbiddenCall']);
+const SOLUTION_ERRORS = new Set(['NotImplemented', 'SolutionError', 'ForbiddenCall']);
 
 function report(error: unknown): ExitCode {
   if (error instanceof UsageError) return complain(error.message, EXIT.usage);
   if (isFileError(error)) return complain(`Cannot use ${error.path ?? 'a file'}: ${reasonOf(error)}.`, EXIT.usage);
-  if (error instanceof Error && OF_THE_SOLUTION.has(error.name)) return complain(error.message, EXIT.failed);
+  if (error instanceof Error && SOLUTION_ERRORS.has(error.name)) return complain(error.message, EXIT.failed);
   return complain(
     `Internal error: TypeKV itself failed. ${error instanceof Error ? error.stack : String(error)}`,
     EXIT.internalError,

@@ -44,12 +44,13 @@ export function runNpm(folder: string, words: readonly string[]): string {
  * The environment variables that `npx` and `npm run` set for their child. A nested npm would mistake them for its own
  * settings.
  */
-const OF_NPX = /^npm_(?:config_(?:local_prefix|package|call|yes|workspaces?|prefix)$|package_|lifecycle_|command$)/i;
+const NPX_VARIABLES =
+  /^npm_(?:config_(?:local_prefix|package|call|yes|workspaces?|prefix)$|package_|lifecycle_|command$)/i;
 
 const LINES_MAX = 12;
 
 function run(manager: PackageManager, folder: string, words: readonly string[]): string {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !OF_NPX.test(name)));
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !NPX_VARIABLES.test(name)));
   const command = [manager, ...words].join(' ');
   // On Windows, both programs are scripts, which only a shell can start.
   const { status, stdout, stderr, error } = spawnSync(command, {

@@ -1,11 +1,9 @@
+import { readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-
 import { type Plugin, build } from 'esbuild';
-
 import { PROJECT_ROOT } from '#grader/root';
-
+import { withSlashes } from '#server/system/files';
 import { HOST_FILES, NODE_MODULES } from './host-files';
-import { sharedModules } from './shared-modules';
 
 /** Bundles an entry point, such as `browser/worker/worker.ts`, into one script for a browser. */
 export async function bundle(entryPoint: string): Promise<string> {
@@ -49,3 +47,29 @@ const browserHost: Plugin = {
     });
   },
 };
+
+/** The files of kit that need Node, and cannot run in a browser. */
+const NODE_ONLY = /^(?:engines\/(?:level|conformance|make-folder)|.*\.test\.ts$)/;
+
+/**
+ * Generates the browser's version of `grader/worker/shared-modules.ts`: a static table of all modules that stores
+ * share. A bundle cannot load a module by a name that is known only at run time.
+ */
+function sharedModules(root: string): string {
+  const files = readdirSync(join(root, 'kit'), { recursive: true, encoding: 'utf8' })
+    .map((file) => withSlashes(file))
+    .sort();
+  const kit = files
+    .filter((file) => file.endsWith('.ts') && !NODE_ONLY.test(file))
+    .map((file) => `#kit/${file.slice(0, -3)}`);
+  const rows = [...kit, '@bufbuild/protobuf/wire'].map((name) => `  '${name}': () => require('${name}'),`);
+  return [
+    'const modules = {',
+    ...rows,
+    '};',
+    'export function loadShared(name) {',
+    "  if (!(name in modules)) throw new Error('There is no module ' + name);",
+    '  return modules[name]();',
+    '}',
+  ].join('\n');
+}

@@ -1,15 +1,14 @@
+import type { ReportEvent } from '#harness/report/report-data';
+import { reportEvents } from '#harness/report/report-events';
 import type { CodeSource } from '#harness/scenario/code-source';
 import { ScenarioContext } from '#harness/scenario/context';
 import { RunFailed } from '#harness/scenario/verdict';
-import { reportEvents } from '#harness/report/report-events';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { Simulation } from '#harness/simulation/simulation';
 import { Trace } from '#harness/trace/trace';
-
 import type { Frame, Press } from './messages';
 import type { Box, Scene, Stage, StageButton } from './scene';
-import { ShownEvents } from './shown-events';
 
 export interface LiveRunOptions {
   readonly scene: Scene;
@@ -137,5 +136,32 @@ export class LiveRun implements Stage {
   connect({ id }: SimulatedNode<unknown>): void {
     this.cuts.get(id)?.();
     this.cuts.delete(id);
+  }
+}
+
+/** Leaves out the events that a scene does not show. */
+class ShownEvents {
+  /** The numbers of the omitted messages that are still in flight. */
+  private readonly omitted = new Set<number>();
+
+  constructor(private readonly scene: Pick<Scene, 'region' | 'omits'>) {}
+
+  /** @param events the next events of the run; successive calls must pass all of them, in order */
+  filter(events: readonly ReportEvent[]): readonly ReportEvent[] {
+    return events.filter((event) => this.isShown(event));
+  }
+
+  private isShown({ actor, kind, data }: ReportEvent): boolean {
+    if (kind === 'status') return data['region'] === this.scene.region;
+    const number = Number(data['message']);
+    if (kind === 'send') {
+      const isOmitted =
+        this.scene.omits?.({ from: actor, to: String(data['to']), type: String(data['type']) }) ?? false;
+      if (isOmitted) this.omitted.add(number);
+      return !isOmitted;
+    }
+    if (kind === 'receive' || kind === 'drop') return !this.omitted.delete(number);
+    // Drop the scheduler's own events, so that it gets a lane only if a message to it is shown.
+    return actor !== 'scheduler';
   }
 }

@@ -1,14 +1,12 @@
 import { type Layout, layOut } from '#harness/report/html/layout';
 import type { Transmission } from '#harness/report/model/messages';
-
-import { byId } from './element';
+import { byId, element } from './element';
 import { type Frame, GUTTER, RIGHT_MARGIN } from './frame';
-import { type Hit, hitAt, type Point } from './hit';
+import { type Hit, type Point, hitAt } from './hit';
 import { oncePerFrame } from './once-per-frame';
 import type { Palette } from './palette';
-import { placing, Scene } from './scene';
+import { Scene, placing } from './scene';
 import { TimeZoom } from './time-zoom';
-import { Tooltip } from './tooltip';
 import type { View } from './view';
 
 /** The space-time diagram: a canvas that is redrawn after every change, at most once per frame. */
@@ -103,4 +101,29 @@ export class Picture {
 
 function pointOf(event: MouseEvent): Point {
   return { x: event.offsetX, y: event.offsetY };
+}
+
+/** A small box beside the pointer that describes the object under it. */
+class Tooltip {
+  private readonly box = byId('tooltip');
+
+  /** @param at in pixels, relative to the picture's section */
+  show(hit: Hit | undefined, at: Point): void {
+    this.box.hidden = hit === undefined || hit.title === '';
+    if (hit === undefined || this.box.hidden) return;
+    this.box.replaceChildren(
+      element('strong', {}, hit.title),
+      ...hit.lines.map((line) => element('span', { class: 'time' }, line)),
+    );
+    this.place(at);
+  }
+
+  private place({ x, y }: Point): void {
+    const { offsetWidth, offsetHeight } = this.box;
+    const room = this.box.parentElement!;
+    const left = x + 16 + offsetWidth > room.clientWidth ? x - 12 - offsetWidth : x + 16;
+    const top = y + 16 + offsetHeight > room.clientHeight ? y - 12 - offsetHeight : y + 16;
+    this.box.style.left = `${Math.max(4, left)}px`;
+    this.box.style.top = `${Math.max(4, top)}px`;
+  }
 }

@@ -1,14 +1,12 @@
 import { causalPast } from '#harness/report/model/causal-past';
-import { operationKey } from '#harness/report/model/operations';
 import { dataOf, isSimulation } from '#harness/report/model/event-data';
-import { FEW_EVENTS, interestingWindow, type Routine, routineEvents } from '#harness/report/model/interesting-events';
+import { FEW_EVENTS, type Routine, interestingWindow, routineEvents } from '#harness/report/model/interesting-events';
 import { type SentMessage, messageGroup, messageGroups } from '#harness/report/model/messages';
-import { onStepAxis, STEP_LENGTH } from '#harness/report/model/step-axis';
+import { operationKey } from '#harness/report/model/operations';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
+import { STEP_LENGTH, onStepAxis } from '#harness/report/model/step-axis';
 import type { FailureReport, ReportAxis, ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
-
-import { time } from './time';
 
 /** The kinds of changes of the view. */
 export type ViewChange = 'window' | 'selection' | 'filters' | 'axis' | 'theme';
@@ -167,4 +165,9 @@ export class View {
     const operation = this.run.operationsByKey.get(operationKey(actor, Number(data['operation'])));
     return operation?.invokedIndex === index ? operation.returnedIndex : operation?.invokedIndex;
   }
+}
+
+/** A virtual time in microseconds, for people: `12.300 ms`. */
+function time(micros: number): string {
+  return `${(micros / 1000).toFixed(3)} ms`;
 }

@@ -1,12 +1,16 @@
-import { ClusterError } from '#server/directory/cluster-error';
-import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
-
+import { EMPTY_BYTES } from '#kit/bytes';
+import type { KeyRange } from '#kit/engine';
+import { quantity } from '#kit/quantity';
+import { printRange } from '#kit/store/region';
+import { ClusterError } from '#server/directory/cluster-error';
+import { readControlFile } from '#server/directory/control-file';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { recoverCluster } from '#server/supervisor/recovery/recover-cluster';
 import { type ActionFlags, askCluster } from './ask-cluster';
 import { describeStatus } from './describe-status';
-import { openPage } from './open-page';
-import { recover } from './recover';
+import { pageAddress } from './status-page/status-page';
 import { addStore, removeStore, replaceStore } from './store-actions';
 
 /** A subcommand of `typekv cluster` that works on an existing cluster. */
@@ -49,4 +53,31 @@ async function stop(flags: ActionFlags): Promise<ExitCode> {
   await askCluster(flags, 'POST', '/stop');
   print(`Stopped. The data stay in ${flags.directory}.`);
   return EXIT.pass;
+}
+
+/** Prints the address of the status page. */
+async function openPage(flags: ActionFlags): Promise<ExitCode> {
+  // Ask the cluster first: its file may be left over from a cluster that no longer runs.
+  await askCluster(flags, 'GET', '/status');
+  print(pageAddress(readControlFile(flags.directory)!));
+  return EXIT.pass;
+}
+
+/** Builds a new cluster from the surviving stores of a stopped cluster that has lost its majority. */
+async function recover({ directory }: ActionFlags): Promise<ExitCode> {
+  const { storeId, entries, unreadable, lost, incomplete } = await recoverCluster(directory);
+  for (const [id, reason] of unreadable) print(`store ${id} is lost: ${reason}`);
+  for (const range of lost) print(`Lost, because no store has a copy: ${describe(range)}`);
+  for (const range of incomplete)
+    print(`The last writes may be missing, and transactions may be incomplete: ${describe(range)}`);
+  print(
+    `store ${storeId} is new and has all that was found: ${quantity(entries, 'entry', 'entries')}. ` +
+      'The folders of the old stores stay.',
+  );
+  print('Start the cluster, then add stores with npx typekv cluster add-store.');
+  return EXIT.pass;
+}
+
+function describe({ start = EMPTY_BYTES, end = EMPTY_BYTES }: KeyRange): string {
+  return printRange({ startKey: start, endKey: end });
 }

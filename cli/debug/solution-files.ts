@@ -4,7 +4,7 @@ import { join, sep } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 
 /** The entries of `sql/` that a simulated SQL node loads. */
-const OF_SQL_NODES = ['catalogue', 'coprocessor', 'rows', 'values', 'errors.ts'];
+const SQL_NODE_SOURCES = ['catalogue', 'coprocessor', 'rows', 'values', 'errors.ts'];
 
 /** The entries of `sql/` that need Node's APIs, and so never run in a simulation. */
 const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
@@ -31,7 +31,7 @@ export function givenSources(root: string, runsStatements = false): Readonly<Rec
     return below(folder, Object.fromEntries(all.filter(([path]) => isChosen(path.split('/', 1)[0]!))));
   };
   const isLoaded = (top: string): boolean =>
-    runsStatements ? !NEVER_SIMULATED.includes(top) : OF_SQL_NODES.includes(top);
+    runsStatements ? !NEVER_SIMULATED.includes(top) : SQL_NODE_SOURCES.includes(top);
   return { ...chosen('cluster', () => true), ...chosen('sql', isLoaded) };
 }
 

@@ -1,32 +1,33 @@
-import { SUITES } from '#grader/catalogue/suite-list';
-import { gradeBudget } from '#grader/run/budgets';
-import { runTests } from '#grader/run/run-tests';
-import { collect } from '#grader/run/collect';
-import type { GradePool } from '#grader/run/make-pool';
-import { select, type Selection, type TestTexts } from '#grader/run/plan/plan';
-import type { GradeResults } from '#grader/run/results';
-import { compareGrades, type GradeDifference } from '#grader/run/compare-grades';
-import { SavedGrades } from '#grader/run/saved-grades';
-import { foldersFor, findSolution, type Solution } from '#grader/run/plan/solution';
-import type { TestRun } from '#grader/run/test-run';
-import { OldReports } from '#grader/output/old-reports';
-import { printDifference } from '#grader/output/print-difference';
-import { printRun } from '#grader/output/print-run';
-import { type GradeProgress, makeProgress } from '#grader/output/progress';
-import { printResults } from '#grader/output/print-results';
-import { styleFor } from '#grader/output/terminal';
-import { Reports } from '#grader/output/write-report';
-import { checkWritable, writeResults } from '#grader/output/write-results';
-import { type TypeCheck, startTypeCheck } from '#grader/run/type-check';
-import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
-import type { PartFolders } from '#grader/worker/task';
-import { PARTS } from '#kit/parts';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
-import { printMissingParts } from '#cli/grade/missing-parts';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
+import { SUITES } from '#grader/catalogue/suite-list';
+import { hasReferenceOf } from '#grader/edition';
+import { OldReports } from '#grader/output/old-reports';
+import { printDifference } from '#grader/output/print-difference';
+import { printResults } from '#grader/output/print-results';
+import { printRun } from '#grader/output/print-run';
+import { type GradeProgress, makeProgress } from '#grader/output/progress';
+import { styleFor } from '#grader/output/terminal';
+import { Reports } from '#grader/output/write-report';
+import { checkWritable, writeResults } from '#grader/output/write-results';
+import { gradeBudget } from '#grader/run/budgets';
+import { collect } from '#grader/run/collect';
+import { type GradeDifference, compareGrades } from '#grader/run/compare-grades';
+import type { GradePool } from '#grader/run/make-pool';
+import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
+import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
+import type { GradeResults } from '#grader/run/results';
+import { runTests } from '#grader/run/run-tests';
+import { SavedGrades } from '#grader/run/saved-grades';
+import type { TestRun } from '#grader/run/test-run';
+import { type TypeCheck, startTypeCheck } from '#grader/run/type-check';
+import type { PartFolders } from '#grader/worker/task';
+import { wrap } from '#harness/report/text/wrap';
+import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
+import { PARTS } from '#kit/parts';
 
 export interface GradeFlags {
   readonly solution: string;
@@ -232,4 +233,22 @@ function exitCode(results: GradeResults): ExitCode {
 /** Whether any test failed, including tests of suites without points. */
 function hasFailure({ earned, possible, parts }: GradeResults): boolean {
   return earned < possible || parts.some(({ tests }) => tests.some(({ verdict }) => verdict !== 'pass'));
+}
+
+/**
+ * Tells the user how to continue if tests have called stubs of a part that was not graded. Otherwise prints nothing.
+ */
+function printMissingParts({ parts }: Pick<GradeResults, 'parts'>, columns: number): string {
+  const graded = PARTS.filter(({ name }) => parts.some(({ part }) => part === name)).map(({ folder }) => folder);
+  const messages = parts.flatMap(({ tests }) => tests.flatMap(({ failure }) => failure?.message ?? []));
+  const missing = PARTS.find(
+    ({ folder }) =>
+      !graded.includes(folder) && messages.some((message) => message.startsWith(`not implemented yet: ${folder}: `)),
+  );
+  if (missing === undefined) return '';
+  const otherwise = hasReferenceOf([missing.folder]) ? ', or use its reference with --assume' : '';
+  const advice =
+    `The tests also need ${missing.folder}, an earlier part. Write it first${otherwise}. ` +
+    'The beginning of the page names all such parts.';
+  return `${wrap(advice, columns).join('\n')}\n\n`;
 }

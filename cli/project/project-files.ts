@@ -89,7 +89,7 @@ function packageFile(name: string, dependency: string): object {
 }
 
 /** Compiler options that apply only to the folder layout of TypeKV itself. */
-const OF_TYPEKV = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
+const LAYOUT_OPTIONS = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
 
 /**
  * The paths of all packages except TypeKV, which has TypeScript files. pnpm puts it into
@@ -104,7 +104,9 @@ function compilerSettings(): object {
     'ts-node': object;
   };
   return {
-    compilerOptions: Object.fromEntries(Object.entries(compilerOptions).filter(([name]) => !OF_TYPEKV.includes(name))),
+    compilerOptions: Object.fromEntries(
+      Object.entries(compilerOptions).filter(([name]) => !LAYOUT_OPTIONS.includes(name)),
+    ),
     include: ['labs', 'scripts'],
     'ts-node': { ...tsNode, require: ['typekv/ts-node'], ignore: [OTHER_PACKAGES] },
   };

@@ -1,25 +1,24 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
 import { type Command, InvalidArgumentError, Option } from 'commander';
-
-import { testsOf } from '#grader/catalogue/suites';
-import { printShrinking, printUse, printZoo, printZooResult } from '#tools/zoo/print-zoo';
-import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
-import { makePool } from '#grader/run/make-pool';
-import { UsageError } from '#grader/usage-error';
-import { type Mutant, findMutants } from '#grader/zoo/mutants';
-import type { ZooResult } from '#tools/zoo/kill-mutant';
-import { killMutants } from '#tools/zoo/kill-mutants';
-import { type KnownKills, readKnownKills, writeKnownKills } from '#grader/zoo/known-kills';
 import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { repeatable, workersOption } from '#cli/options';
 import { printError } from '#cli/print';
-import { rebaseZoo, type Rename } from '#tools/zoo/rebase-command';
-import { selectMutants, selectSuites } from '#tools/zoo/select-mutants';
+import { SUITES, type Suite } from '#grader/catalogue/suite-list';
+import { testsOf } from '#grader/catalogue/suites';
+import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
+import { makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { UsageError } from '#grader/usage-error';
+import { type KnownKills, readKnownKills, writeKnownKills } from '#grader/zoo/known-kills';
+import { type Mutant, findMutants } from '#grader/zoo/mutants';
+import type { ZooResult } from '#tools/zoo/kill-mutant';
+import { killMutants } from '#tools/zoo/kill-mutants';
+import { printShrinking, printUse, printZoo, printZooResult } from '#tools/zoo/print-zoo';
+import { type Rename, rebaseZoo } from '#tools/zoo/rebase-command';
 
 interface ZooFlags {
   readonly quick?: boolean;
@@ -163,5 +162,29 @@ function recordKilled(results: readonly ZooResult[]): void {
   writeKnownKills(
     killed,
     findMutants().map((mutant) => mutant.id),
+  );
+}
+
+/** The suites with these names. Without names: all suites, also optional ones and those that are not parts. */
+function selectSuites(names: readonly string[]): readonly Suite[] {
+  const named = names.flatMap((name) => select({ parts: [name] }, SUITES).parts);
+  return SUITES.filter((suite) => names.length === 0 || named.includes(suite));
+}
+
+/**
+ * The mutants of `parts`, or of all suites: those with the name `text`; if there is none, those
+ * whose name contains it.
+ *
+ * @throws UsageError if there is no such mutant
+ */
+function selectMutants(parts: readonly string[], text: string | undefined): readonly Mutant[] {
+  const folders = selectSuites(parts).map((part) => part.folder);
+  const inParts = findMutants().filter((mutant) => folders.includes(mutant.part));
+  const exact = inParts.filter((mutant) => mutant.name === text || mutant.id === text);
+  const mutants =
+    exact.length > 0 ? exact : inParts.filter((mutant) => text === undefined || mutant.name.includes(text));
+  if (mutants.length > 0) return mutants;
+  throw new UsageError(
+    `No mutant matches '${text}'. Available mutants:\n${inParts.map((mutant) => `  ${mutant.id}`).join('\n')}`,
   );
 }

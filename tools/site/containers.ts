@@ -1,12 +1,11 @@
 import container from 'markdown-it-container';
-
 import { escapeMarkup } from '#harness/report/html/escape';
-
-import { figureStart } from './figures';
+import { RENAMED_EXPORTS } from '#releases/first-release';
 import { gradedTestsTable, partsTable } from './catalogue-tables';
-import type { Markdown, Token } from './markdown-types';
 import { fieldTable } from './field-table';
-import { renamedExportsTable } from './renamed-exports-table';
+import { figureStart } from './figures';
+import { codeCell, htmlTable } from './html-table';
+import type { Markdown, Token } from './markdown-types';
 
 /**
  * Blocks between `:::` lines. `note`, `question` and `hint` contain Markdown and may have their own title. A hint is
@@ -68,4 +67,12 @@ function addTable(markdown: Markdown, name: string, table: (words: readonly stri
       return nesting === 1 ? table(info.trim().split(/\s+/).slice(1)) : '';
     },
   });
+}
+
+/** The exports that had other names in the first release. */
+function renamedExportsTable(): string {
+  const rows = Object.entries(RENAMED_EXPORTS).flatMap(([module, names]) =>
+    Object.entries(names).map(([released, current]) => [module, released, current].map(codeCell)),
+  );
+  return htmlTable({ label: 'Renamed exports', columns: ['Module', 'First release', 'Current name'], rows });
 }

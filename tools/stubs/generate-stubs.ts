@@ -1,13 +1,12 @@
+import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/tree-files';
-
 import { checkStub } from './check-stub';
 import { UnsavedWork, UnstubbableReference } from './errors';
 import { stubFile } from './stub-file';
-import { unsavedWork } from './unsaved-work';
 
 export interface StubOptions {
   /** Only compare; write nothing. */
@@ -103,4 +102,23 @@ function difference(name: string, wanted: string | undefined, present: string | 
   const lines = present.split('\n');
   const line = wanted.split('\n').findIndex((text, index) => text !== lines[index]);
   return `${name} differs from line ${line < 0 ? wanted.split('\n').length : line + 1}`;
+}
+
+/**
+ * The files of `root`/labs that git could not restore if they were overwritten: changed, new or ignored ones. Without
+ * git these are all files.
+ */
+function unsavedWork(root: string): string[] {
+  try {
+    return git(root, ['status', '--porcelain', '-z', '--untracked-files=all', '--ignored=matching', '--', 'labs'])
+      .split('\0')
+      .filter((line) => line !== '')
+      .map((line) => line.slice('XY '.length));
+  } catch {
+    return treeFiles(root, 'labs');
+  }
+}
+
+function git(root: string, args: readonly string[]): string {
+  return execFileSync('git', ['-C', root, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 }

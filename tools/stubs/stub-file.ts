@@ -1,7 +1,6 @@
-import { Node, type SourceFile, type Statement } from 'ts-morph';
-import { docComment, isGiven } from './doc-comment';
+import { Node, type SourceFile, type Statement, ts } from 'ts-morph';
+import { docComment, isBlankLineBetween, isGiven } from './doc-comment';
 import { UnstubbableReference } from './errors';
-import { fileHeader } from './file-header';
 import { parse } from './parse';
 import { pruneImports } from './prune-imports';
 import { declaredNames, references } from './references';
@@ -101,4 +100,20 @@ function topLevelNames(file: SourceFile): string[] {
       return statement.getDeclarations().map((declaration) => declaration.getName());
     return Node.hasName(statement) ? [statement.getName()] : [];
   });
+}
+
+/** The comments at the top of a file that are about the file, not about its first declaration. */
+function fileHeader(file: SourceFile): string[] {
+  const text = file.getFullText();
+  const comments = ts.getLeadingCommentRanges(text, 0) ?? [];
+  return comments.slice(0, headerLength(file, comments)).map((comment) => text.slice(comment.pos, comment.end));
+}
+
+function headerLength(file: SourceFile, comments: readonly ts.CommentRange[]): number {
+  const first = file.getStatements()[0];
+  if (first === undefined || Node.isImportDeclaration(first)) return comments.length;
+  const nextStart = (index: number) => comments[index + 1]?.pos ?? first.getStart();
+  const isAbout = (comment: ts.CommentRange, index: number) =>
+    isBlankLineBetween(file.getFullText(), comment.end, nextStart(index));
+  return comments.findLastIndex(isAbout) + 1;
 }

@@ -1,11 +1,11 @@
 import { entriesIn } from '#browser/figures/scenes/disk-entries';
 import type { LogEntry, PeerState } from '#cli/debug/messages';
-import type { KvStoreService } from '#harness/scenario/store/store-group';
-import { describePeer, storeOf } from '#harness/scenario/store/describe-peer';
 import { describeState } from '#harness/scenario/raft/describe-state';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
-import type { RaftHost } from '#harness/scenario/raft/raft-host';
 import { RaftDriver, isConfChange } from '#harness/scenario/raft/raft-driver';
+import type { RaftHost } from '#harness/scenario/raft/raft-host';
+import { describePeer, storeOf } from '#harness/scenario/store/describe-peer';
+import type { KvStoreService } from '#harness/scenario/store/store-group';
 import { actorName } from '#harness/simulation/address';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { TraceValue } from '#harness/trace/vocabulary';
@@ -17,8 +17,6 @@ import { decodeApplyState, decodeEntry } from '#kit/store/records';
 import { isInitialized } from '#kit/store/region';
 import type { Region } from '#kit/wire/meta';
 import type { Entry } from '#kit/wire/raft';
-
-import { describeEntryData } from './describe-entry';
 
 /** The Raft peers of a store. For a store that is down, they are read from its disk. Stores without Raft have none. */
 export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
@@ -110,4 +108,13 @@ function peersOnDisk({ disk }: SimulatedNode<unknown>): readonly PeerState[] {
     fields: { applied: appliedIndex },
     log: (logs.get(region) ?? []).map((entry) => logEntry(entry, describeCommand(entry.data), appliedIndex, Infinity)),
   }));
+}
+
+const texts = new WeakMap<Uint8Array, string>();
+
+/** A memoized `describeCommand`: each step shows all logs, and most entries are the same as in the previous step. */
+function describeEntryData(data: Uint8Array): string {
+  let text = texts.get(data);
+  if (text === undefined) texts.set(data, (text = describeCommand(data)));
+  return text;
 }

@@ -2,6 +2,7 @@ import type {
   ActingLine,
   Answer,
   End,
+  Goal,
   Moment,
   NamedFile,
   Opened,
@@ -21,11 +22,9 @@ import type { Scenario } from '#harness/scenario/scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
 import type { TraceEvent } from '#harness/trace/trace';
-
 import { describeDecisions } from './describe-decisions';
 import { elect } from './elect';
 import { endOf } from './end-of';
-import { hasHappened } from './goals';
 import { linkStates, pendingEvents } from './offers';
 import { savedTest } from './saved-test';
 import { search } from './search';
@@ -248,4 +247,32 @@ function traceAfter(run: SteppedRun, knownSteps: number): readonly StepEvent[] {
   for (let step = knownSteps === 0 ? 0 : knownSteps + 1; step <= run.step; step++)
     for (const event of reportEvents(run.traceOf(step))) trace.push({ ...event, step });
   return trace;
+}
+
+/**
+ * The kinds of events that do not count as something happening to a store: routine timers, log lines, and state
+ * changes, which other events explain.
+ */
+const QUIET: ReadonlySet<string> = new Set(['timer', 'state', 'log']);
+
+/**
+ * Whether the events of one step reach a goal. Two goals are not detected here: the end of the run stops every search
+ * anyway, and a waiting request does not appear in the trace.
+ */
+function hasHappened(goal: Goal, events: readonly TraceEvent[]): boolean {
+  switch (goal.kind) {
+    case 'actor':
+      return events.some(({ actor, kind }) => actor === goal.actor && !QUIET.has(kind));
+    case 'leader':
+      return events.some(({ kind, data }) => kind === 'status' && data['role'] === 'leader');
+    case 'message':
+      return events.some(
+        ({ kind, data }) => (kind === 'receive' || kind === 'drop') && data['message'] === goal.message,
+      );
+    case 'answer':
+      return events.some(({ kind }) => kind === 'return');
+    case 'request':
+    case 'end':
+      return false;
+  }
 }

@@ -1,18 +1,17 @@
+import { loadScript } from '#browser/host/load-script';
 import { button, byId } from '#browser/report/element';
 import { PARTS, type Part } from '#kit/parts';
-
-import type { Files } from '../program/interface';
+import type { Files, PlaygroundGrader } from '../program/interface';
 import type { TypeError } from '../types/messages';
 import { AssumedParts } from './assumed-parts';
 import { Editor } from './editor';
 import { filesMenu } from './files/files-menu';
-import { Grading } from './grading';
-import type { Place } from './linked-text';
-import { loadGrader } from './load-grader';
 import { SavedFiles } from './files/saved-files';
 import { StorageWarnings } from './files/storage-warnings';
-import { TypeChecker } from './type-checker';
 import { VersionStorage, openStorage, pathOf } from './files/version-storage';
+import { Grading } from './grading';
+import type { Place } from './linked-text';
+import { TypeChecker } from './type-checker';
 
 declare global {
   /** Set by `files.js`: `lab1/raw-api.ts` → text. */
@@ -176,4 +175,20 @@ export class Playground {
     const { complete, conflicts } = this.files;
     this.warnings.show({ isAvailable: this.storage.isAvailable, complete, conflicts });
   }
+}
+
+declare global {
+  /**
+   * Set by `grader.js`. A page that was opened from disk may run scripts but not read them, so the program is a
+   * function whose source text the page can get.
+   */
+  var TYPEKV_GRADER: { readonly program: () => void; readonly given: Files; readonly pages: Files };
+}
+
+/** Loads the grader, which is larger than the page. */
+async function loadGrader(): Promise<PlaygroundGrader> {
+  await loadScript('assets/playground/grader.js');
+  const { program, given, pages } = TYPEKV_GRADER;
+  program();
+  return makePlaygroundGrader(`(${String(program)})()`, given, pages);
 }

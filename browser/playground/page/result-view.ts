@@ -1,13 +1,11 @@
+import { button, element } from '#browser/report/element';
 import { isEndless } from '#grader/output/about-failure';
 import type { TestResult } from '#grader/run/results';
-import { button, element } from '#browser/report/element';
 import { PARTS, type Part } from '#kit/parts';
 import { quantity } from '#kit/quantity';
-
 import type { ElsewhereTest, GradeOutcome } from '../program/interface';
 import type { TypeError } from '../types/messages';
 import { type FailureActions, failureCard, loopCard } from './failure-card';
-import { introduction } from './introduction';
 import { nextTest, withNewResults } from './shown-results';
 import { typeErrorList } from './type-error-list';
 
@@ -218,4 +216,30 @@ function elsewhereItem({ name, points }: ElsewhereTest): HTMLElement {
     element('span', {}, `${name} (runs on the command line)`),
     element('span', { class: 'points' }, quantity(points, 'point')),
   );
+}
+
+/** The instructions that are shown until there are results. */
+function introduction({ name, title, page }: Part): readonly HTMLElement[] {
+  const link = element('a', { href: `${page}.html`, target: '_blank' }, `${name}, ${title}`);
+  return [
+    element('h2', {}, 'Write this part in your browser'),
+    element(
+      'p',
+      {},
+      'Replace each ',
+      element('code', {}, 'throw new NotImplemented'),
+      ' in the editor by your code. The tasks are on the page ',
+      link,
+      '.',
+    ),
+    element(
+      'p',
+      {},
+      'Press ',
+      element('strong', {}, 'Run'),
+      ' at any time, also now: it shows your points and the first task. It does the same as ',
+      element('code', {}, `npx typekv grade ${name}`),
+      ' on the command line.',
+    ),
+  ];
 }

@@ -1,8 +1,6 @@
 import ts from 'typescript';
-
 import type { Files } from '../program/interface';
 import type { CompletionName, TypeError, TypeRequests } from './messages';
-import { resolveImport } from './resolve-import';
 
 /** The project's compiler options that affect which errors are reported. */
 const OPTIONS: ts.CompilerOptions = {
@@ -120,3 +118,21 @@ const TYPES: Readonly<Record<string, string>> = {
   [ts.ScriptElementKind.constElement]: 'constant',
   [ts.ScriptElementKind.keyword]: 'keyword',
 };
+
+/**
+ * The file that an import names: `#kit/errors` → `kit/errors.ts`.
+ *
+ * @param importer the importing file: `labs/lab1/raw-api.ts`
+ * @returns `undefined` for a package
+ */
+function resolveImport(name: string, importer: string): string | undefined {
+  const file = name.startsWith('.') ? new URL(name, `file:///${importer}`).pathname.slice(1) : inFolder(name);
+  return file?.replace(/(?:\.[jt]s)?$/, '.ts');
+}
+
+function inFolder(name: string): string | undefined {
+  if (!name.startsWith('#')) return undefined;
+  const path = name.slice(1);
+  // Solutions for the first release import parts as `#lab1/…`.
+  return /^lab\d/.test(path) ? `labs/${path}` : path;
+}

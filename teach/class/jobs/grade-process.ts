@@ -1,13 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
-
-import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { PARTS } from '#kit/parts';
 import { quantity } from '#kit/quantity';
-
+import type { ProcessEntry } from '#server/system/process-table';
+import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
 import type { JobSettings } from './job';
-import { treeUse } from './process-tree';
 import type { Sandbox } from './sandbox';
 
 /** What the grade of one submission may use, with all its processes. */
@@ -127,4 +125,19 @@ export class GradeProcess {
 
 function foldersOf(parts: readonly string[]): readonly string[] {
   return [...new Set(PARTS.flatMap(({ name, folder }) => (parts.includes(name) ? [folder] : [])))];
+}
+
+interface TreeUse {
+  readonly processes: number;
+  readonly bytes: number;
+}
+
+/** What a process and the processes below it use. */
+function treeUse(root: number, table: readonly ProcessEntry[]): TreeUse {
+  const tree = new Set([root]);
+  for (const member of tree) for (const { id, parent } of table) if (parent === member) tree.add(id);
+  return {
+    processes: tree.size,
+    bytes: table.reduce((sum, { id, residentBytes }) => sum + (tree.has(id) ? residentBytes : 0), 0),
+  };
 }

@@ -6,19 +6,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
+import { storeProgram } from '#cli/store-program';
+import { LevelEngine } from '#kit/engines/level-engine';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
-import { storeProgram } from '#cli/store-program';
-
-import { alternate, type ClusterFigure } from './alternate';
+import { type ClusterFigure, alternate } from './alternate';
 import { INITIAL_KEYS } from './benched-regions';
 import { makeDividedCluster } from './divided-cluster';
 import type { EtcdDatabase } from './etcd-database';
-import { EtcdMembers, isEtcdInstalled, PORTS_PER_MEMBER } from './etcd-members';
+import { EtcdMembers, PORTS_PER_MEMBER, isEtcdInstalled } from './etcd-members';
 import { type Candidate, ETCD, measuredCases } from './measured-cases';
 import type { MeasuredDatabase } from './measured-database';
-import { syncedWrites } from './synced-writes';
 import { TypeKVDatabase } from './typekv-database';
 import { UnaryConnection } from './unary-connection';
 
@@ -155,4 +153,20 @@ async function untilAcknowledged(put: () => Promise<void>, signal: AbortSignal):
       () => false,
     );
   }
+}
+
+const WRITES = 1_000;
+const BYTES = 100;
+
+/** Synced writes per second of one writer that waits for each write. */
+async function syncedWrites(directory: string): Promise<number> {
+  const engine = new LevelEngine({ directory });
+  await engine.open();
+  const value = new Uint8Array(BYTES);
+  const begun = performance.now();
+  for (let i = 0; i < WRITES; i++)
+    await engine.write([{ type: 'put', cf: 'default', key: Uint8Array.of(i >> 8, i), value }], { sync: true });
+  const perSecond = (WRITES * 1_000) / (performance.now() - begun);
+  await engine.close();
+  return perSecond;
 }

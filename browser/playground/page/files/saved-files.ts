@@ -1,6 +1,6 @@
+import { diffArrays } from 'diff';
 import type { Files } from '../../program/interface';
 import { type Version, includes, latestVersions, vectorAfter } from './file-versions';
-import { mergeTexts } from './merge-texts';
 import type { VersionStorage } from './version-storage';
 
 /**
@@ -105,4 +105,25 @@ export class SavedFiles {
   private textOf(path: string, version: Version | undefined): string {
     return version?.text ?? this.stubs[path] ?? '';
   }
+}
+
+/** A text with all lines of two texts. Lines that differ are between conflict markers, as in git. */
+function mergeTexts(own: string, other: string): string {
+  const merged: string[] = [];
+  let [ownLines, otherLines]: [string[], string[]] = [[], []];
+  const endDifference = (): void => {
+    if (ownLines.length + otherLines.length === 0) return;
+    merged.push('<<<<<<< this tab', ...ownLines, '=======', ...otherLines, '>>>>>>> another tab');
+    [ownLines, otherLines] = [[], []];
+  };
+  for (const { added, removed, value } of diffArrays(own.split('\n'), other.split('\n'))) {
+    if (removed) ownLines.push(...value);
+    else if (added) otherLines.push(...value);
+    else {
+      endDifference();
+      merged.push(...value);
+    }
+  }
+  endDifference();
+  return merged.join('\n');
 }
