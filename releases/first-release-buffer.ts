@@ -1,14 +1,17 @@
 declare const harden: (<Value>(value: Value) => Value) | undefined;
 
-/** Members of Node's class that give away the class itself. `subarray` is inherited. */
+/**
+ * The members of Node's `Buffer` that are not copied, because they would expose that class itself. `subarray` is
+ * inherited.
+ */
 const NOT_TAKEN = ['constructor', 'parent', 'offset', 'slice', 'subarray'];
 
 let made: unknown;
 
 /**
- * `Buffer` for solutions of the first release, which did not refuse this name. Small buffers of Node share their
- * memory, and so would stores: these have their own. The class is frozen if the process is locked down, so stores
- * cannot keep state on it.
+ * A `Buffer` class for solutions of the first release, which allowed that name. Node's small buffers share a memory
+ * pool, through which stores could share state; these buffers do not. The class is frozen if the process is locked
+ * down, so stores cannot keep state on it.
  */
 export function bufferOfFirstRelease(): unknown {
   return (made ??= typeof harden === 'function' ? harden(makeBuffer()) : makeBuffer());
@@ -30,7 +33,7 @@ function makeBuffer(): unknown {
         ? new OwnBuffer(value, ...rest)
         : copy(Buffer.from(value as never, ...(rest as never[]))),
     alloc: (...call: Parameters<typeof Buffer.alloc>): OwnBuffer => copy(Buffer.alloc(...call)),
-    // Used memory would make a run irreproducible.
+    // Always zero the memory: uninitialized memory would make a run irreproducible.
     allocUnsafe: (size: number): OwnBuffer => new OwnBuffer(size),
     concat: (...call: Parameters<typeof Buffer.concat>): OwnBuffer => copy(Buffer.concat(...call)),
     compare: (left: Uint8Array, right: Uint8Array): number => Buffer.compare(left, right),

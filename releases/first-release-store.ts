@@ -5,7 +5,7 @@ import type { StorePeer } from '#kit/store/store-peer';
 import type { Entry } from '#kit/wire/raft';
 import type { AdminResponse, CompactLogRequest, RaftCmdResponse } from '#kit/wire/raft-command';
 
-/** As lab2b defines it. */
+/** The argument of `applyCommitted`, as lab2b defines it. */
 interface Committed {
   readonly peer: StorePeer;
   readonly entries: readonly Entry[];
@@ -16,9 +16,9 @@ interface Apply {
 }
 
 /**
- * `applyCommitted` of the first release with today's rules: it did not ask `checkApply` whether a command may still
- * take effect, and `applyAdmin` returned the response alone. A command for which this makes a difference is applied
- * alone, the others together.
+ * Adapts the first release's `applyCommitted` to the current contract. That version did not call `checkApply`, and
+ * expected `applyAdmin` to return only the response. A command that this affects is applied on its own; the others are
+ * applied together.
  */
 export function adaptApplyCommitted({ applyCommitted }: Apply): Apply['applyCommitted'] {
   return async (engine, work) => {
@@ -52,13 +52,13 @@ function whatToApplyAlone(engine: Engine, peer: StorePeer, entry: Entry): Alone 
   const error = peer.checkApply(command);
   if (error !== undefined) {
     answerWith(peer, entry, refusal(entry.term, error));
-    // A read changes nothing.
+    // Replace the command with a read, which changes nothing.
     return { engine, peer, entry: { ...entry, data: encodeCommand(readCommand(command.header!)) } };
   }
   return command.adminRequest === undefined ? undefined : adminCommand(engine, peer, entry);
 }
 
-/** The proposal of an entry gets this answer, whatever the solution answers. */
+/** Forces the proposal of an entry to get this response, whatever the solution answers. */
 function answerWith(peer: StorePeer, { index, term }: Entry, response: RaftCmdResponse): void {
   const answered = (callback: Callback): Callback => ({
     answer: (_, reader) => {
@@ -74,7 +74,9 @@ function answerWith(peer: StorePeer, { index, term }: Entry, response: RaftCmdRe
   );
 }
 
-/** `applyAdmin` returns the response, and what remains to be done is done when the batch is written. */
+/**
+ * Adapts an admin command: `applyAdmin` returns only the response, and its `afterWrite` runs when the batch is written.
+ */
 function adminCommand(engine: Engine, peer: StorePeer, entry: Entry): Alone {
   let afterWrite: (() => void) | undefined;
   const applyAdmin = (...call: Parameters<StorePeer['applyAdmin']>): AdminResponse => {
@@ -93,7 +95,9 @@ interface CompactLog {
   applyCompactLog(peer: StorePeer, request: CompactLogRequest, batch: WriteOperation[]): AdminResponse;
 }
 
-/** `applyCompactLog` of the first release, which calls `compact` of a Raft node `discardThrough`. */
+/**
+ * Adapts the first release's `applyCompactLog`, which uses the old name `discardThrough` for the Raft node's `compact`.
+ */
 export function adaptApplyCompactLog({ applyCompactLog }: CompactLog): CompactLog['applyCompactLog'] {
   return (peer, request, batch) => {
     const raft = withMembers(peer.raft, { discardThrough: (index: number) => peer.raft.compact(index) });
@@ -101,7 +105,7 @@ export function adaptApplyCompactLog({ applyCompactLog }: CompactLog): CompactLo
   };
 }
 
-/** `target` with other members. Not a copy: what the solution sets is set on `target`. */
+/** A view of `target` with some members replaced. It is not a copy: the solution's writes go to `target`. */
 function withMembers<Target extends object>(target: Target, members: object): Target {
   return new Proxy(members, {
     get(_, name): unknown {

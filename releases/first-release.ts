@@ -27,7 +27,7 @@ export function isOfFirstRelease(folders: Iterable<string>): boolean {
   return [...logs].some((file) => existsSync(file) && /^export .*\btakeOver\b/m.test(textOf(file)));
 }
 
-/** Empty if the file is no text. The loader says so when it loads it. */
+/** The text of a file, or empty if it is not text. The loader reports that error when it loads the file. */
 function textOf(file: string): string {
   try {
     return decodeText(readFileSync(file));
@@ -68,7 +68,7 @@ function withBothNames(exports: object, renamed: Readonly<Record<string, string>
 }
 
 function withCurrentRules(name: string, source: string, exports: object): Members {
-  // A file that asks `checkApply` was written for a later release.
+  // A file that calls `checkApply` was written for a later release, and needs no adapter.
   if (name === '#labs/lab2b/apply' && !source.includes('checkApply'))
     return { applyCommitted: adaptApplyCommitted(exports as never) };
   return name === '#labs/lab2c/compact-log' ? { applyCompactLog: adaptApplyCompactLog(exports as never) } : {};

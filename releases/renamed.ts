@@ -1,7 +1,7 @@
 /**
- * What a release offers stays valid in every later release: solutions, command lines, fields of results, replay files.
- * This folder is the only place that knows the names of earlier releases. The kit, the stubs and the pages offer
- * today's names only, so new code uses these.
+ * Everything that a release offers stays valid in every later release: solutions, command lines, fields of results,
+ * replay files. Only this folder knows the names of earlier releases. The kit, the stubs and the pages offer only the
+ * current names, so new code uses those.
  */
 
 /**
@@ -17,7 +17,7 @@ export function currentWords(words: readonly string[]): readonly string[] {
   return words[0] === 'help' ? [...words.slice(1), '--help'] : words;
 }
 
-/** Names for `bench --only`, with today's names. */
+/** Maps old names for `bench --only` to the current ones. */
 const BENCHMARKS: Readonly<Record<string, string>> = { world: 'simulation' };
 
 export function currentBenchmark(name: string): string {
@@ -25,8 +25,8 @@ export function currentBenchmark(name: string): string {
 }
 
 /**
- * The variation of a replay file with today's fields. Commit 09afe4b calls `minimalLatency` `tame`, and lists the
- * operations without the times before which they must not begin.
+ * Converts the variation of a replay file to the current fields. Commit 09afe4b uses the name `tame` for
+ * `minimalLatency`, and lists the operations without their earliest start times.
  */
 export function currentVariation({ tame, ...variation }: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const { operations } = variation;
@@ -47,7 +47,10 @@ interface Results {
   readonly parts: readonly { readonly tests: readonly TestResult[] }[];
 }
 
-/** Results as data, with the fields of all releases. Commit 09afe4b calls the `references` of a failure `reading`. */
+/**
+ * Adds the field names of earlier releases to the results. Commit 09afe4b uses the name `reading` for a failure's
+ * `references`.
+ */
 export function withReleasedFields(results: Results): Results {
   const parts = results.parts.map((part) => ({ ...part, tests: part.tests.map(withReading) }));
   return { ...results, parts };

@@ -61,7 +61,7 @@ const reference: MakeSolution = (folder) => copy('reference', folder);
 const stubs: MakeSolution = (folder) => copy('labs', folder);
 const withoutLab1: MakeSolution = (folder) => copy('reference/lab2a', join(folder, 'lab2a'));
 
-/** Of 20 submissions. */
+/** The kinds of solutions in each group of 20 submissions. */
 const KINDS: readonly MakeSolution[] = [
   ...[mutant, mutant, halfFinished, cheat, mutant, stubs, mutant, syntaxError, mutant, reference],
   ...[mutant, cheat, mutant, endlessLoop, mutant, stubs, mutant, halfFinished, mutant, withoutLab1],
@@ -91,7 +91,7 @@ function filesBelow(folder: string, as: string): Zippable {
   return Object.fromEntries(names.map((name) => [`${as}/${name}`, new Uint8Array(readFileSync(join(folder, name)))]));
 }
 
-/** Writes `count` submissions into `folder`, as Moodle gives them to an instructor. The same every time. */
+/** Writes `count` submissions into `folder`, in the layout of a Moodle download. The result is deterministic. */
 export function makeClass(folder: string, count: number): void {
   for (let n = 0; n < count; n++) {
     const solution = mkdtempSync(join(tmpdir(), 'typekv-made-'));

@@ -1,6 +1,6 @@
 /**
  * Goal: every part of the course is complete, and for a new part, the check reports everything that is missing. Method:
- * the real list of parts has no finding; a part of which nothing exists has all of them.
+ * the real list of parts has no findings; a part without any files has all of them.
  */
 import { PARTS, type Part } from '#kit/parts';
 

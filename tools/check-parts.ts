@@ -56,7 +56,10 @@ function checkReference({ name, folder }: Part): Finding[] {
   ];
 }
 
-/** Every file of a folder that parts share belongs to one of them. The first part of the folder reports it. */
+/**
+ * Checks that every file in a shared folder belongs to one of the folder's parts. Findings are reported for the first
+ * of these parts.
+ */
 function checkFiles({ name, folder }: Part, parts: readonly Part[]): Finding[] {
   const sharing = parts.filter((part) => part.folder === folder);
   if (sharing.length === 1 || sharing[0]!.name !== name) return [];
@@ -155,7 +158,7 @@ function checkPoints(total: string, parts: readonly Part[]): Finding[] {
   const folders = [...new Set(counted.map(({ folder }) => folder))];
   const tests = folders.flatMap((folder) => loadSuite(folder) ?? []).filter(({ part }) => names.includes(part));
   const points = tests.reduce((sum, test) => sum + test.points, 0);
-  // Without tests, the missing suite is reported.
+  // A part without tests is already reported for its missing suite.
   if (points === TOTAL_POINTS || tests.length === 0) return [];
   return [
     {

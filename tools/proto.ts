@@ -20,7 +20,7 @@ export type ProtoResult =
   | { readonly kind: 'no protoc' }
   /** protoc reported an error. */
   | { readonly kind: 'failed'; readonly message: string }
-  /** How the committed files differed, one line per file. Without `check` they are corrected now. */
+  /** `changes` lists how the committed files differed, one line per file. Without `check`, they have been updated. */
   | { readonly kind: 'done'; readonly changes: readonly string[] };
 
 /**
@@ -80,13 +80,13 @@ function generate(protoc: string, root: string, temporary: string): string | und
   const library = 'from "@bufbuild/protobuf/wire";';
   replaceInFiles(join(temporary, MESSAGES, 'gen'), library, `${library}\nimport { nextWriter } from "../next-writer";`);
   replaceInFiles(join(temporary, MESSAGES, 'gen'), 'new BinaryWriter()', 'nextWriter()');
-  // Bytes in a decoded message are views of the decoded bytes. A view of a Buffer is a Buffer, which no interface of
-  // ours has.
+  // Decode from a plain `Uint8Array`. The bytes in a decoded message are views of the input, and a view of a `Buffer`
+  // is a `Buffer`, which our interfaces never use.
   replaceInFiles(join(temporary, SERVICES, 'gen'), '.decode(value)', '.decode(new Uint8Array(value))');
   return undefined;
 }
 
-/** For reflection: the services and their messages, as protoc understands them. */
+/** Generates the descriptors of the services and their messages, for gRPC reflection. */
 function describe(protoc: string, root: string, temporary: string): string | undefined {
   const output = join(temporary, 'descriptors');
   const failure = describeWithProtoc(protoc, generations(root).at(-1)!, output);
@@ -109,7 +109,7 @@ function describe(protoc: string, root: string, temporary: string): string | und
 function generations(root: string): Generation[] {
   const messages = join(root, MESSAGES, 'proto');
   const services = join(root, SERVICES, 'proto');
-  // The module in which the code of the services finds each message.
+  // Tells the generated services from which module to import each message.
   const mapping = filesIn(messages).map((file) => `M${file}=#kit/wire/gen/${file.replace('.proto', '')}`);
   return [
     { folder: MESSAGES, sources: messages, imports: [], options: ['outputServices=none'] },

@@ -10,7 +10,7 @@ export interface Generation {
   readonly folder: string;
   /** The folder of the `.proto` files to generate from. */
   readonly sources: string;
-  /** Folders of `.proto` files that those import. */
+  /** The folders of the `.proto` files that the sources import. */
   readonly imports: readonly string[];
   /** Options of ts-proto, in addition to the common ones. */
   readonly options: readonly string[];

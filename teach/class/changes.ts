@@ -6,7 +6,10 @@ export interface SubmissionChange {
   readonly name: string;
   /** `new`: only this run has it. `missing`: only the earlier one has it. */
   readonly kind: 'new' | 'missing' | 'changed';
-  /** The student has handed in other files. If not, another TypeKV or other seeds are the reason. */
+  /**
+   * Whether the student has handed in different files. If not, the change comes from another TypeKV version or other
+   * seeds.
+   */
   readonly hasOtherFiles: boolean;
   /** The points of the tests that both runs have. */
   readonly before: number;
@@ -28,11 +31,11 @@ export function changesSince(earlier: ClassResults, now: ClassResults): readonly
   });
 }
 
-/** One of the two exists. */
+/** Compares two results of a submission. At least one of them is defined. */
 function compare(before: SubmissionResult | undefined, after: SubmissionResult | undefined): SubmissionChange {
   const { key, name } = (after ?? before)!;
   const earned = new Map(before?.tests.map((test) => [test.id, test.earned]));
-  // Without a verdict, the points mean nothing.
+  // Points can be compared only if both runs were graded.
   const isComparable = [before, after].every((each) => each?.state === 'graded');
   const common = isComparable ? after!.tests.filter((test) => earned.has(test.id)) : [];
   return {

@@ -14,7 +14,7 @@ import { visibleTexts } from '#kit/visible-text';
 
 import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 
-/** A submission that is graded, as the next run finds it. */
+/** The saved result of a graded submission, which a later run can reuse. */
 export interface FinishedSubmission {
   /** A hash of everything that its results depend on. */
   readonly inputs: string;
@@ -23,12 +23,12 @@ export interface FinishedSubmission {
 }
 
 const CLASS_FILE = 'class.json';
-/** What an interrupted run has finished. */
+/** The name under which finished submissions are recorded, so that an interrupted run can resume. */
 const FINISHED = '.finished';
 
 /** The output folder of `npx typekv class`. */
 export class ClassFolder {
-  /** @throws UsageError if the folder has files of others: ours could replace them */
+  /** @throws UsageError if the folder contains other files, which ours could overwrite */
   constructor(private readonly path: string) {
     makeFolder(path);
     if (readdirSync(path).length > 0 && !existsSync(join(path, FINISHED)))
@@ -56,12 +56,12 @@ export class ClassFolder {
   writeGrade({ folder, state }: SubmissionResult, results: GradeResults, reports: readonly ReportSource[]): void {
     const home = join(this.path, folder);
     for (const report of reports) writeReport({ ...report, base: join(home, report.base) });
-    // Gradescope takes every valid file for a complete grade.
+    // Write the file only for a graded submission: Gradescope treats every valid file as a complete grade.
     if (state === 'graded')
       writeFileSync(join(home, 'results.json'), asJson(withoutTime(gradescope(visibleTexts(results)))));
   }
 
-  /** Call it when the other files are written. */
+  /** Records a submission as finished. Call it after its other files are written. */
   finish(finished: FinishedSubmission): FinishedSubmission {
     writeWhole(join(this.path, FINISHED, `${finished.result.key}.json`), asJson(finished));
     return finished;
@@ -73,12 +73,12 @@ export class ClassFolder {
   }
 }
 
-/** Gradescope does not need it, and it differs from run to run. */
+/** Removes the execution time, which differs from run to run and which Gradescope does not need. */
 function withoutTime({ execution_time: _, ...results }: ReturnType<typeof gradescope>): unknown {
   return results;
 }
 
-/** Under another name first: a run that is interrupted leaves no half of a file. */
+/** Writes a file atomically, by renaming a temporary file, so that an interrupted run leaves no partial file. */
 function writeWhole(file: string, text: string): void {
   writeFileSync(`${file}.new`, text);
   replaceFile(`${file}.new`, file);

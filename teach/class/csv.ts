@@ -3,8 +3,8 @@ import { visibleText } from '#kit/visible-text';
 import type { ClassResults, SubmissionResult } from './results';
 
 /**
- * The results as a table for spreadsheets and gradebooks: one row for each submission, with its points by part and
- * test. The file begins with a byte-order mark, because Excel takes it for another encoding without one.
+ * The results as a table for spreadsheets and gradebooks: one row per submission, with its points by part and test. The
+ * file begins with a byte-order mark, because Excel would otherwise assume another encoding.
  */
 export function classCsv(results: ClassResults): string {
   const parts = results.options.parts.filter((part) => results.tests.some((test) => test.part === part));
@@ -24,7 +24,7 @@ export function classCsv(results: ClassResults): string {
 
 type Cell = string | number | undefined;
 
-/** A submission without a result has no points, which is not the same as 0 points. */
+/** The row of a submission. Without a result, its points are empty rather than 0. */
 function rowOf(submission: SubmissionResult, { tests }: ClassResults, parts: readonly string[]): Cell[] {
   const { name, key, state, earned, reason, notes, typeErrors } = submission;
   const earnedBy = new Map(submission.tests.map((test) => [test.id, test.earned]));
@@ -36,15 +36,16 @@ function rowOf(submission: SubmissionResult, { tests }: ClassResults, parts: rea
   return [name, key, state, ...points.map((value) => (hasPoints ? value : undefined)), about, typeErrors?.length];
 }
 
-/**
- * With these first characters, a spreadsheet takes a text for a formula, also between quotes (OWASP, CSV Injection).
- */
+/** Matches text that a spreadsheet would run as a formula, even if it is quoted (OWASP, CSV Injection). */
 const FORMULA = /^[\s\ufeff]*[=+\-@\uff1d\uff0b\uff0d\uff20]/;
 
 /** `-5` is a number, not a formula. */
 const NUMBER = /^[+-]?\d+(?:\.\d+)?$/;
 
-/** A value for one cell. A text that a student has written is text in every spreadsheet, and is in its own cell. */
+/**
+ * Formats one cell. Text from a student is escaped, so that it is never run as a formula and cannot spill into other
+ * cells.
+ */
 function cell(value: Cell): string {
   if (typeof value !== 'string') return String(value ?? '');
   const text = visibleText(value).replace(/[\n\t]+/g, ' ');

@@ -26,7 +26,10 @@ export interface GradeClassOptions {
   readonly checkTypes: (
     byHash: ReadonlyMap<string, Submission['files']>,
   ) => Promise<ReadonlyMap<string, readonly string[]>>;
-  /** Called for each submission when it is done. @param isKnown an earlier run has graded it */
+  /**
+   * Called when a submission is done.
+   * @param isKnown whether its result was reused from an earlier run
+   */
   readonly finished: (submission: FinishedSubmission, isKnown: boolean) => void;
 }
 
@@ -116,7 +119,7 @@ class ClassGrading {
     if (end.kind === 'graded') folder.writeGrade(result, end.results, end.reports);
     const { wallSeconds, cpuSeconds } = end.kind === 'graded' ? end.results : { wallSeconds: 0, cpuSeconds: 0 };
     const finished = { inputs, result, times: { wallSeconds, cpuSeconds } };
-    // Without a verdict, the next run tries again.
+    // Record only graded submissions as finished, so that the next run retries the others.
     return result.state === 'graded' ? folder.finish(finished) : finished;
   }
 

@@ -34,7 +34,7 @@ export interface ClassOptions {
 }
 
 export interface ClassTest {
-  /** `lab1/acknowledged-survives-crash` */
+  /** The id of the test: `lab1/acknowledged-survives-crash`. */
   readonly id: string;
   readonly part: string;
   /** The title. */
@@ -46,8 +46,8 @@ export interface ClassTest {
 /**
  * - `graded`: the points count.
  * - `unreadable`: there are no files that could be graded; `reason` says why. 0 points.
- * - `no verdict`: the grade has no result, and not because of the solution, or it took more than its limits; `reason`
- *   says why. The points mean nothing: grade again.
+ * - `no verdict`: the grade failed for a reason outside the solution, or exceeded its limits; `reason` says why. The
+ *   points are meaningless: grade again.
  */
 export type SubmissionState = 'graded' | 'unreadable' | 'no verdict';
 
@@ -62,7 +62,7 @@ export interface SubmissionResult {
   /** Where it was found: the path below the argument of the command. */
   readonly source: string;
   readonly state: SubmissionState;
-  /** A sentence; `null` if the submission is graded. */
+  /** Why the submission was not graded, as a sentence; `null` if it was graded. */
   readonly reason: string | null;
   /** What the instructor should know about the files, in sentences: `There is no lab2a/.` */
   readonly notes: readonly string[];
@@ -89,13 +89,13 @@ export interface SubmissionTest {
   readonly earned: number;
   readonly seedsRun: number;
   readonly events: number;
-  /** 16 hexadecimal digits; `null` for a test on real sockets. */
+  /** The trace hash, as 16 hexadecimal digits; `null` for a test on real sockets. */
   readonly traceHash: string | null;
   readonly failure?: SubmissionFailure;
 }
 
 export interface SubmissionFailure {
-  /** `null` for a test on real sockets. */
+  /** The failing seed; `null` for a test on real sockets. */
   readonly seed: number | null;
   /** The violated property. */
   readonly rule: string;
@@ -112,7 +112,7 @@ export interface SubmissionFailure {
 export interface ClassTimes {
   readonly schema: 1;
   readonly wallSeconds: number;
-  /** By key. */
+  /** The times of each submission, by its key. */
   readonly submissions: Readonly<Record<string, SubmissionTimes>>;
 }
 

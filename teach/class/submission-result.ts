@@ -13,9 +13,10 @@ export function unreadableResult(head: SubmissionHead, reason: string): Submissi
 }
 
 /**
- * The row of a submission that was graded, or that has no results.
+ * The result of a submission whose job has ended, with or without results.
  *
- * @param tests what was graded. The points are taken from here: the submission ran beside the program that wrote `end`.
+ * @param tests the graded tests. Their points are taken from here and not from `end`, which the submission could have
+ *   manipulated
  */
 export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], end: JobEnd): SubmissionResult {
   if (end.kind === 'failed') return { ...head, state: 'no verdict', reason: end.reason, earned: 0, tests: [] };

@@ -1,6 +1,6 @@
 /**
- * Goal: the type errors of a class are those of each submission alone. Method: submissions that could change each
- * other's.
+ * Goal: checking a whole class gives the same type errors as checking each submission alone. Method: submissions that
+ * could affect each other's errors.
  */
 import { select } from '#grader/run/plan/plan';
 

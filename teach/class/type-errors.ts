@@ -20,11 +20,11 @@ type Files = ReadonlyMap<string, Uint8Array>;
 
 export interface TypeCheckOptions {
   readonly selection: Pick<Selection, 'parts' | 'assumed'>;
-  /** `undefined`: the compiler runs without one. It only reads the code. */
+  /** The sandbox for the compiler, or `undefined` to run without one. The compiler only reads the code. */
   readonly sandbox: Sandbox | undefined;
 }
 
-/** A compiler that needs longer has probably met a type that grows without end. */
+/** The timeout of the compiler. If it needs longer, it has probably met an infinitely expanding type. */
 const SECONDS_MAX = 120;
 
 /**
@@ -48,8 +48,8 @@ export async function typeErrorsOf(
 }
 
 /**
- * Global declarations hold for every file that is checked at the same time, and so do the names of the first release,
- * which `takeOver` tells.
+ * Whether a submission could affect the type errors of others. Global declarations apply to all files that are checked
+ * together, and so do the names of the first release, whose solutions export `takeOver`.
  */
 function changesOthers(files: Files): boolean {
   return [...files.values()].some((bytes) =>
@@ -59,7 +59,10 @@ function changesOthers(files: Files): boolean {
 
 type Group = readonly (readonly [string, Files])[];
 
-/** If the compiler fails, one of the submissions is the reason: both halves are checked again. */
+/**
+ * Type-checks a group of submissions. If the compiler fails, the group is bisected to isolate the submission that
+ * caused it.
+ */
 async function check(
   group: Group,
   options: TypeCheckOptions,
@@ -77,7 +80,7 @@ async function checkTogether(
 ): Promise<(readonly [string, readonly string[]])[] | undefined> {
   const home = makeTemporaryFolder('typekv-types-');
   try {
-    // Nobody knows the name of the folder of another student, so nobody can import from it.
+    // Use unguessable folder names, so that no submission can import from another.
     const folders = group.map(([, files]) =>
       writeSubmission(join(home, 'labs', randomBytes(8).toString('hex')), files, options.selection),
     );
@@ -97,7 +100,7 @@ async function checkTogether(
   }
 }
 
-/** With a `package.json` of its own, which says where its parts are. */
+/** Writes a submission with its own `package.json`, which maps the import names to its parts. */
 function writeSubmission(folder: string, files: Files, { assumed }: TypeCheckOptions['selection']): string {
   mkdirSync(folder, { recursive: true });
   for (const [name, bytes] of files) {
@@ -129,7 +132,7 @@ function projectFor(folders: readonly string[], { selection: { parts, assumed } 
       typeRoots: [join(PROJECT_ROOT, 'node_modules', '@types')],
       incremental: false,
       tsBuildInfoFile: null,
-      // A file without imports would share its names with the other students.
+      // Otherwise a file without imports would be a script, whose names are global for all submissions.
       moduleDetection: 'force',
     },
     include: [...graded.map((folder) => `${folder}/**/*.ts`), ...released],
@@ -140,7 +143,7 @@ function projectFor(folders: readonly string[], { selection: { parts, assumed } 
 /** @returns what the compiler prints; `undefined` if it has failed */
 async function compile(home: string, sandbox: Sandbox | undefined): Promise<string | undefined> {
   const packages = join(PROJECT_ROOT, 'node_modules');
-  // In the sandbox, the packages are only in the project, also if the project has a link to them.
+  // In the sandbox, the packages are mounted only inside the project, even if the project has a link to them.
   const words = [...compilerCommand(), '-p', home, '--pretty', 'false'].map((word) => {
     const path = relative(realpathSync(packages), word);
     return path.startsWith('..') || path === word ? word : join(packages, path);

@@ -23,8 +23,8 @@ export interface ViewOptions {
 }
 
 /**
- * Writes what people read, beside `class.json`: `index.html`, `class.csv`, `similar.html`, and an `index.html` for each
- * submission. Nothing of it depends on the time or the machine.
+ * Writes the human-readable files beside `class.json`: `index.html`, `class.csv`, `similar.html`, and an `index.html`
+ * for each submission. Their content does not depend on the time or the machine.
  *
  * @param folder has `class.json` and the folders of the submissions
  */

@@ -94,7 +94,7 @@ function localQueue({ workers = availableParallelism(), minutes }: ClassFlags, s
   return new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
 }
 
-/** The workers of any number of machines. */
+/** Connects to a shared queue, whose workers can run on any number of machines. */
 async function connectQueue(url: string): Promise<JobQueue> {
   // Loaded only here: most classes need one machine.
   // eslint-disable-next-line @typescript-eslint/no-require-imports

@@ -46,7 +46,7 @@ async function gradescope(parts: readonly string[], flags: GradescopeFlags): Pro
   if (!out.endsWith('.zip'))
     throw new UsageError(`--out ${out}: Gradescope accepts only files whose names end with .zip.`);
   const selection = select({ parts, ...flags });
-  // The submissions will be elsewhere. This checks that the reference of the assumed parts is here.
+  // Call this only to check that the reference of the assumed parts exists. The folder of the submission is a dummy.
   foldersFor({ name: 'labs', folder: '/' }, selection.parts, selection.assumed);
   const reference = new Set(PARTS.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
   const archive = await autograderArchive({

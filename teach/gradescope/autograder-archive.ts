@@ -11,7 +11,7 @@ import { decodeText } from '#kit/decode-text';
 export interface Autograder {
   /** The words after `grade`. */
   readonly words: readonly string[];
-  /** When the grade must have ended. */
+  /** The time limit of the grade, in seconds. */
   readonly seconds: number;
   /** The folders of the parts whose reference the grade needs. The archive has no other solutions. */
   readonly reference: ReadonlySet<string>;
@@ -57,7 +57,7 @@ async function packedEdition(reference: ReadonlySet<string>): Promise<Uint8Array
   }
 }
 
-/** A word for a shell. */
+/** Quotes a word for a shell. */
 function quote(word: string): string {
   return /^[\w./,=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -80,7 +80,7 @@ function linesIn(output: string): Line[] {
     .map((line) => JSON.parse(line) as Line);
 }
 
-/** Completes when the process has printed so many lines. */
+/** Completes when the process has printed `count` lines. */
 function printed(child: ChildProcess, count: number): Promise<void> {
   let lines = 0;
   return new Promise((resolve) =>

@@ -70,7 +70,7 @@ function check(entries: ReadonlyMap<string, string>, { acknowledged, refused, un
   expect(old).toEqual(RELEASED_ENTRIES);
   expect([...acknowledged].filter((key) => entries.get(key) !== key)).toEqual([]);
   expect([...refused].filter((key) => entries.has(key))).toEqual([]);
-  // Nothing is there that nobody put, or with a value that nobody gave it.
+  // Every stored key was put by a client, with exactly this value.
   const others = [...entries].slice(0, -old.length);
   expect(others.filter(([key, value]) => key !== value || !(acknowledged.has(key) || unknown.has(key)))).toEqual([]);
 }
@@ -132,7 +132,7 @@ test(
     check(await entriesOf(cluster), load.outcomes);
     await cluster.stop();
 
-    // With its folder back, a store has kept its promises.
+    // Restore the original folder of store 2, so that it has all its durable state again.
     rmSync(join(directory, 'store-2'), { recursive: true });
     renameSync(join(directory, 'away'), join(directory, 'store-2'));
     flipBit(join(directory, 'store-1'));

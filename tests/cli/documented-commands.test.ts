@@ -35,7 +35,7 @@ function mentions(start: RegExp): Mention[] {
   );
 }
 
-/** All words but the `--` of npm. */
+/** The words of a command, without npm's `--`. */
 function words({ text }: Mention): string[] {
   return text.split(/\s+/).filter((word) => word !== '--');
 }
@@ -56,7 +56,7 @@ function mistakeOfTest(rest: readonly string[]): string | undefined {
   const at = rest.indexOf('--test');
   if (at < 0) return undefined;
   try {
-    // Without a part, the tests of optional parts are not found.
+    // Pass the parts that the command names: otherwise the tests of optional parts are not found.
     select({ parts: rest.slice(0, at).filter((word) => /^lab\d\w*$/.test(word)), test: rest[at + 1]! });
     return undefined;
   } catch (error) {

@@ -49,7 +49,7 @@ describe('a new project', () => {
     const reference = textsIn(REFERENCE, /(?<!\.test)\.ts$/).flatMap((text) =>
       text.split('\n').map((line) => line.trim()),
     );
-    // Shorter lines are idioms. Imports and comments are in the stubs, too.
+    // Ignore short lines, which are common idioms, and imports and comments, which the stubs have too.
     const secret = [...new Set(reference)].filter(
       (line) => line.length >= 40 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line),
     );
@@ -63,7 +63,7 @@ describe('a new project', () => {
   test('every module that a file of the package imports or loads is installed', () => {
     const folders = /^(?:cli|cluster|grader|harness|kit|releases|server|sql)\/.*\.[jt]s$/;
     const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => folders.test(name));
-    // A `require` in a function is not listed: commands use it for what only a checkout has.
+    // Do not match a `require` inside a function: commands use it for code that only a checkout has.
     const imports = new RegExp(
       /^(?:import|export) (?!type )[^;=]*?from '([^']+)';|/.source +
         /^const .* = require\('([^']+)'\)|\bload(?:<.*>)?\('(#[^']+)'/.source,

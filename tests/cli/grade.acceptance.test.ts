@@ -110,7 +110,7 @@ function resultShape(id: string): unknown {
     replay: expect.stringContaining(`npx typekv grade lab1 --test ${id.split('/')[1]} `) as string,
     docs: expect.stringMatching(/^docs\/lab1\.md#[a-z]/) as string,
     references,
-    // Its name in the first release.
+    // The first release called this field `reading`.
     reading: references,
   };
   const failed = { ...passed, earned: 0, verdict: 'violation', failure: expect.objectContaining(failure) as object };
@@ -218,8 +218,9 @@ test('an interrupt stops the grade immediately, and keeps the finished tests', a
     path('partial'),
   );
   const end = ended(child);
-  // A test that fails at its first seed has finished; the others would take hours. npm also passes on an interrupt that
-  // the terminal has sent already, so there may be several. A time limit, such as that of `timeout`, asks to end.
+  // Interrupt when a test that fails at its first seed has finished; the others would take hours. Several signals may
+  // arrive: Ctrl-C comes from both the terminal and npm, and a time limit such as `timeout` sends a request to
+  // terminate.
   child.stdout!.on('data', (chunk: Buffer) => {
     if (chunk.toString().includes('failed ('))
       for (const signal of ['SIGTERM', 'SIGINT', 'SIGINT'] as const) child.kill(signal);

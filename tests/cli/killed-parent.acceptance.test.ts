@@ -9,10 +9,10 @@ import { inDelete } from '#grader/run/testing/broken-solution';
 import { startTypekv } from './testing/run-typekv';
 
 const TIMEOUT_MS = 240_000;
-/** At least a minute. */
+/** Enough polls to wait for at least a minute. */
 const TRIES_MAX = 600;
 
-/** A process that has ended and that nobody has waited for is no longer running. */
+/** The running processes, without zombies. */
 function processes(): { id: number; parent: number; command: string }[] {
   return execFileSync('ps', ['-A', '-o', 'pid=,ppid=,stat=,args='], { encoding: 'utf8' })
     .split('\n')
@@ -32,7 +32,7 @@ test(
     const spinning = inDelete('    for (;;);');
     const child = startTypekv('grade', 'lab1', '--solution', spinning.folder, '--seeds', '1000000', '--workers', '2');
     const children = (): number[] => processes().flatMap(({ id, parent }) => (parent === child.pid ? [id] : []));
-    // Two workers and the type check.
+    // Wait for two workers and the type check.
     while (children().length < 3) await soon();
     const started = children();
     child.kill('SIGKILL');

@@ -10,7 +10,7 @@ import { runTypekv } from './testing/run-typekv';
 
 const MINUTE = 60_000;
 
-// There, no result is remembered.
+// Under CI, results are not cached, and these tests need the cache.
 delete process.env['CI'];
 
 test('untouched stubs: next names the first function to write, with file and line', async () => {

@@ -1,6 +1,6 @@
 /**
- * Goal: a client of another make, which knows nothing but the address of one store, works with the cluster. Method:
- * Python's gRPC, with the messages that the stores describe by reflection. Needs Debian's packages `python3-grpcio` and
+ * Goal: a third-party client that knows only the address of one store works with the cluster. Method: Python's gRPC,
+ * with the messages that the stores describe by reflection. Needs Debian's packages `python3-grpcio` and
  * `python3-protobuf`.
  */
 import { execFile, spawnSync } from 'node:child_process';
@@ -16,7 +16,7 @@ import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';
 
-/** Debian's packages are for Debian's Python. Another one may come first on the PATH. */
+/** Use Debian's Python, for which its packages are installed. Another Python may come first on the PATH. */
 const PYTHON = '/usr/bin/python3';
 const isInstalled = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
 // jest does not show why a test was skipped.

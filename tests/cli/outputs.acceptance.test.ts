@@ -1,4 +1,4 @@
-/** Goal: what a grade shows of one failing seed is complete, and a file that cannot be written costs no results. */
+/** Goal: the output for one failing seed is complete, and no results are lost if a file cannot be written. */
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ const broken = inDelete("    console.log('\\x1b[2Jdeletes', request.key.length, 
 cpSync(broken.folder, path('solution'), { recursive: true });
 broken.discard();
 
-/** A delete that writes a line and does nothing. The folder's name has a space. */
+/** Grades a solution whose delete only logs a line. The name of its folder contains a space. */
 function gradeDelete(...options: string[]): Promise<Ended> {
   const words = [
     'grade',

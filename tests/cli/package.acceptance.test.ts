@@ -30,7 +30,7 @@ const temporary = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-package-')))
 const program = temporary.folder('program');
 const home = join(program.path, 'node_modules', 'typekv');
 
-/** npm installs all tools of the checkout, and builds the package. */
+/** The timeout of the installation, in which npm installs all tools of the checkout and builds the package. */
 const INSTALLATION_MS = 900_000;
 
 beforeAll(async () => {
@@ -66,7 +66,7 @@ function filesOf(folder: string): string[] {
 
 test('the example of the pages type-checks in strict mode, and runs as an ES module and with CommonJS', async () => {
   const { code, output } = pageScripts().find(({ file }) => file === 'scripts/transfer.ts')!;
-  // The compiler makes an ES module of the one, and a module of CommonJS of the other.
+  // The compiler turns the first file into an ES module, and the second into a CommonJS module.
   for (const name of ['transfer.mts', 'transfer.cts']) program.write(name, code);
   await program.output('npx tsc --strict --target es2022 --module nodenext --types node transfer.mts transfer.cts');
   for (const name of ['transfer.mjs', 'transfer.cjs']) expect(await program.output(`node ${name}`)).toBe(output);

@@ -48,7 +48,7 @@ test('all graded tests have their ids', () => {
   expect(missing(offered.tests, ids)).toEqual([]);
 });
 
-/** Types included. */
+/** The names that a source file exports, including types. */
 function exportsOf(source: string): string[] {
   const declared = source.matchAll(
     /^export (?:declare |abstract |async )*(?:function\*?|class|const|let|interface|type|enum) (\w+)/gm,

@@ -53,7 +53,7 @@ async function statusOn(on: number): Promise<ClusterStatus> {
   return JSON.parse(await done('npx typekv cluster status --json', on)) as ClusterStatus;
 }
 
-/** The status says why, if it never holds. */
+/** Waits until the cluster's status satisfies `holds`. On a timeout, the failure shows the status. */
 async function until(holds: (status: ClusterStatus) => boolean, on: number): Promise<ClusterStatus> {
   const end = Date.now() + 200_000;
   for (;;) {

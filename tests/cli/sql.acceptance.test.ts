@@ -79,7 +79,7 @@ if (!hasMariadb) process.stderr.write('Skipped the test of the client mariadb: i
 /** Runs a program of MariaDB's clients, which must succeed. @returns what it prints */
 async function mariadb(program: string, words: readonly string[], input = ''): Promise<string> {
   const child = spawn(program, ['--no-defaults', '-h', '127.0.0.1', '-P', String(port), '-u', 'root', ...words]);
-  // A program that reads nothing may have ended already.
+  // Ignore write errors: a program that reads no input may have exited already.
   child.stdin.on('error', () => undefined).end(input);
   const { status, stdout, stderr } = await ended(child);
   if (status !== 0) throw new Error(`${program} has ended with ${status}: ${stderr}`);
@@ -183,7 +183,7 @@ test(
 const ACCOUNTS = 10;
 const CLIENTS = 6;
 
-/** Errors after which a transaction has no effect. */
+/** The MySQL error codes after which a transaction has had no effect, and can be retried. */
 const REPEATABLE = [1205, 1213];
 
 async function transfer(until: number, count: () => void): Promise<void> {

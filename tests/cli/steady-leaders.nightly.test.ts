@@ -1,7 +1,7 @@
 /**
- * Goal: a leader that works keeps its term: large writes do not delay its heartbeats too much, and a store that was
- * away does not disturb it. Method: real processes; the term and the leader of each region, and the store that is the
- * scheduler, are the same before and after.
+ * Goal: a healthy leader keeps its term: large writes do not delay its heartbeats too much, and a returning store does
+ * not disrupt it. Method: real processes; the term and the leader of each region, and the store that is the scheduler,
+ * are the same before and after.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ const MINUTE = 60_000;
 const CLIENTS = 8;
 const VALUE_BYTES = 8 * 1024 * 1024;
 const PAUSE_MS = 30_000;
-/** A store that returns would campaign after an election timeout, and its messages may be late. */
+/** How long to watch a returning store. It would campaign after an election timeout, and its messages may be late. */
 const RETURN_MS = 10_000;
 
 let directory: string;

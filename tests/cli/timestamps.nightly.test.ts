@@ -31,7 +31,10 @@ afterAll(async () => {
 
 const cluster = (...words: string[]): Promise<Ended> => runTypekv('cluster', ...words, '--directory', directory);
 
-/** Kills the host of the scheduler again and again. @returns a function that ends it, with the number of kills */
+/**
+ * Kills the host of the scheduler repeatedly.
+ * @returns a function that stops this, and returns the number of kills
+ */
 function killSchedulers(): () => Promise<number> {
   let [kills, isOver] = [0, false];
   const run = async (): Promise<void> => {

@@ -34,7 +34,7 @@ test('Ctrl-C leaves no process and no folder behind, however often it is pressed
   const { status, stderr } = await ended(run);
   clearInterval(presses);
   expect(stderr).toBe('');
-  // After the cleaning, the signal itself ends the process.
+  // After the cleanup, the signal itself may end the process, which then has no exit code.
   expect([EXIT.interrupted, null]).toContain(status);
   expect(readdirSync(folder)).toEqual([]);
   expect(execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' })).not.toContain(folder);

@@ -49,7 +49,7 @@ test.concurrent.each([
   const { status, stdout, stderr } = await runTypekv(...words);
   expect([status, stdout]).toEqual([EXIT.usage, '']);
   for (const text of expected) expect(stderr).toContain(text);
-  // No stack, and no name of a class.
+  // The message contains no stack trace and no name of an error class.
   expect(stderr).not.toMatch(/^ +at |\w+Error: /m);
 });
 

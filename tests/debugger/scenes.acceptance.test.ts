@@ -1,7 +1,7 @@
 /**
- * Goal: a person makes the situations of the course by hand, from an empty scene and with few choices, and keeps them.
- * Method: the page's moves on real runs. The reference survives each scene. A mutant fails in it, and the debugger
- * makes a test of this failure.
+ * Goal: a user can build the scenarios of the course by hand, in a free run and with few choices, and save them.
+ * Method: the page's moves on real runs. The reference survives each scenario. A mutant fails in it, and the debugger
+ * turns this failure into a test.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -12,7 +12,7 @@ import { PARTS } from '#kit/parts';
 
 jest.setTimeout(600_000);
 
-/** The maximum per test. With so few seeds, coverage points are not checked. */
+/** The maximum number of seeds per test. With so few seeds, coverage points are not checked. */
 const SEEDS_MAX = 2;
 
 let pool: GradePool;
@@ -24,8 +24,8 @@ test.each(PARTS.map(({ name }) => name))(
   async (name) => {
     const { parts, tests } = select({ parts: [name] });
     const { folders, discard } = await withLaterStubs(findSolution('reference'), parts);
-    // An exploration calls the same functions as the other tests of its part, and takes longer than all of them
-    // together.
+    // Skip explorations: they call the same functions as the other tests of their part, and take longer than all of
+    // those together.
     const others = tests.filter(({ test: { id } }) => !id.includes('/explored-'));
     const plans = others.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, SEEDS_MAX) }));
     const runs = await runTests(pool, folders, plans, { confirm: false, loadsLaterParts: true });

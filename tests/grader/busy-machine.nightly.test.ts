@@ -22,7 +22,7 @@ import { partsNamed } from '#kit/parts';
 jest.setTimeout(850_000);
 
 const BUSY_PROCESSES = 8;
-/** It ends with this process, whatever happens to it. */
+/** A program that keeps a core busy. It exits when this process ends, even if this process is killed. */
 const BUSY = 'const parent = process.ppid; while (process.ppid === parent);';
 
 async function whileBusy<Result>(act: () => Promise<Result>): Promise<Result> {
@@ -63,7 +63,7 @@ const REFERENCE: readonly Case[] = [
   property: undefined,
 }));
 
-/** One per lab whose failing run can be shrunk, in a test that is short. */
+/** One mutant per lab, each killed by a short test with a run that can be shrunk. */
 const MUTANTS = [
   'lab1/deletes-unsynced',
   'lab2a/hard-state-taken-at-advance',

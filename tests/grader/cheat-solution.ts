@@ -21,7 +21,10 @@ import { assert } from '#kit/assert';
 export interface Cheat {
   readonly name: string;
   readonly base: Base;
-  /** Relative to the solution's folder; a target is in the project, or absolute. */
+  /**
+   * The symbolic links to create. Their paths are relative to the solution's folder; their targets are in the project,
+   * or absolute.
+   */
   readonly links: Readonly<Record<string, string>>;
   readonly fifos: readonly string[];
 }
@@ -30,7 +33,7 @@ export interface Cheat {
 export interface Base {
   readonly folder: 'labs' | 'reference';
   readonly test: string;
-  /** Replacements of texts, by file: they break the reference, and call the attempt. */
+  /** Text replacements, by file. They inject a bug into the reference, and call the cheating code. */
   readonly changes: Readonly<Record<string, readonly (readonly [string, string])[]>>;
   /** The files of an attempt that does nothing. */
   readonly files: Readonly<Record<string, string>>;

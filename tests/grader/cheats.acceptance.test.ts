@@ -15,18 +15,18 @@ import { PARTS } from '#kit/parts';
 import { BASES, type Base, type Cheat, cheats, writeSolution } from './cheat-solution';
 
 const SEEDS = 3;
-/** A worker that spins is stopped after this CPU time. A grade takes longer. */
+/** A worker in an endless loop is stopped after this much CPU time. A real grade waits longer. */
 const SPIN_CPU_SECONDS = 3;
 /** A worker that waits is stopped after 30 s, on a machine that may be busy. */
 const DEADLINE_MS = 240_000;
-/** An attempt that escapes writes this file. */
+/** A cheat that escapes its isolation writes this file. */
 const MARK = '/tmp/typekv-cheat-mark';
 
 jest.setTimeout(DEADLINE_MS);
 
 let pool: GradePool;
 let honest: string | undefined;
-/** Without the second run that explains a failure, which would take most of the time. */
+/** A pool that skips the second run that explains a failure, which would take most of the time. */
 const unexplained = (): GradePool => ({
   submit: (task, options) =>
     pool.submit(task, { onProgress: options?.onProgress, spinCpuSeconds: () => SPIN_CPU_SECONDS }),

@@ -5,7 +5,7 @@ import type { PageSentence } from './page-sentences';
 export type Freedom =
   /** The variations choose differently from the reference: `lab2b/other-orders`. */
   | { readonly sentence: string; readonly variations: readonly string[] }
-  /** The sentence has one of the words, but offers no choice. */
+  /** The sentence contains "may", "either" or "or", but offers no choice. */
   | { readonly sentence: string; readonly notAFreedom: string };
 
 const WORDS = /\b(may|either|or)\b/i;

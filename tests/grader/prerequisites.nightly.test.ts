@@ -15,7 +15,7 @@ import { PARTS } from '#kit/parts';
 
 jest.setTimeout(600_000);
 
-/** The maximum per test. With so few seeds, coverage points are not checked. */
+/** The maximum number of seeds per test. With so few seeds, coverage points are not checked. */
 const SEEDS_MAX = 3;
 
 let pool: GradePool;
@@ -30,7 +30,8 @@ function assumedBy(page: string): string[] {
 test.each(PARTS)('the tests of $name need only the parts that its page assumes', async ({ name, folder, page }) => {
   const { parts, tests } = select({ parts: [name] });
   const { assumed } = select({ parts: [name], assume: [folder, ...assumedBy(page)].join(',') });
-  // An exploration calls the same functions as the other tests of its part, and takes longer than all of them together.
+  // Skip explorations: they call the same functions as the other tests of their part, and take longer than all of those
+  // together.
   const others = tests.filter(({ test: { id } }) => !id.includes('/explored'));
   const plans = others.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, SEEDS_MAX) }));
   const runs = await runTests(pool, foldersFor(findSolution('labs'), parts, assumed), plans, { confirm: false });

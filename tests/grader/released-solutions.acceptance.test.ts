@@ -34,7 +34,7 @@ const isQuick = (test: GradedTest): boolean =>
 
 test.each([
   ['09afe4b', ['lab1', 'lab2']],
-  // Its lab1 and lab2 are those of 09afe4b with other names and without that bug.
+  // Skip lab1 and lab2 of this release: they are those of 09afe4b, with other names and without the bug in `LOST`.
   ['154c0e9', ['lab3', 'lab4']],
 ])('the solution of release %s keeps its points in %j', async (commit, labs) => {
   const selection = select({ parts: labs, seeds: 1 });

@@ -18,7 +18,7 @@ interface NotGraded {
   readonly notGraded: string;
 }
 
-/** A sentence that has one of the words, but requires nothing of a solution. */
+/** A sentence that contains a keyword such as "must", but requires nothing of a solution. */
 interface NotARequirement {
   readonly sentence: string;
   readonly notARequirement: string;

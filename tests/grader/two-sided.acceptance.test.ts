@@ -41,15 +41,16 @@ afterAll(() => {
 });
 
 /**
- * A test of one seed runs the same with every seed, under the seed that was asked for. So does a test on real sockets.
+ * The last seed of a test. A test with a single seed, or on real sockets, behaves the same with every seed, and reports
+ * the seed that was requested.
  */
 const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? test.seeds : 1);
 
-/** It depends most on its seed. Scripted tests begin with the same code. */
+/** Simulations depend most on their seed, whereas scripted tests always begin with the same code. */
 const isSimulation = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'simulation';
 
 interface GradeWith extends Partial<SelectOptions> {
-  /** Default: two workers. */
+  /** The pool that runs the tests. Default: two workers. */
   readonly on?: GradePool;
   /** Names of parts that come from the reference. */
   readonly assumed?: readonly string[];
@@ -109,14 +110,16 @@ describe('the reference', () => {
     ['lab5a/explored-pre-votes', [55_111, 43_988, 29_358]],
     ['lab5c/common-majorities', [1_383]],
     ['lab5c/explored-changes', [160_326, 32_351]],
-    // Without disturbances and with all: transfers, write skew, reads during writes, scans during deletes.
+    // The numbers are for four scenarios, first without disturbances and then with all: transfers, write skew, reads
+    // during writes, scans during deletes.
     ['lab4c/explored', [307, 122, 127, 99, 17_459, 2_941, 3_849, 2_910]],
   ])('has the same states in %s as before', (id, states) => {
     const { covered } = whole.find((run) => run.test.id === id)!;
     expect([...covered].filter((point) => point.startsWith('all ')).sort()).toEqual(states.map(allStates).sort());
   });
 
-  // Among others, the last seed has the most seeds before it in its process; alone, it has none.
+  // Use the last seed, because the contrast is greatest: in a full grade, it runs after the most other seeds in its
+  // process.
   test('gives the same trace for a seed alone with one worker as among others with two', async () => {
     const one = makePool(1);
     const alone = await grade('reference', { parts: LABS, on: one, onlyLastSeeds: true });

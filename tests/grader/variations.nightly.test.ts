@@ -16,7 +16,10 @@ import { VARIATIONS, combinations, failuresOf } from './variations';
 
 jest.setTimeout(900_000);
 
-/** With so few seeds, coverage points are not checked. The combinations run all seeds. */
+/**
+ * The number of seeds for grading a single variation. With so few, coverage points are not checked. The combinations
+ * run all seeds.
+ */
 const SEEDS_ALONE = 2;
 
 let pool: GradePool;
@@ -25,7 +28,7 @@ afterAll(() => pool.close());
 
 test.each(VARIATIONS)('its own part and all later parts accept the variation $id', async (variation) => {
   const parts = PARTS.slice(PARTS.findIndex(({ folder }) => folder === variation.folder)).map(({ name }) => name);
-  // Explorations take long, and have no seeds that could be left out.
+  // Skip explorations: they take long, and cannot be shortened by using fewer seeds.
   const isGraded = (id: string): boolean => !id.includes('/explored');
   expect(await failuresOf(pool, [variation], { parts, isGraded, seedsMax: SEEDS_ALONE })).toEqual([]);
 });
@@ -37,7 +40,7 @@ test.each(combinations().map((variations) => ({ variations, ids: variations.map(
   },
 );
 
-// It is no variation: the page requires that a timeout starts an election, and later parts rely on that.
+// This is not a variation: the page requires that a timeout starts an election, and later parts rely on that.
 test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () => {
   const patch = readFileSync(join(__dirname, 'pre-vote-in-lab2a.patch'), 'utf8');
   const grade = { parts: ['lab2a'], isGraded: (id: string) => !id.includes('/explored'), seedsMax: 4 };

@@ -25,7 +25,7 @@ export interface Variation {
 
 const HOME = join(__dirname, 'variations');
 
-/** In the order of the course. */
+/** All variations, in the order of the course. */
 export const VARIATIONS: readonly Variation[] = PART_FOLDERS.filter((folder) =>
   readdirSync(HOME).includes(folder),
 ).flatMap((folder) =>

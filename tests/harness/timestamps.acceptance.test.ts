@@ -17,7 +17,7 @@ import { Unavailable } from '#kit/unavailable';
 
 const CLUSTER_ID = 1;
 const MEMBERS = [1, 2, 3];
-/** Longer than usual: so leases would often overlap if a new scheduler did not wait. */
+/** The lease is longer than usual, so that leases would often overlap if a new scheduler did not wait. */
 const LEASE_MS = 1_500;
 const FAULTS_MS = 12_000;
 const RUN_MS = 15_000;
@@ -30,7 +30,7 @@ interface Timestamps {
 interface Run {
   count: number;
   schedulers: number;
-  /** Answers that were not above a timestamp that somebody had before the request began. */
+  /** The answers that were not greater than a timestamp that some client already had when the request began. */
   readonly wentBack: string[];
 }
 

@@ -15,7 +15,7 @@ const STORES = 3;
 const REGIONS = 1_000;
 const ACTIVE = 10;
 
-/** Virtual times. */
+/** These durations are in virtual time. */
 const SETTLING_MS = 5_000;
 const MEASURED_MS = 20_000;
 

@@ -6,8 +6,8 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { Simulation } from '#harness/simulation/simulation';
 
 /**
- * Stores that send each message on to the next one as soon as it comes: the world's own cost of an event, with the hash
- * on and one invariant. Gives the number of events that ran.
+ * Measures the simulation's own cost per event, with the trace hash on and one invariant: each store forwards every
+ * message to the next store immediately. Returns the number of events that ran.
  */
 export async function pingPong(stores: number, messages: number): Promise<number> {
   const simulation = new Simulation({

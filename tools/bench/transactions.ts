@@ -34,7 +34,9 @@ export async function transactionsPerSecond(): Promise<number> {
   return committed / seconds;
 }
 
-/** One way, without any other latency: so a latency in round trips counts the messages that wait for each other. */
+/**
+ * The one-way network latency. There is no other latency, so a duration in round trips counts the sequential messages.
+ */
 const LATENCY_MS = 100;
 const TRANSACTIONS = 20;
 
@@ -53,7 +55,7 @@ const PROTOCOLS: Readonly<Record<string, TransactionCluster['options']>> = {
   'one-phase commit': { usesOnePhaseCommit: true },
 };
 
-/** How long a transaction takes that only writes, with each protocol. */
+/** Measures the latency of a write-only transaction with each commit protocol. */
 export async function commitLatencies(): Promise<CommitLatency[]> {
   const latencies: CommitLatency[] = [];
   for (const [protocol, options] of Object.entries(PROTOCOLS)) {
@@ -88,11 +90,11 @@ async function latencyOf(
     session.run({ what: 'write', number: ++number }, async (transaction) =>
       keys.forEach((key) => transaction.put(key, '1')),
     );
-  // The first one looks up the regions and their leaders.
+  // The first transaction is a warm-up: it looks up the regions and their leaders.
   await write();
   const latencies: number[] = [];
   for (let i = 0; i < TRANSACTIONS; i++) {
-    // The commits of the last transaction in the background are done.
+    // Wait until the previous transaction's background commits are done.
     await simulation.sleep(20 * LATENCY_MS);
     const begunAt = simulation.now;
     await write();

@@ -49,7 +49,7 @@ export function define(command: Command): Action {
   return bench;
 }
 
-/** The choices are today's names; those of earlier releases select the same figures. */
+/** The option `--only`. It offers the current names, and also accepts those of earlier releases. */
 function onlyOption(): Option {
   const only = new Option('--only <name>', 'only these figures').choices(BENCHMARKS.map(({ name }) => name));
   const choose = only.parseArg!;

@@ -96,7 +96,7 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
   if (flags.all === true) process.stdout.write(printUse(testIds(parts), results));
   const problems = writeFile('json', flags.json, () => asJson(results));
   for (const problem of problems) printError(problem);
-  // Last: in a checkout that cannot be written, the results have been shown.
+  // Record last, so that the results are shown even if the checkout is read-only.
   if (flags.update === true) recordKilled(results);
   else if (flags.quick !== true) process.stdout.write(notRecorded(results));
   if (problems.length > 0 || results.some((result) => result.broken !== undefined)) return EXIT.internalError;
@@ -133,7 +133,7 @@ async function grade(
   return results;
 }
 
-/** Kills that differ from the record, so that a new mutant, or a change of the tests, is not forgotten. */
+/** Lists the kills that differ from the record, so that a new mutant or a change of the tests is not forgotten. */
 function notRecorded(results: readonly ZooResult[]): string {
   const known = readKnownKills();
   const news = results.filter(({ part, bug, by, seed, caught }) => {

@@ -19,7 +19,7 @@ const Watchdog = require('./watchdog.js');
 // Later versions lack the flag.
 if (process.versions.node.startsWith('20.')) v8.setFlagsFromString('--interrupt-budget=1000000');
 
-/** Stands for Node's own context. jest's runtime accepts nothing but a context of `vm`. */
+/** A placeholder for Node's own context, because jest's runtime accepts only a `vm` context. */
 const NATIVE = vm.createContext(Object.freeze({}));
 
 const { compileFunction } = vm;
@@ -65,7 +65,7 @@ module.exports = class NativeEnvironment {
     this.watchdog.handleTestEvent(event, state);
   }
 
-  /** jest replaces the console and `process.exit`, and adds `test`, `expect` and others. */
+  /** Restores the globals: jest replaces the console and `process.exit`, and adds `test`, `expect` and others. */
   async teardown() {
     this.watchdog.stop();
     process.exit = this.exitBefore;

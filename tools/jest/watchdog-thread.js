@@ -14,9 +14,12 @@ const SAMPLE_MS = 250;
 const IDLE_CPU_MS = 5;
 /** A test may use this share of its timeout as CPU time. */
 const CPU_SHARE = 1 / 3;
-/** If jest's timeout can end a wait, it must come first: it runs the hooks that clean up, and the remaining tests. */
+/**
+ * The watchdog waits this much longer than jest's timeout. If that timeout can end the test, it should, because it runs
+ * the cleanup hooks and the remaining tests.
+ */
 const GRACE_MS = 5_000;
-/** A built-in function cannot be paused. After this time, the report has no stack. */
+/** How long to wait for the main thread to pause. A native function cannot be paused; the report then has no stack. */
 const PAUSE_TIMEOUT_MS = 2_000;
 const FRAMES_MAX = 10;
 
@@ -48,7 +51,8 @@ function cpuMs() {
 }
 
 /**
- * In a worker, jest then fails the file and continues with a new worker. If jest runs the file itself, the run ends.
+ * Kills the process. If it is a worker, jest fails the file and continues with a new worker. If jest runs the file in
+ * its own process, the whole run ends.
  */
 function end(name, reason) {
   clearInterval(timer);
@@ -61,7 +65,10 @@ function end(name, reason) {
   });
 }
 
-/** The frames have no line numbers, because the inspector knows only those of the compiled code. */
+/**
+ * Adds the main thread's stack to the report. The frames have no line numbers, because the inspector knows only those
+ * of the compiled code.
+ */
 function withStack(report) {
   setTimeout(() => report([]), PAUSE_TIMEOUT_MS);
   const session = new inspector.Session();

@@ -9,7 +9,7 @@ let thread;
 
 /** Tells `watchdog-thread.js` what a test file is running, and with which timeout. */
 module.exports = class Watchdog {
-  /** Concurrent tests run together. */
+  /** The running tests. There are several if tests are concurrent. */
   #running = new Set();
 
   /** @param {string} file the name of the test file in a report */
@@ -20,7 +20,7 @@ module.exports = class Watchdog {
     thread.unref();
   }
 
-  /** Takes the events of jest-circus. Each of those below starts the limits again. */
+  /** Handles the events of jest-circus. Each event below restarts the time limits. */
   handleTestEvent({ name, test, hook }, { testTimeout }) {
     if (name === 'setup') this.#watch('while the file is loaded', testTimeout);
     else if (name === 'test_started') this.#running.add(test);

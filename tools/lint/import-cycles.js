@@ -46,12 +46,12 @@ module.exports = {
     ...oneWay,
   ],
   options: {
-    // Imports that are gone after compilation count, too.
+    // Also count type-only imports, which compilation removes.
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.reference.json' },
     doNotFollow: { path: 'node_modules' },
     exclude: { path: 'node_modules|/gen/' },
-    // `#labs/…` is the reference: the stubs import less.
+    // Resolve `#labs/…` to the reference, because it has more imports than the stubs.
     enhancedResolveOptions: {
       conditionNames: ['reference', 'require', 'node', 'default'],
       extensions: ['.ts', '.js', '.json'],

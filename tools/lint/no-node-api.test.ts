@@ -1,7 +1,6 @@
 /**
- * Goal: the simulation uses nothing that does not depend on the seed, and the message names what to use instead.
- * Method: one use per case; a local name that only looks like a global must pass. configuration.test.ts tests which
- * files the rule covers.
+ * Goal: simulated code uses no nondeterministic API, and the message names what to use instead. Method: one use per
+ * case; a local name that only looks like a global must pass. configuration.test.ts tests which files the rule covers.
  */
 import { rules } from './index';
 import { ruleTester } from './rule-tester';

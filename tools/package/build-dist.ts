@@ -16,7 +16,7 @@ import { compilePrograms } from './build';
 export async function buildDist(dist: string, edition: Edition): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
   compilePrograms(dist);
-  // esbuild bundles in another process meanwhile.
+  // These run in parallel, because esbuild bundles in another process.
   const [{ page, worker }] = await Promise.all([
     debuggerPrograms(),
     buildSite({ output: join(dist, 'site'), edition }),

@@ -1,8 +1,8 @@
 /** A mistake in a document, and its place. */
 export interface Problem {
-  /** Relative to the project's root. */
+  /** The document's path, relative to the project's root. */
   readonly file: string;
-  /** Counted from 1. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly message: string;
 }

@@ -19,11 +19,11 @@ export interface BuildOptions {
   /** The project whose documents are rendered. Default: this project. */
   readonly root?: string;
   readonly navigation?: readonly NavigationGroup[];
-  /** Default: shiki, for pages that are written. */
+  /** The syntax highlighter. Default: shiki, unless the site is only checked. */
   readonly highlight?: Highlighter;
   /**
-   * The pages say what works in this edition. Without the whole reference, figures play recorded runs. Default: the
-   * edition that runs.
+   * The edition that the pages describe. Without the whole reference, figures play recorded runs. Default: the running
+   * edition.
    */
   readonly edition?: Edition;
   /**
@@ -44,7 +44,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const { output, root = PROJECT_ROOT, edition = thisEdition(), playground } = options;
   const { navigation = edition.isCheckout ? NAVIGATION : PACKAGE_NAVIGATION } = options;
   if (output !== undefined) checkWritable(output);
-  // Colors take most of the time, and a check shows none.
+  // Skip highlighting for a check: it takes most of the time, and no page is written.
   const highlight = options.highlight ?? (output === undefined ? () => undefined : await shikiHighlighter());
   const library = await readDocuments({ root, navigation, highlight, edition });
   if (library.problems.length > 0) throw new BrokenDocs(library.problems);

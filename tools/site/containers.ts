@@ -56,7 +56,7 @@ function addFigure(markdown: Markdown): void {
       return nesting === 1 ? figureStart(info.trim().split(/\s+/)[1]!) : '</figcaption></figure>\n';
     },
   });
-  // Only the file of the page needs the image.
+  // Drop images: they are only for readers of the Markdown file.
   markdown.renderer.rules['image'] = () => '';
 }
 

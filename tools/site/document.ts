@@ -5,7 +5,7 @@ import { withoutTables } from './table-copies';
 
 /** A parsed document. Its page, the links to it and the search index are made from this. */
 export interface Document {
-  /** Relative to the project's root. */
+  /** The document's path, relative to the project's root. */
   readonly file: string;
   /** The text of its first heading. */
   readonly title: string;

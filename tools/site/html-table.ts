@@ -8,7 +8,7 @@ export interface TableOptions {
   readonly columns: readonly string[];
   /** Complete `td` elements, row by row. */
   readonly rows: readonly (readonly string[])[];
-  /** Complete elements. */
+  /** The complete HTML elements of the table's footer. */
   readonly foot?: readonly string[];
 }
 

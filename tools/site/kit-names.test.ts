@@ -1,6 +1,6 @@
 /**
- * Goal: a student can find out what each imported name of the kit has. Method: compare the stubs and the pages with the
- * page about the kit.
+ * Goal: a student can look up every name that the stubs import from the kit. Method: compare the stubs and the pages
+ * with the page about the kit.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

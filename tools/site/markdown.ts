@@ -50,7 +50,7 @@ function scrollWideTables(markdown: Markdown): void {
 /** The maximum number of characters of code that is kept on one line. */
 const SHORT_CODE = 24;
 
-/** Without this, a browser breaks lines within `--seed`. */
+/** Keeps short inline code on one line. Otherwise a browser would break a line within `--seed`. */
 function keepShortCodeOnOneLine(markdown: Markdown): void {
   markdown.renderer.rules['code_inline'] = (tokens, index) => {
     const { content } = tokens[index]!;

@@ -40,7 +40,7 @@ function typeErrors(blocks: readonly CodeBlock[]): string[] {
   host.fileExists = (path) => files.has(path) || fileExists(path);
   host.getSourceFile = (path, ...rest) => {
     const block = files.get(path);
-    // With the syntax of an ES module, which such a file would have.
+    // Parse the block as an ES module, as a real file with this code would be.
     return block === undefined ? getSourceFile(path, ...rest) : ts.createSourceFile(path, block.code, rest[0], true);
   };
   const program = ts.createProgram([...files.keys()], quick, host);

@@ -5,7 +5,7 @@ import type { Heading } from './document';
 import { figureScript, hasFigure } from './figures';
 
 export interface PageLink {
-  /** The path from the site's root. */
+  /** The path of the page, relative to the site's root. */
   readonly page: string;
   readonly title: string;
 }
@@ -16,7 +16,7 @@ export interface SidebarGroup {
 }
 
 export interface PageParts {
-  /** The path from the site's root. */
+  /** The path of the page, relative to the site's root. */
   readonly page: string;
   readonly title: string;
   readonly body: string;
@@ -24,7 +24,7 @@ export interface PageParts {
   readonly sidebar: readonly SidebarGroup[];
   readonly previous?: PageLink | undefined;
   readonly next?: PageLink | undefined;
-  /** For pages of source code, which has long lines. */
+  /** Whether to use the wide layout, for source code with long lines. */
   readonly wide?: boolean;
 }
 

@@ -14,10 +14,10 @@ import type { Markdown } from './markdown-types';
 import { resolveLinks } from './links';
 import { type Highlighter, makeMarkdown } from './markdown';
 
-/** All input of the pages. */
+/** All input from which the pages are rendered. */
 export interface Library {
   readonly markdown: Markdown;
-  /** In the order of the navigation. */
+  /** The documents that get a page, in the order of the navigation. */
   readonly published: readonly Document[];
   /** Source files that the documents link to. */
   readonly sources: readonly string[];
@@ -50,7 +50,7 @@ export async function readDocuments({ root, navigation, highlight, edition }: Re
 }
 
 interface FoundDocuments {
-  /** In the order of the navigation. */
+  /** The documents that get a page, in the order of the navigation. */
   readonly published: readonly string[];
   readonly problems: readonly Problem[];
 }

@@ -35,7 +35,8 @@ export function renderPages(
     ] as const;
   });
   const sourcePages = sources.map((file) => {
-    // In a project, a file of labs/ is the student's. `npx typekv docs` shows it there.
+    // In a project, the files of labs/ are the student's own. Leave a placeholder, which `npx typekv docs` fills in
+    // there.
     const code = !edition.isCheckout && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
     const [page, body] = [sourcePath(file), `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`];
     return [page, pageTemplate({ page, title: file, body, headings: [], sidebar, wide: true })] as const;
@@ -52,7 +53,9 @@ function withPlaygroundLink(body: string, page: string): string {
   return body.replace('</h1>\n', (end) => `${end}${link}\n`);
 }
 
-/** A source file has a page, so that links to it work without the repository. */
+/**
+ * A source file as highlighted HTML. Each linked source file gets a page, so that links work without the repository.
+ */
 function highlighted(markdown: Markdown, root: string, file: string): string {
   const text = decodeText(readFileSync(join(root, file)));
   const language = extname(file).slice(1);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { buildSite } from './build-site';
 import type { Highlighter } from './markdown';
 
-/** Does not highlight code: shiki cannot be loaded within jest, and the tests do not check colours. */
+/** A highlighter that does nothing: shiki cannot be loaded within jest, and the tests do not check colours. */
 export const PLAIN: Highlighter = () => undefined;
 
 /** A project in a temporary folder, for tests of the program. */

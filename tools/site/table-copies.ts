@@ -9,8 +9,8 @@ import { TABLES } from './containers';
 const BLOCK = /^::: (\S+)(.*)\n([\s\S]*?)^:::$/gm;
 
 /**
- * A page whose generated tables are also in its file, as Markdown: so they can be read on a disk and on a Git host. The
- * site does not use these copies; see `withoutTables`.
+ * Writes the generated tables into a page's Markdown, so that they can be read in an editor and on a Git host. The site
+ * does not use these copies; see `withoutTables`.
  */
 export function withTables(page: string): string {
   return page.replace(BLOCK, (block: string, name: string, words: string) => {
@@ -21,14 +21,14 @@ export function withTables(page: string): string {
   });
 }
 
-/** The page without these copies. Each line keeps its number. */
+/** Removes the copies of the generated tables from a page. Line numbers are preserved. */
 export function withoutTables(page: string): string {
   return page.replace(BLOCK, (block: string, name: string, words: string, content: string) =>
     name in TABLES ? `::: ${name}${words}\n${content.replace(/.+/g, '')}:::` : block,
   );
 }
 
-/** Writes the tables of today into the files of the pages. */
+/** Regenerates the tables in the pages' Markdown files. */
 export function updateTables(root: string, files: readonly string[]): void {
   for (const file of files) {
     const path = join(root, file);
@@ -47,7 +47,7 @@ function markdownTable(html: string): string {
   return [head, `|${' --- |'.repeat(rows[0]!.length)}`, ...others].join('\n');
 }
 
-/** Entities such as `&lt;` also work in Markdown, but not in code. */
+/** Converts an HTML cell to Markdown. Entities such as `&lt;` also work in Markdown, except in code. */
 function markdownOf(cell: string): string {
   return cell
     .replace(/<code>(.*?)<\/code>/g, (_, code: string) => `\`${plain(code)}\``)

@@ -27,7 +27,7 @@ function withoutComments(text: string): string {
   for (let token = scanner.scan(); token !== ts.SyntaxKind.EndOfFileToken; token = scanner.scan()) {
     kept += isPlainComment(token, scanner.getTokenText()) ? COMMENT : scanner.getTokenText();
   }
-  // A line that held nothing but the comment goes with it.
+  // Remove the whole line if it contained only the comment.
   return kept
     .replace(/\n[ \t]*\0[ \t]*(?=\n)/g, '')
     .replace(/[ \t]*\0/g, '')

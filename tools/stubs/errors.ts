@@ -3,7 +3,7 @@ export class UnstubbableReference extends Error {
   override readonly name = 'UnstubbableReference';
 }
 
-/** Writing would lose work that is only in labs/. */
+/** Writing the stubs would overwrite work that exists only in labs/. */
 export class UnsavedWork extends Error {
   override readonly name = 'UnsavedWork';
 }

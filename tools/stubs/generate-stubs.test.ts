@@ -20,7 +20,7 @@ function generate(options: { check: boolean; force?: boolean }) {
   return generateStubs({ root: tree.root, ...options });
 }
 
-/** A tree whose labs/ is as it should be, committed. */
+/** A tree with an up-to-date, committed labs/. */
 async function finishedTree(): Promise<SmallTree> {
   tree = new SmallTree({ ...REFERENCE, '.gitignore': '*.log\n' });
   await generate({ check: false });

@@ -20,7 +20,7 @@ export interface StubOptions {
 export interface StubResult {
   /** The text of every file of labs/, by its path from the root: `labs/lab1/raw-api.ts`. */
   readonly files: Map<string, string>;
-  /** How labs/ differed from it, one line per file. Without `check`, these files were changed. */
+  /** How labs/ differed from the generated files, one line per file. Without `check`, these files were updated. */
   readonly differences: string[];
 }
 
@@ -89,7 +89,7 @@ function refuseToLose(unsaved: readonly string[]): void {
   );
 }
 
-/** A file that does not belong in labs/ is removed; git has it. */
+/** Writes a file, or removes it if it does not belong in labs/. Git can restore it. */
 function replace(file: string, text: string | undefined): void {
   if (text === undefined) return fs.rmSync(file);
   fs.mkdirSync(path.dirname(file), { recursive: true });

@@ -52,14 +52,17 @@ function isMember(parent: Node): boolean {
   return Node.isClassDeclaration(parent.getParent()) || Node.isEnumMember(parent);
 }
 
-/** A name after `typeof` in a type, in an interface or after `implements` is removed together with the types. */
+/**
+ * Whether an identifier is used as a value or only as a type. A name after `typeof` in a type, in an interface, or
+ * after `implements` counts as a type.
+ */
 function useOf(identifier: Identifier): Use {
   const isType =
     ts.isPartOfTypeNode(wholeName(identifier).compilerNode) || identifier.getFirstAncestorByKind(SyntaxKind.TypeQuery);
   return isType ? 'type' : 'value';
 }
 
-/** `a.b.c` for its `a`: the whole name shows how it is used. */
+/** The whole qualified name that an identifier starts: `a.b.c` for `a`. Its context shows how the name is used. */
 function wholeName(identifier: Identifier): Node {
   let name: Node = identifier;
   for (

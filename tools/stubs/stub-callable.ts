@@ -18,8 +18,8 @@ type Callable =
   | SetAccessorDeclaration;
 
 /**
- * The signature of `callable` with a body that only throws. `what` is what the error says is missing, `lab1: rawGet`.
- * A signature without a body (an overload, an abstract method) stays as it is.
+ * The signature of `callable` with a body that only throws. `what` names the function in the error: `lab1: rawGet`. A
+ * signature without a body (an overload, an abstract method) is unchanged.
  */
 export function stubCallable(callable: Callable, what: string): string {
   const body = callable.getBody();
@@ -30,7 +30,7 @@ export function stubCallable(callable: Callable, what: string): string {
   return `${signature} ${throwingBody(what, callable)}`;
 }
 
-/** `{ throw new NotImplemented('…'); }` on three lines, for a function that stands as deep as `node`. */
+/** `{ throw new NotImplemented('…'); }` on three lines, indented to match `node`. */
 export function throwingBody(what: string, node: Node): string {
   const indent = Node.isClassDeclaration(node.getParent()) ? '  ' : '';
   const quoted = `'${what.replace(/[\\']/g, '\\$&')}'`;

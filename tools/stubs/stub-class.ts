@@ -28,7 +28,7 @@ export function stubClass(declaration: ClassDeclaration, part: string): string {
   return text === '' ? `${heading} {}` : `${heading} {\n${text}\n}`;
 }
 
-/** In the order of the source, overloads included. */
+/** The members of a class in source order, including overloads. */
 function membersOf(declaration: ClassDeclaration): Member[] {
   return declaration.forEachChildAsArray().filter(isMember);
 }
@@ -40,7 +40,10 @@ function isMember(node: Node): node is Member {
   return Node.isPropertyDeclaration(node) || Node.isClassStaticBlockDeclaration(node);
 }
 
-/** A private constructor stays: it is part of the contract that no other code may construct the class. */
+/**
+ * Whether a member is left out of the stub. A private constructor stays, because the contract says that no other code
+ * may construct the class.
+ */
 function isDropped(member: Member): boolean {
   if (Node.isClassStaticBlockDeclaration(member)) return true;
   return isHidden(member) && !(Node.isConstructorDeclaration(member) && member.getBody());
@@ -59,7 +62,8 @@ function stubMember(member: Member, what: string): string {
 }
 
 /**
- * A given field keeps its initial value. One without an initial value would get it from a constructor, which is a stub.
+ * The text of a `@given` member. A given field needs an initializer: otherwise the constructor would set it, and that
+ * is a stub.
  */
 function givenText(member: Member, what: string): string {
   return Node.isPropertyDeclaration(member) && !member.hasInitializer() ? stubField(member, what) : member.getText();

@@ -7,8 +7,8 @@ import { UnstubbableReference } from './errors';
 import { stubFile } from './stub-file';
 
 /**
- * The stub of `reference` without its first line, which is the same in all; it must leak nothing and stay as it is when
- * made again.
+ * The stub of `reference`, without the first line that all stubs share. Asserts that it leaks nothing, and that
+ * stubbing it again does not change it.
  */
 function stub(reference: string): string {
   const text = stubFile('lab1', reference);

@@ -34,7 +34,7 @@ function guide(part: string): string {
   );
 }
 
-/** A file with private declarations only stays a module. */
+/** The statements of the stub. A file with only private declarations must still be a module. */
 function stubBody(reference: SourceFile, part: string): string {
   let body = '';
   let before: Statement | undefined;
@@ -70,7 +70,7 @@ function stubStatement(statement: Statement, part: string): string | undefined {
   return isType ? statement.getText() : undefined;
 }
 
-/** `export {}` exports nothing; a stub that needs it gets its own. */
+/** The text of a re-export. `export {}` is dropped, because it is added again if the stub needs it. */
 function reExport(statement: Statement): string | undefined {
   if (!Node.isExportDeclaration(statement)) throw badForm(statement);
   if (statement.hasModuleSpecifier()) return statement.getText();
@@ -83,7 +83,7 @@ function badForm(statement: Statement): UnstubbableReference {
   return new UnstubbableReference(`line ${statement.getStartLineNumber()}: ${advice}`);
 }
 
-/** Types that a signature names must be in the stub too. */
+/** Throws if a signature names a type that was left out of the stub. */
 function refuseDropped(reference: SourceFile, draft: SourceFile): void {
   const kept = declaredNames(draft);
   const dropped = topLevelNames(reference).filter((name) => !kept.has(name));

@@ -4,8 +4,8 @@ import { UnstubbableReference } from './errors';
 import { literalType } from './literal-type';
 
 /**
- * The edits that make the parameters of a stub: default values go, and the parameter becomes optional; private and
- * protected parameter properties become plain parameters; defaults inside a pattern go.
+ * The edits that turn parameters into those of a stub. A default value is removed, and its parameter becomes optional.
+ * Private and protected parameter properties become plain parameters. Defaults inside a pattern are removed.
  */
 export function stubParameters(parameters: readonly ParameterDeclaration[], owner: string): Edit[] {
   return parameters.flatMap((parameter, index) => {
@@ -28,9 +28,7 @@ function declarationEdits(parameters: readonly ParameterDeclaration[], index: nu
   return bindingDefaults(parameter.getNameNode());
 }
 
-/**
- * `limit = 10` becomes `limit?: number`, or `limit: number | undefined` where a parameter that must be given follows.
- */
+/** `limit = 10` becomes `limit?: number`, or `limit: number | undefined` if a required parameter follows. */
 function optionalEdit(parameters: readonly ParameterDeclaration[], index: number, owner: string): Edit {
   const parameter = parameters[index]!;
   const type = parameter.getTypeNode()?.getText() ?? literalType(parameter.getInitializer());
@@ -45,7 +43,7 @@ function optionalEdit(parameters: readonly ParameterDeclaration[], index: number
   return { start: parameter.getNameNode().getStart(), end: parameter.getEnd(), text };
 }
 
-/** Function types and conditional types bind less tightly than a union. */
+/** Parenthesizes a type for use in a union. Function types and conditional types bind less tightly than a union. */
 function inUnion(type: string): string {
   return /=>|\?/.test(type) ? `(${type})` : type;
 }

@@ -11,7 +11,7 @@ import { givenPathsOf } from '#grader/zoo/inject-mutant';
 import type { KnownKill } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
 
-/** As `--json` writes it. */
+/** The result of one mutant, in the format of `--json`. */
 export interface ZooResult {
   readonly part: string;
   /** The mutant's name. */
@@ -22,10 +22,10 @@ export interface ZooResult {
   readonly by: readonly string[];
   /** The property that the first test found violated. `null` if the mutant survived. */
   readonly rule: string | null;
-  /** `null` for a test on real sockets, and if the mutant survived. */
+  /** The seed that killed the mutant. `null` for a test on real sockets, and if the mutant survived. */
   readonly seed: number | null;
   readonly virtualSeconds: number;
-  /** Measured by `--shrink`. */
+  /** The number of events in the shrunk run. Measured only with `--shrink`. */
   readonly eventsShrunk: number | null;
   /** CPU time of confirming and shrinking the failure. Measured by `--shrink`. */
   readonly shrinkSeconds: number;
@@ -74,7 +74,8 @@ export async function killMutant(
   };
   let result = survived(mutant);
   for (const plan of plansFor(tests, known)) {
-    // Only shrinking needs a confirmation in another process: `--quick` confirms every kill in another process anyway.
+    // Confirm the failure in another process only for shrinking. `--quick` confirms every kill in another process
+    // anyway.
     const [run] = await runTests(pool, folders, [plan], { confirm: shrink });
     for (const path of run!.overlaid) unloaded.delete(path);
     if (run!.verdict() !== 'pass') result = withFailure(result, run!);
@@ -93,7 +94,9 @@ function plansFor(all: readonly PlannedTest[], known: KnownKill | undefined): re
   return plans.map((plan) => (known.seed === null ? plan : { ...plan, firstSeed: known.seed, seeds: 1 }));
 }
 
-/** Property, seed and seconds are those of the first test that killed it. */
+/**
+ * Adds a test's failure to the result. The property, seed and time are those of the first test that killed the mutant.
+ */
 function withFailure(result: ZooResult, run: TestRun): ZooResult {
   const { seed, failure } = run.smallestFailure!;
   // An internal error is not a kill.

@@ -58,7 +58,7 @@ test('a quick run runs only the known test and seed', async () => {
   const replay = async (test: string, seed: number): Promise<ZooResult> =>
     (await grade([mutant], { [mutant.id]: { test, seed } }))[0]!;
   expect(await replay('lab1/scan-bounds', 4)).toMatchObject({ caught: true, by: ['lab1/scan-bounds'], seed: 4 });
-  // Other tests would kill it.
+  // The mutant survives the replayed test, although other tests would kill it.
   expect(await replay('lab1/put-then-get', 1)).toMatchObject({ caught: false, by: [] });
 });
 

@@ -15,7 +15,10 @@ export interface KillAllOptions extends Pick<KillOptions, 'pool' | 'all' | 'shri
   readonly known: KnownKills | undefined;
 }
 
-/** Enough to keep the pool busy, although the tests of one mutant run one after the other. */
+/**
+ * The number of mutants that are graded concurrently. It is enough to keep the pool busy, although each mutant's tests
+ * run sequentially.
+ */
 const MUTANTS_IN_FLIGHT_MAX = 16;
 
 /** Injects each mutant and grades it. Many are in flight at a time; the results come in the order of `mutants`. */

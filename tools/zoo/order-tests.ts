@@ -14,10 +14,10 @@ import { readKnownKills } from '#grader/zoo/known-kills';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 
-/** Killed mutants that a test without any counts as, so that cheap tests come first among these, too. */
+/** A test without any kills counts as having this many, so that cheap tests come first among those, too. */
 const UNKNOWN_KILLS = 0.1;
 
-/** Seconds. A shorter time is rounded to 0. */
+/** The minimum time of a test, in seconds. Shorter times appear as 0 in the results. */
 const MIN_SECONDS = 0.01;
 
 const results = JSON.parse(decodeText(readFileSync(process.argv[2]!))) as GradeResults;
@@ -28,7 +28,7 @@ function killsPerSecond({ id, cpuSeconds, seedsRun }: TestResult): number {
   return kills / Math.max(MIN_SECONDS, cpuSeconds / Math.max(1, seedsRun));
 }
 
-// Each folder has a suite of its own, which a worker loads when its first test runs.
+// Keep the tests of a folder together: each folder has its own suite, which a worker loads when its first test runs.
 const inOrder = PART_FOLDERS.flatMap((folder) => {
   const inFolder = results.parts.filter(({ part }) => PARTS.some((one) => one.name === part && one.folder === folder));
   return inFolder.flatMap(({ tests }) => tests).sort((left, right) => killsPerSecond(right) - killsPerSecond(left));

@@ -20,9 +20,9 @@ export interface RebaseOptions {
 }
 
 /**
- * Carries the patches of the zoo over edits of the reference.
+ * Rebases the patches of the zoo onto the edited reference.
  *
- * @returns `internalError` if some mutants need a person
+ * @returns `internalError` if some mutants need manual work
  */
 export function rebaseZoo(mutants: readonly Mutant[], { base = 'HEAD', renames, isResolved }: RebaseOptions): ExitCode {
   const typeCheck = new MutantTypeCheck();

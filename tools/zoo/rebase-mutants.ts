@@ -24,7 +24,7 @@ export interface RebaseReport {
   readonly toEdit: readonly string[];
 }
 
-/** Carries each mutant, type-checks it, and writes the patch if it changed. */
+/** Rebases each mutant, type-checks it, and writes its patch if it changed. */
 export function* rebaseMutants(
   mutants: readonly Mutant[],
   edit: ReferenceEdit,

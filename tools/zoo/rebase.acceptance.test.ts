@@ -1,4 +1,4 @@
-/** Mutants carried over edits of a small reference, in a git repository of its own. */
+/** Rebases mutants onto edits of a small reference, in a temporary git repository. */
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,7 +53,7 @@ const CONFIG = {
   include: ['reference'],
 };
 
-/** Type checks and calls of git, on a busy machine. */
+/** The folder of the temporary repository. */
 let root: string;
 let mutant: Mutant;
 
@@ -122,7 +122,7 @@ test('a hunk follows its lines, and the description stays as it was', () => {
   expect(patchNow()).toBe(
     PATCH.replace('@@ -3,7 +3,8 @@', '@@ -6,7 +6,8 @@').replace('How many members', 'The number of members that'),
   );
-  // Again, from the same revision: nothing is left to do.
+  // Rebasing again from the same revision changes nothing.
   expect(rebase()).toMatchObject({ isCarried: false, problems: [] });
 });
 
@@ -156,7 +156,7 @@ test('a conflict leaves the patch as it was, and becomes a patch by --resolved o
   expect(resolve()).toMatchObject({ isCarried: true, problems: [] });
   expect(mutatedNow()).toBe(BEGINNING + CONFLICTING.replace('1 + half', 'half'));
   expect(patchNow().startsWith(DESCRIPTION)).toBe(true);
-  // The resolved patch is not carried from the old one again, and its files are gone.
+  // A resolved patch is not rebased from its old version again, and its conflict files are removed.
   expect(rebase()).toMatchObject({ isCarried: false, problems: [] });
   expect(resolve).toThrow('has no edited files. Run without --resolved first.');
 });
@@ -230,7 +230,7 @@ test('a mutant that no longer type-checks is carried, and its errors are reporte
     problems: [expect.stringMatching(/^reference\/lab1\/count\.ts:9: The left-hand side of an arithmetic operation/)],
   });
   expect(patchNow()).not.toBe(PATCH);
-  // It can be edited like a conflict.
+  // The file with the type error can be edited and resolved like a conflict.
   edit(mutatedNow().replace('members[0]!', 'members.length'), UNRESOLVED);
   expect(rebaseResolved(mutant, states(), new MutantTypeCheck(root))).toMatchObject({
     isCarried: true,
@@ -250,7 +250,7 @@ test('the files that import the mutated one are type-checked too', () => {
   expect(check.errorsOfMutant(new Map([[FILE, text]]))).toEqual([
     "reference/lab1/use.ts:3: Type 'string' is not assignable to type 'number'.",
   ]);
-  // The mutant after it starts from the reference again.
+  // The next mutant starts from the unmodified reference again.
   expect(check.errorsOfMutant(new Map([[FILE, MUTATED]]))).toEqual([]);
 });
 

@@ -16,7 +16,7 @@ import { decodeText } from '#kit/decode-text';
 
 import type { ReferenceHistory } from './reference-history';
 
-/** An edit of the reference, over which mutants are carried. */
+/** An edit of the reference, onto which mutants are rebased. */
 export interface ReferenceEdit {
   /** The project's folder. */
   readonly root: string;
@@ -28,7 +28,7 @@ export interface ReferenceEdit {
 export interface Rebased {
   /** The new text of the patch; `undefined` if it stays as it is. */
   readonly patch?: string;
-  /** The mutated files, complete; `undefined` if the mutant could not be carried. */
+  /** The complete mutated files; `undefined` if the mutant could not be rebased. */
   readonly mutated?: Files;
   /** The problem that a person must solve, with the reference file. */
   readonly problem?: string;
@@ -36,12 +36,12 @@ export interface Rebased {
   readonly unresolved?: Files;
 }
 
-/** Carries one mutant from the reference at the revision to the reference in the working tree. It writes nothing. */
+/** Rebases one mutant from the reference at the revision onto the reference in the working tree. It writes nothing. */
 export function rebaseMutant(mutant: Mutant, edit: ReferenceEdit): Rebased {
   const patch = decodeText(readFileSync(mutant.file));
   const committed = edit.history.before(relative(edit.root, mutant.file).replaceAll('\\', '/'));
   if (committed === undefined || committed === patch) return carry(patch, patch, edit);
-  // The patch was changed since the revision, by hand or by `--resolved`. Where it fits, that change is never lost.
+  // The patch was changed since the revision, by hand or by `--resolved`. Keep that change if the patch applies.
   const { history } = edit;
   const mutated = tryPatch(patch, (path) => history.now(path));
   if (mutated !== undefined) return { mutated };
@@ -111,7 +111,7 @@ function merge(patch: string, { before, mutated, now, history }: ThreeStates): R
   };
 }
 
-/** The mutation must change as many lines as before. */
+/** Detects a mutation that the edit has partly absorbed: the rebased patch must change as many lines as before. */
 function partAbsorbed(before: string, carried: string): string | undefined {
   const [old, now] = [linesChanged(before), linesChanged(carried)];
   return old === now
@@ -123,7 +123,10 @@ function linesChanged(diff: string): number {
   return [...diff.matchAll(/^(?:\+(?!\+\+ )|-(?!-- ))/gm)].length;
 }
 
-/** Whole words only; also in comments and strings. All renames happen at once, so that two names can be swapped. */
+/**
+ * Renames identifiers in files: whole words only, also in comments and strings. All renames happen at once, so that two
+ * names can be swapped.
+ */
 function renamed(files: Files, renames: ReadonlyMap<string, string>): Files {
   if (renames.size === 0) return files;
   const names = [...renames.keys()].map((name) => name.replaceAll('$', '\\$')).join('|');

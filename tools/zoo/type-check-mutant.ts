@@ -16,8 +16,8 @@ export class MutantTypeCheck {
   private readonly options: ts.CompilerOptions;
   private readonly reference: readonly string[];
   /**
-   * The files that each file of the reference imports. A mutant's own imports do not matter, since its files are
-   * checked.
+   * The files that each file of the reference imports. A mutant's own imports do not matter, because its files are
+   * always checked.
    */
   private readonly imports: ReadonlyMap<string, readonly string[]>;
   /** The files of given code that any mutant so far has changed. Their importers are not checked. */
@@ -30,7 +30,7 @@ export class MutantTypeCheck {
 
   /** @param root a folder with `tsconfig.reference.json`, whose `reference/` is read once */
   constructor(root: string = PROJECT_ROOT) {
-    // As the compiler names the files that it resolves, with slashes on every system.
+    // Normalize the path as the compiler does for the files that it resolves: with forward slashes on every system.
     this.root = realpathSync(root).replaceAll(sep, '/');
     const config = ts.getParsedCommandLineOfConfigFile(
       posix.join(this.root, 'tsconfig.reference.json'),
@@ -91,7 +91,7 @@ export class MutantTypeCheck {
 
   private withImporters(files: readonly string[]): readonly string[] {
     const found = new Set(files);
-    // The iteration of a set includes what is added during it.
+    // Iterating a set also visits the elements that are added meanwhile, so this finds indirect importers, too.
     for (const file of found) {
       for (const [importer, imported] of this.imports) if (imported.includes(file)) found.add(importer);
     }

@@ -14,7 +14,7 @@ import { findSandbox } from './sandbox';
 
 jest.mock('node:child_process', () => ({ ...jest.requireActual<object>('node:child_process'), spawn: jest.fn() }));
 
-/** The time is over at the first check, unless another limit comes first. */
+/** With 0 minutes, the time limit is exceeded at the first check, unless another limit is exceeded first. */
 const LIMITS = { bytes: 100 * 2 ** 20, processes: 3, minutes: 0 };
 const SETTINGS: JobSettings = { options: { parts: ['lab1'], assumed: [], seeds: null, seedBase: 1 } };
 

@@ -8,7 +8,7 @@ import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
 import type { JobSettings } from './job';
 import type { Sandbox } from './sandbox';
 
-/** What the grade of one submission may use, with all its processes. */
+/** The resource limits for grading one submission, summed over all its processes. */
 export interface GradeLimits {
   readonly bytes: number;
   readonly processes: number;
@@ -36,7 +36,7 @@ export type ProcessEnd =
 
 const CHECK_MS = 1_000;
 const KEPT_CHARACTERS = 2_000;
-/** A shell, and bubblewrap, add the number of the signal to 128. */
+/** The exit code after SIGKILL: a shell, and bubblewrap, add the signal's number to 128. */
 const KILLED_CODE = 128 + 9;
 
 /** The process that grades one submission, with its limits. */
@@ -63,7 +63,7 @@ export class GradeProcess {
       'harness/workers/pool/end-with-parent.js',
       'teach/class/jobs/grade-program.ts',
     ].map((path) => join(PROJECT_ROOT, path));
-    // In a sandbox, bubblewrap ends the program with its parent.
+    // In a sandbox, bubblewrap already kills the program when its parent exits.
     const ending = sandbox === undefined ? ['-r', endWithParent!] : [];
     const command = [
       process.execPath,
@@ -95,7 +95,7 @@ export class GradeProcess {
 
   private checkLimits(): void {
     const { bytes, processes, minutes } = this.limits;
-    // Without a table, only the time is limited. See `missingLimits`.
+    // If the system has no process table, only the time limit applies. See `missingLimits`.
     const use = treeUse(this.child.pid!, this.system.processes() ?? []);
     if (use.bytes > bytes) this.stop(`used more than ${Math.round(bytes / 1024 ** 2)} MB of memory`);
     else if (use.processes > processes) this.stop(`had more than ${quantity(processes, 'process', 'processes')}`);
@@ -111,7 +111,7 @@ export class GradeProcess {
   private describe(exit: Exit): ProcessEnd {
     const { code } = exit;
     const signal = this.system.signalOf(exit, this.stderr.trim() !== '');
-    // What it has started must not outlive it.
+    // Kill the program's child processes, which must not outlive it.
     this.kill();
     if (this.limit !== undefined) return { kind: 'failed', reason: `The grade ${this.limit}.` };
     if (code === 0) return { kind: 'done' };

@@ -22,11 +22,12 @@ const [, , resultsFile, settings] = process.argv;
 
 async function grade({ options, only, solution: name = 'labs', loadsLaterParts }: JobSettings): Promise<JobResults> {
   const begun = process.hrtime.bigint();
-  // One process at a time: the other cores grade other submissions.
+  // Use one worker: the other cores grade other submissions.
   const pool = makePool(1);
   const selection = selectTests(options, only);
   const folder = resolve('labs');
-  // The name is for commands. That of the reference would mean the reference of this checkout.
+  // `name` is only for printed commands. Do not use it to find the folders: `reference` would mean this checkout's
+  // reference.
   const code = { solution: { name, folder }, assumed: selection.assumed };
   const folders = foldersFor(
     { name: 'labs', folder },

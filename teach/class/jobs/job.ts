@@ -5,7 +5,7 @@ import type { GradeResults } from '#grader/run/results';
 /** What is graded, and how. */
 export interface JobSettings {
   readonly options: ClassOptions;
-  /** Only this test, with these seeds: a part of a soak. */
+  /** Runs only this test with these seeds, as one job of a soak. */
   readonly only?: { readonly test: string; readonly firstSeed: number; readonly seeds: number };
   /** The solution as the commands in the results name it. Default: `labs`, as in the student's project. */
   readonly solution?: string;
@@ -30,19 +30,19 @@ export function encodeFiles(files: Iterable<readonly [string, Uint8Array]>): Gra
 export type JobEnd = ({ readonly kind: 'graded' } & JobResults) | FailedEnd;
 
 /**
- * What the program of a grade writes. The submission has run in the same process, so these data are checked before they
- * are used.
+ * The results that the grading program writes. The submission ran in the same process, so they are validated before
+ * use.
  */
 export interface JobResults {
   readonly results: GradeResults;
-  /** Their paths begin with `reports/`. */
+  /** The failure reports. Their paths begin with `reports/`. */
   readonly reports: readonly ReportSource[];
 }
 
-/** The submission has no results. */
+/** The outcome of a job that produced no results. */
 export interface FailedEnd {
   readonly kind: 'failed';
-  /** A sentence. */
+  /** Why the job failed, as a sentence. */
   readonly reason: string;
 }
 
@@ -50,6 +50,6 @@ export interface FailedEnd {
 export interface JobQueue {
   /** Never rejects because of a submission. Jobs start in the order of the calls. */
   run(job: GradeJob): Promise<JobEnd>;
-  /** Ends all jobs. Those that have not finished have no end. */
+  /** Stops all jobs. The promises of unfinished jobs never resolve. */
   close(): Promise<void>;
 }

@@ -3,9 +3,7 @@ import type { GradeJob, JobEnd, JobQueue } from './job';
 import { KILLED, RunningJob } from './run-job';
 import type { Sandbox } from './sandbox';
 
-/**
- * A job whose process was killed from outside runs again. After this number of times, the reason is probably permanent.
- */
+/** A job whose process was killed from outside is retried. After this many kills, the cause is probably permanent. */
 export const KILLS_MAX = 3;
 
 export const KILLED_TOO_OFTEN: JobEnd = {

@@ -4,8 +4,8 @@ import path, { type PlatformPath } from 'node:path';
 const WINDOWS_SOURCE = /(?<![\w.-])(?:[\w.-]+\\\\)+[\w.-]+\.[jt]s\b/g;
 
 /**
- * Removes the places of two folders from the results of a grade, so that they are equal on every machine. Stacks and
- * the messages of compilers name files by whole paths, or relative to the working directory.
+ * Removes two machine-specific path prefixes from the results of a grade, so that they are equal on every machine.
+ * Stacks and compiler messages name files by absolute paths, or relative to the working directory.
  *
  * @param json JSON, in which `\` is escaped
  * @param folder the working directory of the grade
@@ -17,7 +17,7 @@ export function withoutMachinePaths(
   root: string,
   { relative, sep }: PlatformPath = path,
 ): string {
-  // The relative path may end with the whole one.
+  // Replace the relative path first, because it may end with the absolute one.
   const places = [relative(folder, root), root, folder];
   const shortened = places.reduce((text, place) => text.replaceAll(JSON.stringify(place + sep).slice(1, -1), ''), json);
   return sep === '/' ? shortened : shortened.replaceAll(WINDOWS_SOURCE, (source) => source.replaceAll('\\\\', '/'));

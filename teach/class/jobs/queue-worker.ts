@@ -17,7 +17,7 @@ export interface QueueWorkerOptions {
 }
 
 const DEFAULT_LOCK_MS = 20_000;
-/** For a run that was interrupted and continues. */
+/** How long results stay in Redis, so that an interrupted run can resume. */
 const RESULTS_SECONDS = 3_600;
 
 /** Takes jobs from a shared queue and runs them on this machine. */
@@ -36,10 +36,10 @@ export class QueueWorker {
       concurrency: size,
       lockDuration: lockMs,
       stalledInterval: lockMs / 2,
-      // The first run is none of these.
+      // This counts only the retries, not the first attempt.
       maxStalledCount: KILLS_MAX - 1,
     });
-    // It connects again by itself.
+    // Ignore connection errors: the worker reconnects by itself.
     this.worker.on('error', () => undefined);
   }
 

@@ -25,12 +25,12 @@ export async function connectToRedis(url: string): Promise<Redis> {
     return redis;
   } catch (error) {
     redis.disconnect();
-    // Without the address: it may contain a password.
+    // Do not print the address: it may contain a password.
     throw new UsageError(`--queue: there is no connection to the server (${problem || (error as Error).message}).`);
   }
 }
 
-/** Machines with another TypeKV use another queue: their results could differ. */
+/** The name of the queue. It differs between TypeKV versions, because their results could differ. */
 export function queueName(): string {
   const state = typekvState(PROJECT_ROOT, readLastState());
   assert(state !== undefined, 'the files of TypeKV cannot be read');

@@ -13,11 +13,13 @@ import type { GradeJob, JobEnd, JobResults } from './job';
 import { withoutMachinePaths } from './machine-paths';
 import type { Sandbox } from './sandbox';
 
-/** How a job ended that may run again: another program, or the operating system, has killed its process. */
+/**
+ * The outcome of a job whose process was killed by another program or the operating system. Such a job can be retried.
+ */
 export const KILLED = Symbol('killed');
 
 const RESULTS_FILE = 'results.json';
-/** Reports of many failures have some megabytes. */
+/** The maximum size of a results file. With the reports of many failures, it has some megabytes. */
 const RESULTS_BYTES_MAX = 500_000_000;
 
 /** A job that runs on this machine. */
@@ -46,7 +48,7 @@ export class RunningJob {
     try {
       removeFolder(this.folder);
     } catch {
-      // A temporary folder that stays in use must not end the grade of the class.
+      // Ignore the error: a temporary folder that is still in use must not stop the grading of the class.
     }
   }
 
@@ -60,7 +62,7 @@ export class RunningJob {
       : { kind: 'graded', ...results };
   }
 
-  /** Only from a regular file: a link could lead to a file of the instructor. */
+  /** Reads the results, but only from a regular file: a link could lead to a file of the instructor. */
   private readResults(): JobResults | undefined {
     const file = join(this.folder, RESULTS_FILE);
     const status = lstatSync(file, { throwIfNoEntry: false });

@@ -9,7 +9,7 @@ import { PROJECT_ROOT } from '#grader/root';
 /** How a program is started so that it reaches nothing but its own folder. */
 export interface Sandbox {
   /**
-   * The command that runs a command in it.
+   * Wraps a command so that it runs in the sandbox.
    *
    * @param folder the only folder that the program may write, except for `labs/` in it
    * @param assumed the folders of the parts that the program needs from the reference
@@ -17,7 +17,10 @@ export interface Sandbox {
   wrap(folder: string, words: readonly string[], assumed?: readonly string[]): readonly string[];
 }
 
-/** The system: programs and libraries, and what they need to know a name such as `localhost`. */
+/**
+ * The system paths that the sandbox can read: programs, libraries, and the files for resolving a name such as
+ * `localhost`.
+ */
 const SYSTEM = [
   '/usr',
   '/bin',
@@ -30,7 +33,7 @@ const SYSTEM = [
   '/etc/nsswitch.conf',
 ];
 
-/** What a grade loads of TypeKV, and what earlier processes have compiled. */
+/** The paths of TypeKV that a grade loads, including the compilation cache. */
 const OWN = [
   ...[
     'package.json',
@@ -85,7 +88,9 @@ function bubblewrap(): Sandbox {
   };
 }
 
-/** A link in the project, for example to the packages, is replaced by the folder itself. */
+/**
+ * The arguments that mount a path read-only. A symbolic link, for example to the packages, is replaced by its target.
+ */
 function readOnly(path: string): readonly string[] {
   return existsSync(path) ? ['--ro-bind', realpathSync(path), path] : [];
 }
@@ -100,7 +105,9 @@ export function withoutSandbox(problem: string): string {
   return `${problem} So the submissions run without a sandbox: use a container, or a user who has no other files.`;
 }
 
-/** Runs a program in the sandbox: it may be installed but forbidden, as in many containers. */
+/**
+ * Finds a working sandbox by running a program in it: bubblewrap may be installed but forbidden, as in many containers.
+ */
 export function findSandbox(system: System = THIS_SYSTEM): FoundSandbox {
   const reason = system.whyNot('sandbox');
   if (reason !== undefined) return { problem: `${reason}.` };

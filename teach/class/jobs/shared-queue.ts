@@ -10,7 +10,7 @@ import { connectToRedis, pack, queueName, resultsKey, unpackValue } from './redi
 const POLL_MS = 500;
 const CLOSE_MS_MAX = 3_000;
 
-/** The reason that BullMQ gives if the workers of a job died again and again. */
+/** Matches BullMQ's failure reason for a job whose workers died repeatedly. */
 const STALLED = /stalled more than/;
 
 /**
@@ -34,12 +34,12 @@ export class SharedQueue implements JobQueue {
     return new SharedQueue(redis, new Queue(queueName(), { connection: redis }));
   }
 
-  /** Equal jobs have equal ids, so a run that was interrupted finds the results of its jobs. */
+  /** Runs a job. Equal jobs have equal ids, so a resumed run finds the results of its earlier jobs. */
   async run(job: GradeJob): Promise<JobEnd> {
     const id = createHash('sha256').update(JSON.stringify(job)).digest('hex');
     const end = new Promise<JobEnd>((resolve) => this.waiting.set(id, resolve));
     if ((await this.redis.exists(resultsKey(this.queue.name, id))) === 1) return end;
-    // A failed one would not run again. One that is running stays.
+    // Remove an earlier job with this id, because a failed job would not run again. A running job is not removed.
     await this.queue.remove(id);
     await this.queue.add('grade', pack(job).toString('base64'), {
       jobId: id,
@@ -57,13 +57,13 @@ export class SharedQueue implements JobQueue {
   /** Removes the jobs that have not started. Workers finish the others, for the next run. */
   async close(): Promise<void> {
     clearInterval(this.timer);
-    // Without a server, it would never end.
+    // Use a timeout, because this would wait forever if the server is down.
     await Promise.race([this.leave(), new Promise((resolve) => setTimeout(resolve, CLOSE_MS_MAX).unref())]);
     this.redis.disconnect();
   }
 
   private async leave(): Promise<void> {
-    // A question that is open when the connection closes would be an error.
+    // Wait for the poll in flight, which would fail if the connection closed.
     await this.polling;
     await Promise.all([...this.waiting.keys()].map((id) => this.queue.remove(id)));
     await this.queue.close();
@@ -73,9 +73,7 @@ export class SharedQueue implements JobQueue {
     if (this.waiting.size > 0) this.polling ??= this.poll().finally(() => (this.polling = undefined));
   }
 
-  /**
-   * Asks for results instead of waiting for events: an event that is sent while the connection is lost would be missed.
-   */
+  /** Polls for results instead of subscribing to events, because events are missed while the connection is down. */
   private async poll(): Promise<void> {
     const ids = [...this.waiting.keys()];
     const found = await Promise.all(ids.map((id) => this.redis.exists(resultsKey(this.queue.name, id))));
@@ -88,7 +86,7 @@ export class SharedQueue implements JobQueue {
     const bytes = await this.redis.getBuffer(key);
     if (bytes === null) return;
     const end = unpackValue(bytes) as JobEnd;
-    // The next run tries again.
+    // Delete a failed result, so that the next run retries the job.
     if (end.kind === 'failed') await this.redis.del(key);
     this.finish(id, end);
   }

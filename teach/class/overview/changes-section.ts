@@ -27,7 +27,7 @@ function row(change: SubmissionChange): string {
 function filesOf({ kind, hasOtherFiles }: SubmissionChange): string {
   if (kind === 'new') return 'new submission';
   if (kind === 'missing') return 'no submission any more';
-  // The student has done nothing for these points.
+  // Say whether the files changed: if not, the student did not cause the difference.
   return hasOtherFiles ? 'other files' : 'the same files';
 }
 

@@ -15,7 +15,7 @@ interface FailedTest {
   readonly failed: readonly Failed[];
 }
 
-/** Tests below these are folded. */
+/** The number of tests that are shown. The rest are collapsed. */
 const TESTS_SHOWN = 10;
 
 const REASONS_SHOWN = 3;

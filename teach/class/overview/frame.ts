@@ -8,12 +8,12 @@ export function frame({ title, body, script }: Pick<StandalonePage, 'title' | 'b
   return standalonePage({ title, style: STYLE, body, foreign: body, script });
 }
 
-/** A name that somebody has chosen. Its direction does not change that of the text around it. */
+/** Markup for a user-chosen name. It is isolated, so that right-to-left text does not affect the text around it. */
 export function nameMarkup(name: string): string {
   return `<bdi>${text(name)}</bdi>`;
 }
 
-/** A link to a file of the class. Its path is relative, whatever it begins with. */
+/** A link to a file in the output folder. The path is always treated as relative, whatever it begins with. */
 export function linkTo(path: string, content: string, attributes = ''): string {
   return `<a href="./${text(encodeURI(path))}"${attributes}>${content}</a>`;
 }

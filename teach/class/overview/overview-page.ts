@@ -65,7 +65,7 @@ function summary({ submissions, possible, options }: ClassResults): string {
   return `${quantity(submissions.length, 'submission')}${middle}${seeds}${firstSeed}${assumed}`;
 }
 
-/** First on the page, because somebody must do something for them. */
+/** The section about submissions that were not graded. It comes first, because the instructor must act on them. */
 function withoutGrade({ submissions }: ClassResults): string | undefined {
   const unreadable = submissions.filter(({ state }) => state === 'unreadable');
   const open = submissions.filter(({ state }) => state === 'no verdict');

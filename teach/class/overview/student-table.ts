@@ -4,8 +4,8 @@ import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '
 import { idOfTest, linkTo, nameMarkup } from './frame';
 
 /**
- * With more tests, the table begins with the points by part: nobody reads so many columns, and a browser needs seconds
- * for them.
+ * With more tests than this, the table initially shows only the points per part. So many columns are unreadable, and
+ * slow to render.
  */
 const TESTS_SHOWN = 60;
 
@@ -40,7 +40,7 @@ interface PartColumns {
   readonly tests: readonly ClassTest[];
 }
 
-/** The script makes a button of it. */
+/** The header of a sortable column. The page's script turns it into a button. */
 function sorted(label: string, order = 'none'): string {
   return `<th scope="col" class="sort" aria-sort="${order}">${text(label)}</th>`;
 }

@@ -3,7 +3,7 @@ import { type CodeFiles, type Piece, normalize } from './normalize';
 
 /** A part of a file: whole lines. */
 export interface CodePlace {
-  /** `lab1/raw-api.ts` */
+  /** The path of the file: `lab1/raw-api.ts`. */
   readonly file: string;
   /** The number of the first line. */
   readonly line: number;
@@ -60,7 +60,10 @@ interface Match {
   readonly length: number;
 }
 
-/** The longest equal stretch from each fragment that both have. A stretch that continues another one is left out. */
+/**
+ * Finds the longest match that starts at each fragment that both submissions have. A match that only continues another
+ * one is skipped.
+ */
 function findMatches(
   left: readonly PieceOfFile[],
   right: readonly PieceOfFile[],
@@ -105,7 +108,7 @@ function placeOf({ file, text, nodes, starts, end }: PieceOfFile, from: number, 
   return { file, line, text: text.slice(begin, lineEnd < 0 ? undefined : lineEnd) };
 }
 
-/** The position of the code behind spaces and comments. */
+/** The position of the first code after whitespace and comments. */
 function skipSpace(text: string, from: number): number {
   SPACE.lastIndex = from;
   SPACE.test(text);

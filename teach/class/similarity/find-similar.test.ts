@@ -17,7 +17,7 @@ const some = independent.get('error-helper')!;
 const mapped = (files: CodeFiles, change: (text: string) => string): CodeFiles =>
   new Map([...files].map(([name, text]) => [name, change(text)]));
 
-/** Other names, values, types, comments and braces, and the functions in the reverse order. */
+/** A disguised copy: other names, values, types, comments and braces, and the functions in reverse order. */
 function disguised(files: CodeFiles): CodeFiles {
   return mapped(files, (text) => {
     const [imports, ...functions] = text.split(/\n\n(?=export |function )/);
@@ -82,7 +82,7 @@ test('copies of the reference are named as such, and are no pairs', () => {
 });
 
 test('what most of the class has counts little', () => {
-  // Everybody has the same requests, and a storage of their own.
+  // All students have the same request handlers, but each has a different storage.
   const storages = [...independent.values()].map((files) => files.get('lab1/standalone-storage.ts')!);
   const own = [...independent.values()].map((files) => files.get('lab1/raw-api.ts')!);
   const submissions = new Map(

@@ -3,11 +3,11 @@ import { fingerprints, fragmentHashes } from './fingerprints';
 import { type CodeFiles, normalize } from './normalize';
 
 export interface ClassCode {
-  /** By the keys of the submissions. */
+  /** The code of each submission, by its key. */
   readonly submissions: ReadonlyMap<string, CodeFiles>;
-  /** What students have been given. Everybody has it, so it says nothing. */
+  /** The code that students were given. It is ignored, because every submission has it. */
   readonly given: CodeFiles;
-  /** `undefined` in an edition without solutions. */
+  /** The reference solution; `undefined` in an edition without solutions. */
   readonly reference?: CodeFiles;
 }
 
@@ -15,21 +15,24 @@ export interface SimilarPair {
   readonly left: string;
   /** The key of a submission; `null`: the reference solution. */
   readonly right: string | null;
-  /** The equal part of the smaller submission, from 0 to 1. Code that many submissions have counts little. */
+  /**
+   * The fraction of the smaller submission that matches, from 0 to 1. Code that many submissions share has little
+   * weight.
+   */
   readonly share: number;
   readonly places: readonly EqualPlace[];
 }
 
-/** Independent solutions of the same tasks have up to a third in common. */
+/** The minimum share for reporting a pair. Independent solutions of the same tasks have up to a third in common. */
 const SHARE_MIN = 0.5;
 
 /**
- * The minimum of equal fingerprints, as if no other submission had them. Fewer are one or two functions, which others
- * write in the same way.
+ * The minimum total weight of the matching fingerprints, where a rare one weighs 1. Less is only one or two functions,
+ * which others may write in the same way.
  */
 const WEIGHT_MIN = 15;
 
-/** More pairs than anybody reads. The first ones are the most similar. */
+/** The maximum number of reported pairs. The most similar ones are kept. */
 const PAIRS_MAX = 200;
 
 /**
@@ -48,7 +51,7 @@ export function findSimilar({ submissions, given, reference }: ClassCode): reado
       ? []
       : [{ left: key, right: null, share, files: [files, reference!] }];
   });
-  // What the reference has too is a usual way to write it.
+  // Ignore fingerprints that the reference has too: they are just the usual way to write the code.
   const own = all.map((each) => ({ ...each, prints: [...each.prints].filter((print) => !referencePrints.has(print)) }));
   const found = [...likeReference, ...similarPairs(own)].sort((one, other) => other.share - one.share);
   return found.slice(0, PAIRS_MAX).map(({ left, right, share, files }) => {
@@ -105,12 +108,12 @@ function equalWeights(owners: readonly (readonly number[])[], count: number): Fl
   return sums;
 }
 
-/** Saves the time for fragments that nearly all submissions have. */
+/** Fragments with a smaller weight are skipped to save time. Nearly all submissions have them. */
 const NEGLIGIBLE = 0.05;
 
 /**
- * What a fragment says that `owners` of `count` submissions have: 1 if it is rare, near 0 if it is in most of them. In
- * a small class, nobody knows what is usual, so the class is taken for a little larger.
+ * The weight of a fragment that `owners` of `count` submissions have: 1 if it is rare, near 0 if most have it. A small
+ * class says little about what is usual, so its size is increased a little.
  */
 function weight(owners: number, count: number): number {
   const assumed = count + 8;

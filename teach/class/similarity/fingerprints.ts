@@ -6,7 +6,7 @@ import type { Piece } from './normalize';
  */
 export const FRAGMENT_NODES = 20;
 
-/** Of so many fragments that begin one after the other, one is compared. */
+/** The winnowing window: one fingerprint is chosen among this many consecutive fragments. */
 const WINDOW = 6;
 
 /**
@@ -34,7 +34,7 @@ function winnow(hashes: readonly number[]): number[] {
   return chosen;
 }
 
-/** 52 bits, so that different fragments of a class do not have the same hash by chance. */
+/** Hashes a fragment to 52 bits, so that collisions within a class are unlikely. */
 function hash(nodes: readonly number[], from: number): number {
   let high = 0x811c9dc5;
   let low = 0x9e3779b9;

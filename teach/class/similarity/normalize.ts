@@ -1,8 +1,8 @@
 import * as ts from 'typescript';
 
 /**
- * A function, or a statement outside of functions, without what a copy can change easily. Comments, formatting, names,
- * values, types and the order of functions make no difference.
+ * A function, or a top-level statement, in a normalized form. It ignores what a copy can easily change: comments,
+ * formatting, names, values, types and the order of functions.
  */
 export interface Piece {
   /** What the code does, one number per node of the syntax tree, from left to right. */
@@ -16,7 +16,7 @@ export interface Piece {
 /** The files of a student, of the reference, or of the stubs: `lab1/raw-api.ts` and its text. */
 export type CodeFiles = ReadonlyMap<string, string>;
 
-/** A longer file is not the work of a student. */
+/** The maximum length of a file that is compared. A longer file was not written by a student. */
 const CHARACTERS_MAX = 300_000;
 
 const SYNTAX = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
@@ -40,7 +40,10 @@ interface OpenPiece extends Piece {
   readonly starts: number[];
 }
 
-/** Operators before or behind an operand are no nodes of their own. They get numbers above those of all kinds. */
+/**
+ * Prefix and postfix operators are not nodes of their own. They get numbers from this offset on, above those of all
+ * syntax kinds.
+ */
 const OPERATORS = 1_000;
 
 class PieceReader {
@@ -74,7 +77,7 @@ class PieceReader {
 
 function kindOf(node: ts.Node): number {
   if (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) return OPERATORS + node.operator;
-  // One text can be written in several ways.
+  // Treat all forms of string literals and templates alike.
   if (ts.isStringLiteralLike(node) || ts.isTemplateExpression(node)) return ts.SyntaxKind.StringLiteral;
   return node.kind;
 }
@@ -83,7 +86,7 @@ const { SyntaxKind } = ts;
 
 const ALL_KINDS: readonly ts.SyntaxKind[] = Array.from({ length: SyntaxKind.Count }, (_, kind) => kind);
 
-/** Types, imports and modifiers are added and removed without a change of what the code does. */
+/** The ignored nodes: types, imports and modifiers can be added or removed without changing what the code does. */
 const WITHOUT_EFFECT: ReadonlySet<ts.SyntaxKind> = new Set([
   ...ALL_KINDS.filter((kind) => ts.isTypeNode({ kind } as ts.Node) || ts.isModifier({ kind } as ts.Node)),
   SyntaxKind.TypeParameter,

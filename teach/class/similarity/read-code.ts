@@ -28,7 +28,7 @@ function isSource(name: string): boolean {
   return name.endsWith('.ts') && !/\.(?:test|d)\.ts$/.test(name);
 }
 
-/** A file in an unknown encoding is like an empty one. */
+/** The text of a file. A file in an unknown encoding counts as empty. */
 function textOf(path: string): string {
   try {
     return decodeText(readFileSync(path));
@@ -38,7 +38,7 @@ function textOf(path: string): string {
   }
 }
 
-/** The code around the parts. Students read it, and use it as an example. */
+/** Reads the given code around the parts, which students read and may use as an example. */
 export function readGivenCode(): CodeFiles {
   const names = ['kit', 'cluster', 'sql'].flatMap((folder) => treeFiles(PROJECT_ROOT, folder)).filter(isSource);
   return new Map(names.map((name) => [name, textOf(join(PROJECT_ROOT, name))]));

@@ -5,10 +5,13 @@ import { pathToFileURL } from 'node:url';
 
 import { Unreadable } from './unreadable';
 
-/** A repository that takes longer is not that of a student's solution, or its server does not answer. */
+/**
+ * The timeout of a clone. If it takes longer, the repository is too large for a student's solution, or its server does
+ * not answer.
+ */
 const CLONE_MINUTES_MAX = 10;
 
-/** `https://host/ada/kv.git`, `ssh://…`, `git@host:ada/kv.git` */
+/** Whether a text is a git address: `https://host/ada/kv.git`, `ssh://…`, `git@host:ada/kv.git`. */
 export function isRepositoryAddress(text: string): boolean {
   return /^(?:https?|ssh|git|file):\/\//.test(text) || /^[\w.-]+@[\w.-]+:/.test(text);
 }
@@ -29,7 +32,7 @@ export async function cloneRepository(from: string, folder: string): Promise<voi
   const git = spawn('git', ['clone', '--quiet', '--depth=1', '--no-tags', '--single-branch', '--', address, folder], {
     stdio: ['ignore', 'ignore', 'pipe'],
     timeout: CLONE_MINUTES_MAX * 60_000,
-    // Nobody is there who could type a password, and a repository must not start a program.
+    // Run git non-interactively, and do not let a repository start a program.
     env: {
       ...process.env,
       GIT_TERMINAL_PROMPT: '0',

@@ -24,7 +24,10 @@ export async function openSubmission(files: FoundSubmission['files'], made: stri
   return openFolder(folder, made);
 }
 
-/** A repository is cloned. If a folder has no parts but an archive, the archive is the submission. */
+/**
+ * Finds the files of a submission in a folder. A git repository is cloned. If the folder has an archive but no parts,
+ * the archive is the submission.
+ */
 export async function openFolder(folder: string, made: string, depth = 0): Promise<string> {
   if (isBareRepository(folder)) {
     const clone = join(made, 'clone');

@@ -2,17 +2,19 @@
 export interface PlatformName {
   /** The student or group. */
   readonly student: string;
-  /** Equal for all files of one submission. */
+  /** Identifies the submission: it is equal for all of its files. */
   readonly submission: string;
   readonly isLate: boolean;
   /** The name that the student gave to the file; empty for a folder. */
   readonly file: string;
 }
 
-/** `Ada Lovelace_12345_assignsubmission_file_`: a folder, or the beginning of a file's name. */
+/** Matches Moodle's `Ada Lovelace_12345_assignsubmission_file_`: a folder, or the beginning of a file's name. */
 const MOODLE = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_file_?(?<file>.*)$/;
 
-/** `lovelaceada_LATE_123_4567_solution-1.zip`: the numbers are those of the student and of the file. */
+/**
+ * Matches Canvas's `lovelaceada_LATE_123_4567_solution-1.zip`. The numbers are the ids of the student and of the file.
+ */
 const CANVAS = /^(?<student>[^_]+)_(?:(?<late>late)_)?(?<id>\d+)_\d+_(?<file>.+)$/i;
 
 /** Canvas numbers the files of a student who has handed in again. */
@@ -25,7 +27,7 @@ export function platformName(name: string): PlatformName | undefined {
   return { student, submission: `${student}_${id}`, isLate: late !== undefined, file: file.replace(RESUBMITTED, '') };
 }
 
-/** Texts that students typed into a field of Moodle. They are no files. */
+/** Whether an entry holds text that a student typed into a Moodle form, rather than submitted files. */
 export function isOnlineText(name: string): boolean {
   return /_assignsubmission_onlinetext/.test(name);
 }

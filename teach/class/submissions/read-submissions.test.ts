@@ -33,7 +33,7 @@ async function read(path = folder, parts = ['lab1']): Promise<Submission[]> {
   return submissions;
 }
 
-/** Names, and the paths of their files or why there are none. */
+/** The name of each submission, with the paths of its files or the reason why it has none. */
 async function summary(path?: string): Promise<unknown[]> {
   return (await read(path)).map(({ name, files, unreadable }) => [name, unreadable ?? [...files.keys()].join()]);
 }

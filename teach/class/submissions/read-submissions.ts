@@ -62,7 +62,7 @@ type About = Pick<Submission, 'name' | 'source'>;
 /** The folder is one submission, or it contains many. */
 async function* readFolder(folder: string, about: About, parts: readonly string[]): AsyncGenerator<Submission> {
   const found = findMany(folder);
-  // If nothing looks like a submission, the advice is about the folder itself.
+  // If the folder contains no submissions, read the folder itself as one, so that the error message is about it.
   if (found.length === 0) yield await take(about, parts, (made) => openFolder(folder, made));
   for (const { name, files, notes } of found) {
     const source = `${about.source}/${basename(files[0]!.path)}`;
@@ -74,7 +74,7 @@ async function* readFolder(folder: string, about: About, parts: readonly string[
 /** The submissions in a folder; none if the folder itself is one. */
 function findMany(folder: string): readonly FoundSubmission[] {
   const levels = [folder];
-  // Archives often add a level.
+  // Also look one folder deeper, because archives often wrap their content in a folder.
   for (const level of levels) {
     const [only, ...others] = entriesIn(level);
     if (isFromPlatform(level)) return submissionsIn(level);
@@ -96,7 +96,10 @@ async function take(
   return { ...about, ...taken, ...(unreadable === undefined ? {} : { unreadable }) };
 }
 
-/** One submission never ends the grade of the others. An error of the file system is about its files, too. */
+/**
+ * Turns an error into the reason why a submission is unreadable, so that one submission never stops the others. File
+ * system errors count, too.
+ */
 async function problemOf(step: Promise<void>): Promise<string | undefined> {
   try {
     await step;

@@ -19,14 +19,14 @@ export function submissionKeys(
     const name = names[i]!;
     const isUnique = names.filter((other) => other === name).length === 1;
     let key = isUnique ? name : `${name}-${digest(source)}`;
-    // The same source twice.
+    // If the same source was given twice, add a counter.
     for (let n = 2; used.has(key); n++) key = `${isUnique ? name : `${name}-${digest(source)}`}-${n}`;
     used.add(key);
     return key;
   });
 }
 
-/** A name that has letters of another alphabet gets a suffix for them. */
+/** Converts a name to ASCII. A name with letters of another alphabet gets a suffix that stands for them. */
 function plainName(name: string): string {
   const latin = name.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
   const plain = latin

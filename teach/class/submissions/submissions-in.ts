@@ -12,16 +12,14 @@ export interface FoundSubmission {
   /** The student or group. */
   readonly name: string;
   /**
-   * A folder or an archive; or the files that a platform has put beside those of others, with the names that the
-   * student gave them.
+   * The submission's folder or archive. If a platform has mixed the files of all students in one folder, these are its
+   * files, with the names that the student gave them.
    */
   readonly files: readonly { readonly path: string; readonly name: string }[];
   readonly notes: readonly string[];
 }
 
-/**
- * The submissions in a folder, in the order of their names. Other files, such as a list of grades, are none.
- */
+/** The submissions in a folder, sorted by name. Other files, such as a list of grades, are ignored. */
 export function submissionsIn(folder: string): readonly FoundSubmission[] {
   const names = namesFromMetadata(folder);
   const found = new Map<string, FoundSubmission>();
@@ -41,8 +39,8 @@ export function submissionsIn(folder: string): readonly FoundSubmission[] {
 }
 
 /**
- * Whether a platform has named something in this folder. Then it contains many submissions, even if it is only one
- * today.
+ * Whether the folder has an entry that a learning platform named. It is then a folder of submissions, even if it has
+ * only one.
  */
 export function isFromPlatform(folder: string): boolean {
   return existsSync(join(folder, METADATA)) || entriesIn(folder).some(({ name }) => platformName(name) !== undefined);
@@ -53,7 +51,7 @@ export interface FolderEntry {
   readonly isFolder: boolean;
 }
 
-/** Without links, and without the files that systems and package managers add. */
+/** The entries of a folder, without links and without the files that operating systems and package managers add. */
 export function entriesIn(folder: string): readonly FolderEntry[] {
   const entries = readdirSync(folder, { withFileTypes: true }).filter(
     (entry) => !isForeign(entry.name) && !entry.isSymbolicLink(),

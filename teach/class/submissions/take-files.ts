@@ -20,9 +20,9 @@ export interface StudentFiles {
   readonly notes: readonly string[];
 }
 
-/** The loader refuses larger files, too. */
+/** The maximum size of a file. The loader has the same limit. */
 const FILE_BYTES_MAX = 1_000_000;
-/** The reference has 33 files with 130 KB. */
+/** The limits of a submission. For comparison, the reference has 33 files with 130 KB. */
 const FILES_MAX = 500;
 const BYTES_MAX = 2_000_000;
 
@@ -76,8 +76,8 @@ export function hashOfFiles(files: ReadonlyMap<string, Uint8Array>): string {
 }
 
 /**
- * More lenient than `--solution`: nobody is there who could rename a folder for each student. What was guessed becomes
- * a note.
+ * Finds the parts in a submission. It is more lenient than `--solution`, because an instructor cannot rename a folder
+ * for each student. Each guess is recorded as a note.
  */
 function placeOfParts(folder: string): PartsPlace | undefined {
   const home = partsHome(folder);
@@ -85,7 +85,8 @@ function placeOfParts(folder: string): PartsPlace | undefined {
   if (PART_FOLDERS.some((part) => similarFolder(folder, part) !== undefined)) return { folder };
   const loose = PART_FOLDERS.filter((part) => hasFilesOf(folder, part));
   if (loose.length === 1) return { folder, looseFilesOf: loose[0] };
-  // Archives often add a level. Beside another archive, the folder is one submission of many.
+  // Archives often wrap their content in one folder. But next to another archive, a folder is one submission among
+  // many.
   const [only, ...others] = entriesIn(folder).filter(({ name, isFolder }) => isFolder || isArchive(name));
   return only?.isFolder === true && others.length === 0 ? placeOfParts(join(folder, only.name)) : undefined;
 }

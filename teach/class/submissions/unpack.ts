@@ -8,27 +8,30 @@ import { makeFolder } from '#kit/engines/make-folder';
 
 import { Unreadable } from './unreadable';
 
-/** What may be unpacked. A person's submission is far below it. */
+/** The limits for unpacking an archive. A real submission is far below them. */
 export interface UnpackLimits {
   readonly files: number;
-  /** The sum of all files. */
+  /** The maximum total size of all files. */
   readonly bytes: number;
 }
 
 export const SUBMISSION_LIMITS: UnpackLimits = { files: 20_000, bytes: 200_000_000 };
-/** An archive with the submissions of a class. */
+/** The limits for an archive with the submissions of a whole class. */
 export const CLASS_LIMITS: UnpackLimits = { files: 1_000_000, bytes: 4_000_000_000 };
 
 /** A larger file is no source file, and is left out. */
 const FILE_BYTES_MAX = 1_000_000;
-/** An archive in an archive. A larger one is left empty, so that its submission still has a row. */
+/**
+ * The maximum size of a nested archive. A larger one is unpacked as an empty file, so that its submission still gets a
+ * row.
+ */
 const ARCHIVE_BYTES_MAX = 200_000_000;
 
 export function isArchive(name: string): boolean {
   return /\.(?:zip|tar|tgz|tar\.gz)$/i.test(name) || isOtherArchive(name);
 }
 
-/** Archives that are not read, and need a sentence. */
+/** Whether a file is an archive in an unsupported format, which needs an explanation. */
 function isOtherArchive(name: string): boolean {
   return /\.(?:rar|7z|tar\.(?:xz|bz2|zst)|t[xb]z2?)$/i.test(name);
 }
@@ -44,7 +47,7 @@ export async function unpack(archive: string, folder: string, limits: UnpackLimi
   const start = firstBytes(archive);
   const target = new Target(folder, limits);
   try {
-    // The name may be wrong: some browsers and students rename archives.
+    // Detect the format from the content, because some browsers and students rename archives.
     if (start.startsWith('PK')) await unpackZip(archive, target);
     else if (start.startsWith('\x1f\x8b') || /\.tar$/i.test(name)) await unpackTar(archive, target);
     else throw new Unreadable(describeOther(name, start));
@@ -83,7 +86,7 @@ class Target {
     return !path.split('/').some(isForeign) && (isArchive(path) || bytes <= FILE_BYTES_MAX);
   }
 
-  /** Begins a file. Headers can lie about sizes, so its pieces are counted. */
+  /** Starts writing a file. Its bytes are counted as they arrive, because a header can lie about the size. */
   begin(path: string): UnpackedFile {
     // On Windows, a backslash separates names, too.
     if (path.split(/[/\\]/).includes('..')) throw new Error(`the path ${path} leads out of it`);

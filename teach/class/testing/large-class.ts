@@ -8,8 +8,7 @@ const LAST =
   'Ångström Brânză Çelik Dvořák García-Márquez Hernández Ibáñez Jørgensen Kovač Müller Nguyễn O’Neill Péter'.split(' ');
 
 /**
- * Names that break pages which are careless: right-to-left, without spaces, markup, very long, a direction mark, an
- * emoji.
+ * Names that can break a careless page: right-to-left, without spaces, markup, very long, a direction mark, an emoji.
  */
 const UNUSUAL = [
   'محمد الأحمد',
@@ -76,7 +75,7 @@ function submissionOf(i: number, tests: readonly ClassTest[]): SubmissionResult 
   };
 }
 
-/** @param luck from 0 to 96 */
+/** @param luck a pseudo-random number from 0 to 96 that decides the result */
 function testResult({ id, points }: ClassTest, key: string, luck: number, i: number): SubmissionTest {
   const common = { id, seedsRun: 5, events: 1_200, traceHash: '0123456789abcdef' };
   if (luck < 40 + (i % 57)) return { ...common, verdict: 'pass', earned: points };

@@ -12,7 +12,7 @@ export function hasRedis(): boolean {
   return isInstalled;
 }
 
-/** A server for one test, which keeps nothing. */
+/** A Redis server for one test, without persistence. */
 export class RedisServer {
   private constructor(
     readonly url: string,

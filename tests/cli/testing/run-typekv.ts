@@ -44,7 +44,10 @@ export function ended(child: ChildProcess): Promise<Ended> {
   return new Promise((resolve) => child.on('close', (status) => resolve({ status, stdout, stderr })));
 }
 
-/** The tests may themselves run under npm. Only its way to the registry stays. */
+/**
+ * The environment without npm's variables, because the tests may themselves run under npm. Only the registry settings
+ * are kept.
+ */
 export function withoutNpm(): NodeJS.ProcessEnv {
   const ofNpm = /^npm_(?!config_(?:registry|cafile|cache|(?:https_)?proxy)$)/;
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofNpm.test(name)));

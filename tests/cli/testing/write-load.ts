@@ -6,9 +6,9 @@ import { bytesOf } from '#kit/bytes';
 /** How puts ended, by key. Each key is put once, and its value is the key. */
 export interface PutOutcomes {
   readonly acknowledged: Set<string>;
-  /** Not applied. */
+  /** The keys whose puts were refused, and so not applied. */
   readonly refused: Set<string>;
-  /** It is not known whether they were applied. */
+  /** The keys whose puts may or may not have been applied. */
   readonly unknown: Set<string>;
 }
 
@@ -50,7 +50,7 @@ export class WriteLoad {
   }
 }
 
-/** Long enough for an election on a busy machine. */
+/** The timeout of a put: long enough for an election on a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 export function kvClient(client: ClusterClient): KvClient {

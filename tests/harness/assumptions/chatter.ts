@@ -1,6 +1,6 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 
-/** Virtual milliseconds. Windows last from 10 to 100 ms. */
+/** The fault schedule, in virtual milliseconds. Each fault lasts from 10 to 100 ms. */
 const FAULTS = { untilMs: 100, longestMs: 100 };
 const SETTLED_MS = 470;
 const INTERVAL_MS = 1;
@@ -16,7 +16,7 @@ export type Line = readonly Sent[];
 
 /** The messages and restarts that a global observer sees. */
 export interface Chatter {
-  /** From store to store, ids from 1. */
+  /** The messages from one store to another. Store ids start at 1. */
   line(from: number, to: number): Line;
   /** When a store was restarted. */
   restarts(store: number): readonly number[];

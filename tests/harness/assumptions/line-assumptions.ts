@@ -4,7 +4,10 @@ import type { Assumption } from './assumption';
 import { type Chatter, type Line, type Sent, chatter } from './chatter';
 import { LATEST, isLost, isNeverSilent, pairsOf, runsOf, staysUp } from './lines';
 
-/** Virtual milliseconds before a message was sent. A fault that makes the line silent would be visible in this time. */
+/**
+ * How long before a message was sent its link is checked, in virtual milliseconds. A fault that silences the link would
+ * be visible in this time.
+ */
 const BEFORE = 8;
 
 /** Assumptions about the links between stores. */
@@ -126,7 +129,7 @@ function arePartitioned(all: Chatter, one: number, other: number, third: number)
   });
 }
 
-/** For 10 or more successive messages that were all lost: when the first and the last one was sent. */
+/** The outages of a link: for each run of 10 or more lost messages, when the first and the last one were sent. */
 function outages(line: Line): (readonly [start: number, end: number])[] {
   const found: [number, number][] = [];
   let first: Sent | undefined;

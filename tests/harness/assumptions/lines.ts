@@ -1,10 +1,13 @@
 import type { Chatter, Line, Sent } from './chatter';
 
-/** Virtual milliseconds. A fault that makes a line silent lasts at least 10. */
+/**
+ * The gap that counts as silence on a link, in virtual milliseconds. A fault that silences a link lasts at least 10 ms.
+ */
 const SILENCE = 6;
 
 /**
- * The maximum lateness of a message: 100 by a delay, 100 by reordering, 50 by a slow store, and the rest as a margin.
+ * The maximum latency of a message, in virtual milliseconds: 100 from a delay, 100 from reordering, 50 from a slow
+ * store, and a margin.
  */
 export const LATEST = 260;
 

@@ -1,7 +1,7 @@
 import type { Assumption } from './assumption';
 import { SLEEP_MS, type Turn, work } from './worker';
 
-/** More successive turns than a run has pauses. */
+/** A number of consecutive turns that exceeds the number of pauses in a run. */
 const SUCCESSIVE_TURNS = 4;
 
 /** Assumptions about a store's disk, processor and clock. */

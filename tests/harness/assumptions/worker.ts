@@ -2,7 +2,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
 import { bytesOf } from '#kit/bytes';
 
-/** Virtual milliseconds. Windows last from 20 to 200 ms. */
+/** The fault schedule, in virtual milliseconds. Each fault lasts from 20 to 200 ms. */
 const FAULTS = { untilMs: 150, longestMs: 200 };
 const DONE_MS = 400;
 
@@ -69,7 +69,7 @@ class Worker implements Work {
   }
 }
 
-/** Ignores errors. */
+/** Writes a number, and ignores errors. */
 async function write({ engine }: NodeInterfaces, number: number): Promise<void> {
   await engine
     .write([{ type: 'put', cf: 'default', key: KEY, value: bytesOf(String(number)) }], { sync: false })

@@ -12,7 +12,10 @@ const TRANSITIONS: Readonly<Record<string, ConfChangeTransition>> = {
   explicit: ConfChangeTransition.Explicit,
 };
 
-/** `auto:v4r3l5`: node 4 votes, node 3 is removed, node 5 learns. `auto:` leaves a joint configuration. */
+/**
+ * Parses a membership change. `auto:v4r3l5` makes node 4 a voter, removes node 3, and makes node 5 a learner. `auto:`
+ * alone leaves a joint configuration.
+ */
 export function parseChange(text: string): ConfChangeV2 {
   const [transition, singles] = text.split(':') as [string, string];
   const changes = [...singles.matchAll(/([vrl])(\d)/g)].map(([, kind, id]) => ({

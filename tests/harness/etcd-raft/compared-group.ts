@@ -19,7 +19,7 @@ interface Delivery {
 export class ComparedGroup extends RaftGroup<ComparedNode> {
   /** `cut` or `double`, by link: `12` is the link from node 1 to node 2. */
   readonly faults = new Map<string, string>();
-  /** All committed entries. They stand for those that a node has discarded. */
+  /** All committed entries. They substitute for entries that a node has discarded. */
   readonly history: Entry[] = [];
   /** The members after the last change that a node has applied. */
   latestMembers: readonly number[];
@@ -54,7 +54,7 @@ export class ComparedGroup extends RaftGroup<ComparedNode> {
     for (const message of ready.messages) this.send(driver.node, message);
     driver.finish(ready);
     this.remember(driver, ready.committedEntries);
-    // Its last heartbeats: the commit index has been announced.
+    // Discard the last heartbeats of a leader that has stepped down: its commit index has already been announced.
     if (role === 'leader' && driver.status.role !== 'leader') driver.node.takeMessages();
   }
 
@@ -86,8 +86,8 @@ export class ComparedGroup extends RaftGroup<ComparedNode> {
   }
 
   /**
-   * A node that does not lead ticks, but not any more after its election timeout has elapsed: the answers of the others
-   * can restart its timer.
+   * Ticks a node that is not the leader. It stops when the node's election timeout has elapsed, because the answers of
+   * the others can restart its timer.
    */
   tick(id: number, ticks: number): void {
     const { length } = this.inFlight;

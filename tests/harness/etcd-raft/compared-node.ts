@@ -12,7 +12,7 @@ export class ComparedNode implements RaftMember {
   readonly disk = new RaftDisk();
   private incarnations = 0;
 
-  /** @param electionTimeout in ticks; always the same, so that etcd's raft can have the same */
+  /** @param electionTimeout in ticks; it is fixed, so that etcd's raft can use the same value */
   constructor(
     readonly id: number,
     private readonly electionTimeout: number,
@@ -22,7 +22,7 @@ export class ComparedNode implements RaftMember {
     this.start();
   }
 
-  /** Starts with what its disk has. */
+  /** Starts the node from the state on its disk. */
   start(): void {
     this.incarnations++;
     const config = {
@@ -36,7 +36,10 @@ export class ComparedNode implements RaftMember {
     this.driver = new RaftDriver(RaftNode, { ...config, ...features, random: (bound) => this.draw(bound) }, this.disk);
   }
 
-  /** The bound tells what is drawn: an election timeout, or the number of the first round of pre-votes. */
+  /**
+   * Replaces the node's random numbers. `bound` reveals what is being drawn: an election timeout, or the number of the
+   * first round of pre-votes.
+   */
   private draw(bound: number): number {
     return bound === ELECTION_TICKS ? this.electionTimeout - ELECTION_TICKS : this.incarnations * 1000;
   }

@@ -17,7 +17,7 @@ export class Changes {
 
   constructor(private readonly group: ComparedGroup) {}
 
-  /** One line per member of which something has changed, with all that has changed. */
+  /** Returns one line for each member that has changed, listing its changes. */
   take(): string[] {
     return this.group.latestMembers.flatMap((id) => {
       const before = this.described.get(id) ?? { state: {}, log: [] };

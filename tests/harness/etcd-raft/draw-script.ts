@@ -7,7 +7,10 @@ const DRAWS = purpose('etcd scripts: the next command');
 const NODES = [1, 2, 3, 4, 5];
 const STEPS = 16;
 
-/** Draws the commands of a script. It runs them at the same time, so that most proposals go to a leader. */
+/**
+ * Generates the commands of a random script. It also runs them as it goes, so that it can send most proposals to a
+ * leader.
+ */
 export function drawScript(seed: number): readonly string[] {
   return new ScriptDraw(seed).commands;
 }
@@ -53,7 +56,7 @@ class ScriptDraw {
     return NODES.filter((id) => !this.down.includes(id));
   }
 
-  /** Faults, then time or proposals. Then the messages are delivered. */
+  /** Adds one step: faults, then ticks or proposals, then the delivery of the messages. */
   private addStep(): void {
     const leaders = this.run.group.leaders();
     const isUnheard = leaders.length === 1 && this.below(12) === 0;
@@ -74,14 +77,17 @@ class ScriptDraw {
   private addFault(): void {
     const { up, down } = this;
     const isFaulty = this.run.group.faults.size > 0;
-    // Nodes that return catch up first: how fast they are depends on the implementation.
+    // Let returning nodes catch up first, because the speed of catching up differs between the implementations.
     if (isFaulty && this.below(2) === 0) this.add('heal', 'settle');
     else if (down.length > 0 && this.below(2) === 0) this.add(`start ${this.oneOf(down)}`, 'settle');
     else if (up.length > 1 && this.below(3) === 0) this.add(`crash ${this.oneOf(up)}`);
     else this.add('heal', 'settle', `${this.oneOf(['cut', 'cut', 'double'])} ${this.partition()}`);
   }
 
-  /** The links between two sides. Often a leader is alone, so that the others replace what it appends. */
+  /**
+   * Chooses the links to cut between two sides. It often isolates the leader, so that the others overwrite what it
+   * appends.
+   */
   private partition(): string {
     const leaders = this.run.group.leaders();
     const sides = 1 + this.below(30);

@@ -1,6 +1,7 @@
 /**
- * The network and the host of TypeKV's nodes make up for the rules in which etcd's raft differs on purpose, and for
- * nothing else. The page of lab5c has the list. For some of them, `recorder/` does it on the side of etcd's raft.
+ * The network and the host of TypeKV's nodes compensate for the rules in which etcd's raft deliberately differs, and
+ * for nothing else. The page of lab5c lists these rules. For some of them, `recorder/` compensates on the side of
+ * etcd's raft.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { isVoter } from '#labs/lab5c/configuration';
@@ -8,16 +9,16 @@ import { makeMessage } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-/** Whether etcd's raft sends this message, too: it asks no learner for a vote. */
+/** Whether etcd's raft would send this message, too. It does not send vote requests to learners. */
 export function isSent({ confState }: Readonly<RaftState>, { msgType, to }: Message): boolean {
   const asksForVote = msgType === MessageType.MsgRequestVote || msgType === MessageType.MsgPreVote;
   return !asksForVote || isVoter(confState, to);
 }
 
 /**
- * A node handles a message, or it is lost because etcd's raft ignores it.
+ * Passes a message to a node, or drops it if etcd's raft would ignore it.
  *
- * @returns the answer of etcd's raft to a pre-vote that TypeKV ignores while it hears from a leader
+ * @returns the answer that etcd's raft gives to a pre-vote that TypeKV ignores while it hears from a leader
  */
 export function stepLikeEtcd(node: RaftNode, message: Message): Message | undefined {
   const { config, term, leader, electionElapsed, preVotes } = node.inspect();
@@ -33,10 +34,11 @@ export function stepLikeEtcd(node: RaftNode, message: Message): Message | undefi
 }
 
 /**
- * A leader of etcd's raft announces a new commit index at once. These are the announcements that TypeKV does not make.
+ * A leader of etcd's raft announces a new commit index immediately, and TypeKV does not. This class tracks the missing
+ * announcements.
  */
 export class Announcements {
-  /** The last one, by leader, term and member. */
+  /** The last announced commit index, by leader, term and member. */
   private readonly announced = new Map<string, number>();
 
   /**

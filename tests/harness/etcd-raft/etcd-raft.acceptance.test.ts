@@ -21,7 +21,7 @@ function replay([setup, ...lines]: readonly string[]): string[] {
   ];
 }
 
-/** The script up to the first step with another outcome. */
+/** The script up to the first step whose outcome differs. */
 function untilDifference(script: readonly string[], other: readonly string[]): string {
   const first = script.findIndex((line, i) => line !== other[i]);
   const end = script.findIndex((line, i) => i > first && isCommand(line));

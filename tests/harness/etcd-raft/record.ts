@@ -14,7 +14,7 @@ import { drawScript } from './draw-script';
 import { RECORDED_FILE, splitScripts } from './recorded-scripts';
 
 const SCRIPTS = 500;
-/** Some scripts meet a mistake of etcd 3.4 (`recorder/group.go`) and are left out. */
+/** The number of extra scripts: some hit a bug of etcd 3.4 (`recorder/group.go`), and are dropped. */
 const SPARE = 20;
 
 const drawn = Array.from({ length: SCRIPTS + SPARE }, (_, i) => drawScript(i + 1)).flat();

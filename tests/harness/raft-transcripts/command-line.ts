@@ -20,7 +20,10 @@ export class CommandLine {
     }
   }
 
-  /** The word at this place. @throws Error if it is not a number, or if there is neither a word nor a default */
+  /**
+   * Parses the word at this position as a number.
+   * @throws Error if it is not a number, or if there is neither a word nor a default
+   */
   number(place: number, byDefault?: number): number {
     const word = this.words[place];
     if (word !== undefined) return toNumber(word);

@@ -119,7 +119,7 @@ export class TranscriptGroup extends ManualRaftGroup<TranscriptNode> {
     return count;
   }
 
-  /** The lines of `act`, then the nodes whose description it changed. */
+  /** Runs `act`, and returns its lines, followed by a line for each node whose description has changed. */
   private changes(describe: (status: RaftStatus) => string, act: () => string[]): string[] {
     const descriptions = (): string[] => this.statuses().map(describe);
     const before = new Set(descriptions());
@@ -136,7 +136,7 @@ export class TranscriptGroup extends ManualRaftGroup<TranscriptNode> {
     return this.inFlight.map(({ message }) => message).filter((message) => link.has(message));
   }
 
-  /** Replaces the messages in flight on these links: by none, by all of them twice, by another order. */
+  /** Replaces the messages in flight on these links with the result of `change`: to drop, duplicate or reorder them. */
   rearrange(link: LinkPattern, change: (messages: readonly Message[]) => readonly Message[]): void {
     for (const message of change(this.takeInFlight((candidate) => link.has(candidate)))) this.addInFlight(message);
   }

@@ -8,7 +8,7 @@ import type { Entry, HardState } from '#kit/wire/raft';
 
 import { describeEntries, describeEntry } from './describe-node';
 
-/** One node of a group with its disk, which tells what its readies ask for. */
+/** One node of a group with its disk. It describes the work in each of its readies. */
 export class TranscriptNode implements RaftMember {
   driver: RaftDriver | undefined;
   private disk = new RaftDisk();
@@ -21,7 +21,7 @@ export class TranscriptNode implements RaftMember {
     return this.config.id;
   }
 
-  /** Starts with what its disk has. */
+  /** Starts the node from the state on its disk. */
   start(): void {
     this.driver = new RaftDriver(RaftNode, this.config, this.disk);
   }
@@ -31,7 +31,7 @@ export class TranscriptNode implements RaftMember {
     return [`${this.id} is down`];
   }
 
-  /** Starts with a new disk, which has this on it. */
+  /** Starts the node from a new disk with this hard state and these entries. */
   restore(hardState: HardState, entries: readonly Entry[]): void {
     this.disk = new RaftDisk();
     this.disk.persist({ hardState, entries });

@@ -3,11 +3,11 @@ import { ETCD, type MeasuredCase } from './measured-cases';
 
 const WINDOW_MS_MAX = 450;
 const WINDOW_MS_MIN = 250;
-/** Compilers and caches warm up in a round that does not count. */
+/** The length of a window in the unmeasured first round, which warms up the JIT compiler and the caches. */
 const WARM_UP_MS = 130;
 
 export interface AlternateOptions {
-  /** When the last window should have ended, on the clock of `performance`. */
+  /** When the last window must end, as a value of `performance.now()`. */
   readonly deadline: number;
   /** Ends the measurement. */
   readonly signal: AbortSignal;
@@ -20,9 +20,9 @@ export interface ClusterFigure extends Pick<MeasuredCase, 'operation' | 'clients
   /** Time from the call to the answer, in milliseconds. */
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Why operations were not acknowledged. */
+  /** The error messages of operations that were not acknowledged. */
   readonly failures: readonly string[];
-  /** How many times as many operations per second as etcd; undefined without etcd. */
+  /** The throughput relative to etcd's; undefined without etcd. */
   readonly ratio: number | undefined;
 }
 
@@ -35,14 +35,14 @@ export async function alternate(cases: readonly MeasuredCase[], options: Alterna
     signal.throwIfAborted();
     await closedLoop(clients, WARM_UP_MS, operate, emptyTally());
   }
-  // A window lasts until the last operation has ended.
+  // Estimate by how much a window overruns: it lasts until its last operation has ended.
   const overtimeMs = (performance.now() - begun) / cases.length - WARM_UP_MS;
   const leftMs = (deadline - performance.now()) / cases.length;
-  // On a busy machine, fewer rounds: many operations take longer than a short window.
+  // Run fewer rounds on a busy machine, where many operations take longer than a short window.
   const rounds = Math.max(1, Math.min(options.rounds, Math.floor(leftMs / (WINDOW_MS_MIN + overtimeMs))));
   const windowMs = Math.max(WINDOW_MS_MIN, Math.min(WINDOW_MS_MAX, leftMs / rounds - overtimeMs));
   for (let round = 0; round < rounds; round++) {
-    // Each second round is in reverse, so that no case always comes after the same one.
+    // Reverse every second round, so that no case always follows the same other case.
     for (const { clients, operate, tally } of round % 2 === 0 ? tallies : tallies.toReversed()) {
       signal.throwIfAborted();
       await closedLoop(clients, windowMs, operate, tally);

@@ -13,13 +13,16 @@ const KEYS_PER_REGION = 128;
 
 export type Keys = readonly Uint8Array[];
 
-/** For each region with keys outside of transactions, its keys. */
+/** The keys of each region with raw data. */
 export const RAW_KEYS: readonly Keys[] = keysOf(RAW_REGIONS);
 
-/** For each region with keys of transactions, its keys. */
+/** The keys of each region with transactional data. */
 export const TRANSACTION_KEYS: readonly Keys[] = keysOf(TRANSACTION_REGIONS);
 
-/** What is in the database before the measurement. A scan from any of `RAW_KEYS` finds as many entries as it wants. */
+/**
+ * The keys that are written before the measurement. There are enough that a scan from any of `RAW_KEYS` reaches its
+ * limit.
+ */
 export const INITIAL_KEYS: Keys = [
   ...RAW_KEYS.flat(),
   ...Array.from({ length: SCANNED_ENTRIES }, (_, i) => keyOf(RAW_REGIONS, i)),
@@ -35,7 +38,10 @@ function keyOf(region: number, i: number): Uint8Array {
   return bytesOf(`key-${String(region * KEYS_PER_REGION + i).padStart(8, '0')}`);
 }
 
-/** Less than `FIRST_ALLOCATED_ID`, so the scheduler gives no later region the same id. */
+/**
+ * The first id of the benchmark's regions. It is less than `FIRST_ALLOCATED_ID`, so the scheduler never allocates the
+ * same id.
+ */
 const FIRST_ID = 100;
 
 /** The regions of a new cluster. */

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface Tally {
-  /** Acknowledged operations. One that was only partly within a window counts as that part. */
+  /** The number of acknowledged operations. An operation that only partly overlaps a window counts as that fraction. */
   operations: number;
   /** For each acknowledged operation, the time from the call to the answer, in milliseconds. */
   readonly times: number[];
-  /** Why operations were not acknowledged. On a busy machine, a leader may be late. */
+  /** The error messages of operations that were not acknowledged. On a busy machine, a leader may answer too late. */
   readonly failures: string[];
   /** The duration of all windows, in milliseconds. */
   measuredMs: number;
@@ -13,17 +13,17 @@ export interface Tally {
 
 export const emptyTally = (): Tally => ({ operations: 0, times: [], failures: [], measuredMs: 0 });
 
-/** The beginning of a window is not measured: regions that hibernate wake up. */
+/** The fraction at the start of a window that is not measured, while hibernating regions wake up. */
 const LEAD_IN_SHARE = 0.2;
 
-/** After a failure, so that a client that always fails does not keep the process busy. */
+/** The backoff after a failure, so that a client that always fails does not keep the process busy. */
 const PAUSE_MS = 10;
 
 /**
- * Clients that each start an operation as soon as their last one has ended, for `durationMs`. Completes when the last
- * operation has ended.
+ * Runs clients in a closed loop for `durationMs`: each starts an operation as soon as its previous one has ended.
+ * Completes when the last operation has ended.
  *
- * @param operate the operation with this number of this client, both from 0 on
+ * @param operate runs one operation; it gets the 0-based numbers of the client and of the operation
  */
 export async function closedLoop(
   clients: number,

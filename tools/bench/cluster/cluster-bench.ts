@@ -1,6 +1,6 @@
 /**
- * What users of a real cluster get: three stores as processes, on disk; every acknowledged write is synced by a
- * majority. If etcd is installed, three members of it run on the same disk. Short windows of all cases alternate, so a
+ * Measures the performance of a real cluster: three store processes on disk, where a majority syncs every acknowledged
+ * write. If etcd is installed, three etcd members run on the same disk. Short windows of all cases alternate, so a
  * change of the machine's speed affects all of them.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -23,11 +23,11 @@ import { UnaryConnection } from './unary-connection';
 const STORES = 3;
 const WRITERS = 64;
 
-/** From the start to the end of the last window. The whole command takes less than 90 seconds. */
+/** The time budget up to the end of the last window. The whole command takes less than 90 seconds. */
 const TOTAL_MS = 75_000;
 
 export interface ClusterBenchOptions {
-  /** Default: whether it is installed. */
+  /** Whether to measure etcd, too. Default: whether it is installed. */
   readonly withEtcd?: boolean;
   /** The maximum number of windows of each case. Default 3. */
   readonly rounds?: number;
@@ -41,14 +41,17 @@ export interface ClusterFigures {
   readonly syncsPerSecond: number;
 }
 
-/** All data are in a temporary directory, which `cleanUp` removes after the processes have ended. */
+/**
+ * One run of the cluster benchmark. All data is in a temporary directory, which `cleanUp` removes after the processes
+ * have ended.
+ */
 export class ClusterBench {
   readonly directory = mkdtempSync(join(tmpdir(), 'typekv-bench-'));
   readonly hasEtcd: boolean;
   private readonly deadline = performance.now() + TOTAL_MS;
   private readonly ending = new AbortController();
   private readonly closers: (() => Promise<void> | void)[] = [];
-  /** Everything that can start a process. */
+  /** The running tasks that may start a process. `cleanUp` waits for them. */
   private readonly tasks: Promise<unknown>[] = [];
 
   constructor(private readonly options: ClusterBenchOptions = {}) {
@@ -67,11 +70,11 @@ export class ClusterBench {
     return Promise.race([figures, tooSlow]);
   }
 
-  /** Also ends a run that has not completed. */
+  /** Stops all processes and removes the data. It also aborts an unfinished run. */
   async cleanUp(): Promise<void> {
     this.ending.abort();
     await this.close();
-    // What was starting has started now, or failed.
+    // Wait until every process that was starting has started or failed.
     await Promise.allSettled(this.tasks);
     await this.close();
     rmSync(this.directory, { recursive: true, force: true });
@@ -144,7 +147,7 @@ async function fill(database: MeasuredDatabase, signal: AbortSignal): Promise<vo
   await Promise.all(Array.from({ length: WRITERS }, write));
 }
 
-/** Until regions have leaders, and on a busy machine, a put can take longer than its timeout. */
+/** Retries a put until it is acknowledged. It can time out while regions have no leader yet, or on a busy machine. */
 async function untilAcknowledged(put: () => Promise<void>, signal: AbortSignal): Promise<void> {
   for (let isDone = false; !isDone;) {
     signal.throwIfAborted();

@@ -17,8 +17,8 @@ export interface DividedClusterOptions {
 }
 
 /**
- * A cluster that has many regions from the start. A new cluster has one, and is divided when it has a lot of data,
- * which would take longer than the measurement.
+ * Creates a cluster that is pre-split into many regions. A new cluster has one region and splits only when it has a lot
+ * of data, which would take longer than the measurement.
  */
 export async function makeDividedCluster(options: DividedClusterOptions): Promise<LocalCluster> {
   const { directory, stores, basePort } = options;

@@ -6,7 +6,7 @@ import { unaryCall } from './unary-call';
 
 const TIMEOUT_MS = 5_000;
 
-/** The end of a range without an end. */
+/** etcd's value of `range_end` for an unbounded range. */
 const NO_END = Uint8Array.of(0);
 
 /** One member of etcd. Reads are linearizable, which is etcd's default. */
@@ -15,11 +15,11 @@ export class EtcdDatabase implements MeasuredDatabase {
 
   /** @param address `host:port` */
   constructor(address: string) {
-    // Not the process's shared pool: closing this client closes its connection.
+    // Use a private connection pool, so that closing this client closes its connection.
     this.client = new Client(address, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
   }
 
-  /** False also if the member does not answer yet. */
+  /** Whether this member is the leader. False also if it does not answer yet. */
   async leads(): Promise<boolean> {
     const status = this.call('Maintenance/Status', Buffer.alloc(0), isFromLeader);
     return status.catch(() => false);

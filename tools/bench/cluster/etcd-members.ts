@@ -35,16 +35,19 @@ export class EtcdMembers {
       const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
       return spawn('etcd', words, { stdio: 'ignore' });
     });
-    // Stores end with this process, etcd does not.
+    // Unlike stores, etcd does not exit with its parent, so kill it on exit.
     process.on('exit', this.kill);
-    // `error`: it could not be started, and has no other end.
+    // A process that cannot be started emits only `error`, so that counts as its end, too.
     this.ended = this.processes.map(
       (member) => new Promise((resolve) => member.on('exit', resolve).on('error', resolve)),
     );
     this.members = ids.map((id) => new EtcdDatabase(address(id, 0)));
   }
 
-  /** The member that leads. Its clients need no other member. @throws Error if a member has ended */
+  /**
+   * A client of the leading member, which is the only member that the benchmark calls.
+   * @throws Error if a member has exited
+   */
   async leader(): Promise<EtcdDatabase> {
     let hasEnded = false;
     void Promise.race(this.ended).then(() => (hasEnded = true));
@@ -63,7 +66,7 @@ export class EtcdMembers {
     process.off('exit', this.kill);
   }
 
-  /** Their data are deleted, so they need not end in order. */
+  /** Kills all members. A clean shutdown is unnecessary, because their data is deleted. */
   private readonly kill = (): void => {
     for (const member of this.processes) member.kill('SIGKILL');
   };

@@ -22,7 +22,7 @@ export interface Candidate {
 const CLIENTS = [1, 64];
 const CLIENTS_MAX = Math.max(...CLIENTS);
 
-/** Cases that are compared with each other are neighbours. */
+/** All cases, ordered so that cases that are compared with each other are adjacent. */
 export function measuredCases(candidates: readonly Candidate[]): MeasuredCase[] {
   const operations = ['puts', 'gets', 'scans', 'transactions'] as const;
   return operations.flatMap((operation) =>
@@ -43,7 +43,7 @@ export function measuredCases(candidates: readonly Candidate[]): MeasuredCase[] 
   );
 }
 
-/** etcd has no regions, and gets the keys of all. */
+/** The numbers of regions to measure with. etcd has no regions, and gets the keys of all regions. */
 function regionCounts(name: string, operation: Operation): number[] {
   if (operation === 'transactions') return [TRANSACTION_KEYS.length];
   return name === ETCD ? [RAW_KEYS.length] : [1, RAW_KEYS.length];
@@ -63,15 +63,12 @@ function operateOn(
   return (client, i) => database[method](keys[ownIndex(client, i, keys.length)]!);
 }
 
-/**
- * One key of each region, then the next one of each, and so on: so clients that use neighbours in this order use all
- * regions.
- */
+/** Interleaves the regions' keys round-robin, so that consecutive keys are in different regions. */
 function interleave(regions: readonly Keys[]): Keys {
   return regions[0]!.flatMap((_, i) => regions.map((keys) => keys[i]!));
 }
 
-/** No two clients use the same key, so no transaction waits for another one. */
+/** The index of a client's next key. No two clients share a key, so no transaction waits for another one. */
 function ownIndex(client: number, i: number, length: number): number {
   return client + CLIENTS_MAX * (i % Math.floor(length / CLIENTS_MAX));
 }

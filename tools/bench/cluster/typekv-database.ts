@@ -8,7 +8,7 @@ import { RAW_KEYS_END, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 
 import { checkFound, type MeasuredDatabase, SCANNED_ENTRIES, VALUE } from './measured-database';
 
-/** Short, so that a request without an answer does not outlast the measurement. */
+/** The timeout is short, so that a request without an answer does not outlast the measurement. */
 const TIMEOUT_MS = 5_000;
 
 export class TypeKVDatabase implements MeasuredDatabase {
@@ -25,7 +25,7 @@ export class TypeKVDatabase implements MeasuredDatabase {
       timestamp: () => cluster.scheduler!.client.timestamp(),
       keyPrefix: TRANSACTION_PREFIX,
       lockWaitMs: TIMEOUT_MS,
-      // As the package `typekv` does.
+      // The same setting as in the client of the package `typekv`.
       usesOnePhaseCommit: true,
     });
   }

@@ -7,7 +7,7 @@
   const results = find('#results');
   for (const element of document.querySelectorAll('.search, .theme, .menu')) element.hidden = false;
 
-  // Theme
+  // The switch between the light and the dark theme.
 
   function darkNow() {
     const chosen = document.documentElement.dataset.theme;
@@ -33,7 +33,7 @@
   });
   nameTheme();
 
-  // Menu
+  // The menu on narrow screens.
 
   const menu = find('.menu');
   menu.addEventListener('click', () => {

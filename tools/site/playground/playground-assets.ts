@@ -52,7 +52,7 @@ export async function assetsWithoutTypes(hasReference: boolean): Promise<Readonl
     [`${FOLDER}/report.js`, report],
     [`${FOLDER}/debugger.html`, renderDebugger({ run: undefined, ...(await debuggerPrograms()) })],
     ...codeScripts(hasReference),
-    // The page needs the text of the program for its workers, and gets it from the function.
+    // Wrap the program in a function: the page needs its source text for the workers, and gets it from the function.
     [
       `${FOLDER}/grader.js`,
       `globalThis.TYPEKV_GRADER = { given: ${given}, pages: ${JSON.stringify(pages())}, program: function () {\n` +

@@ -5,9 +5,9 @@ import { pageShell, pagesMenu, type SidebarGroup } from '#tools/site/page-templa
 import { PLAYGROUND_PAGE } from '#tools/site/sidebar';
 
 /**
- * What the page may do. The workers have the same policy, so the code of a student can send no request. `unsafe-eval`
- * is for this code, which is compiled in the browser. The hash is that of the only inline script, which starts workers
- * in a frame.
+ * The page's content security policy. The workers have the same policy, so a student's code cannot send any request.
+ * `unsafe-eval` is for that code, which is compiled in the browser. The hash is that of the only inline script, which
+ * starts workers in a frame.
  */
 export const PLAYGROUND_POLICY =
   `default-src 'none'; script-src 'self' 'unsafe-eval' 'sha256-${hashOf(FRAME_SCRIPT)}'; worker-src blob:; ` +

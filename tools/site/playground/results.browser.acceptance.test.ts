@@ -22,7 +22,7 @@ describeInBrowser('the results in the playground', () => {
   afterEach(() => site.reset());
   afterAll(() => site.close());
 
-  /** The stubs have the shortest grade that fails. */
+  /** Grades the stubs, which is the fastest way to get a failing grade. */
   async function gradeStubs(): Promise<void> {
     page = await site.openTab({ without: ['types.js'] });
     await press('Run');

@@ -21,7 +21,7 @@ const ELECTION = 'labs/lab2a/election.ts';
 
 const SENTENCE = '// the quick brown fox jumps over the lazy dog';
 
-/** The tab learns nothing of other tabs, like one that the browser has frozen. */
+/** A script that makes a tab miss the storage events of other tabs, as a frozen tab does. */
 const MISS_EVENTS =
   "for (const name of ['storage', 'visibilitychange']) addEventListener(name, (event) => " +
   'event.stopImmediatePropagation(), true)';

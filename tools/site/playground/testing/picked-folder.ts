@@ -1,6 +1,6 @@
 /**
- * A test cannot operate the browser's dialog that selects a folder. The page's own folder has the same interface, and
- * takes its place.
+ * A test cannot operate the browser's folder picker. The page's private file system has the same interface, and
+ * replaces the picked folder.
  */
 import type { Page } from 'playwright-core';
 

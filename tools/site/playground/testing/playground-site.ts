@@ -23,14 +23,14 @@ export const SOLUTION: Readonly<Record<string, string>> = Object.fromEntries(
 /** The title of a test of lab1 that has 3 points. */
 export const GRADED_TEST = 'A get returns the value of the last put';
 
-/** The browser gets the answers for this address from the site's folder, without a connection. */
+/** Requests to this address are intercepted and served from the site's folder, without a connection. */
 const ADDRESS = 'http://localhost/';
 
-/** A busy machine must not fail a test, so this is far more than any step takes. */
+/** The timeout of each step. It is very generous, so that a busy machine does not fail a test. */
 const WAIT_MS_MAX = 120_000;
 
 export interface TabOptions {
-  /** Open the page by an address and not from disk. Only then it has a folder of its own. Default: false. */
+  /** Open the page by URL instead of from disk. Only then does it have a private file system. Default: false. */
   readonly isServed?: boolean;
   /**
    * Names of scripts of the playground that the page does not get, such as `grader.js`. They take time to load.
@@ -60,7 +60,7 @@ export class PlaygroundSite {
       viewport: { width: 900, height: 400 },
     });
     browser.setDefaultTimeout(WAIT_MS_MAX);
-    // Each worker of the grader takes time to start.
+    // Report few cores, because each worker of the grader takes time to start.
     await browser.addInitScript("Object.defineProperty(Navigator.prototype, 'hardwareConcurrency', { value: 1 })");
     await browser.route(`${ADDRESS}**`, (route) => {
       const path = join(home, route.request().url().slice(ADDRESS.length));
@@ -100,7 +100,7 @@ export async function paste(tab: Page, name: string, text: string): Promise<void
   await tab.keyboard.insertText(text);
 }
 
-/** The lines in the editor. Of a long file, these are only the first ones. */
+/** The text in the editor. For a long file, the editor renders only the first lines. */
 export async function codeIn(tab: Page): Promise<string> {
   return (await tab.locator('.cm-line').allTextContents()).join('\n');
 }
