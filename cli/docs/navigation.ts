@@ -37,7 +37,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
   { title: 'Optional labs', files: OPTIONAL_PAGES },
   { title: 'Cheat sheets', files: CHEAT_SHEETS },
-  { title: 'How it works', files: ['docs/architecture.md', 'docs/performance.md'] },
+  { title: 'How it works', files: ['docs/tour.md', 'docs/architecture.md', 'docs/performance.md'] },
   {
     title: 'Reference',
     files: ['docs/grading.md', 'docs/glossary.md', 'docs/instructors.md', 'docs/systems.md', 'docs/upgrading.md'],

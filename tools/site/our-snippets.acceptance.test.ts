@@ -1,5 +1,6 @@
 /**
  * Goal: the TypeScript code in the pages is correct. Method: type-check each `ts` block as a separate file in docs/.
+ * A block that names a file is an excerpt, which `checkExcerpts` compares with that file instead.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

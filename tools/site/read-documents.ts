@@ -9,6 +9,7 @@ import { decodeText } from '#kit/decode-text';
 
 import type { Problem } from './broken-docs';
 import { checkBlocks } from './check-blocks';
+import { checkExcerpts } from './check-excerpts';
 import { type Document, parseDocument } from './document';
 import type { Markdown } from './markdown-types';
 import { resolveLinks } from './links';
@@ -45,7 +46,12 @@ export async function readDocuments({ root, navigation, highlight, edition }: Re
     markdown,
     published,
     sources: [...new Set(links.flatMap(({ sources }) => sources))].sort(),
-    problems: [...found.problems, ...all.flatMap(checkBlocks), ...links.flatMap(({ problems }) => problems)],
+    problems: [
+      ...found.problems,
+      ...all.flatMap(checkBlocks),
+      ...all.flatMap((document) => checkExcerpts(document, root)),
+      ...links.flatMap(({ problems }) => problems),
+    ],
   };
 }
 
