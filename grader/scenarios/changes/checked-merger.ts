@@ -1,6 +1,7 @@
 import type { ChangeMerger } from '#labs/lab6c/change-merger';
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { check } from '#harness/scenario/check';
+import type { ModuleScope } from '#harness/scenario/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/scenario/property';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
@@ -22,7 +23,12 @@ export class CheckedMerger {
   private constructor(private readonly merger: ChangeMerger) {}
 
   static async start(context: ScenarioContext, range: KeyRange = {}, from = 0n): Promise<CheckedMerger> {
-    const { ChangeMerger: Merger } = (await loadCode(context)).load<{ ChangeMerger: typeof ChangeMerger }>(
+    return CheckedMerger.of(context, await loadCode(context), range, from);
+  }
+
+  /** Creates a merger with modules that other mergers may use, too. */
+  static of(context: ScenarioContext, code: ModuleScope, range: KeyRange = {}, from = 0n): CheckedMerger {
+    const { ChangeMerger: Merger } = code.load<{ ChangeMerger: typeof ChangeMerger }>(
       '#labs/lab6c/change-merger',
     );
     const notes = new SubjectNotes(context.simulation, 'merger', 'merger');

@@ -113,9 +113,12 @@ export class FeedRegion {
     await planned?.work();
   }
 
-  /** Creates the solution's feed for this region. */
-  feed(options: Partial<RegionFeedOptions> = {}): CheckedFeed {
-    const { RegionFeed: Feed } = this.load<{ RegionFeed: typeof RegionFeed }>('#labs/lab6c/region-feed');
+  /**
+   * Creates the solution's feed for this region.
+   * @param neighbour the region whose instance of the solution's modules the feed shares, as on one store
+   */
+  feed(options: Partial<RegionFeedOptions> = {}, neighbour: FeedRegion = this): CheckedFeed {
+    const { RegionFeed: Feed } = neighbour.load<{ RegionFeed: typeof RegionFeed }>('#labs/lab6c/region-feed');
     const readers: CountedReader[] = [];
     const feed = new Feed(this.host(readers), { from: 0n, skipsCopies: false, ...options });
     const notes = new SubjectNotes(this.context.simulation, this.store.actor, 'feed');

@@ -3,6 +3,9 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { type ReplicatorSimulation, simulateReplicators } from '#grader/scenarios/replicator/simulate-replicators';
 import { ALL_FAULTS, UNRELIABLE } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import type { ScenarioContext } from '#harness/scenario/context';
+
+import { drawnReadies } from './drawn-readies';
 
 const UNTIL_MS = 2_500;
 
@@ -14,17 +17,26 @@ type Definition = Pick<
   'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints' | 'docsAnchor' | 'network'
 >;
 
+interface Options extends Omit<ReplicatorSimulation, 'untilMs'> {
+  /** A scripted part that follows the simulation. */
+  readonly afterwards?: (context: ScenarioContext) => Promise<void>;
+}
+
 function simulation(
   name: string,
   definition: Definition,
-  options: Omit<ReplicatorSimulation, 'untilMs'> = {},
+  { afterwards, ...options }: Options = {},
 ): SimulatedTest {
   return gradedTest('lab5d', name, {
     ...STORE_DEFAULTS,
     method: 'simulation',
     references: LINEARIZABILITY,
     ...definition,
-    run: (context) => simulateReplicators(context, { untilMs: UNTIL_MS, ...options }),
+    async run(context) {
+      const simulate = (): Promise<void> => simulateReplicators(context, { untilMs: UNTIL_MS, ...options });
+      if (afterwards === undefined) return simulate();
+      for (const part of [simulate, afterwards]) await context.part(part);
+    },
   });
 }
 
@@ -66,7 +78,7 @@ export const simulations: readonly SimulatedTest[] = [
     network: FAST_NETWORK,
     coveragePoints: ['a store crashed', 'a node restarted'],
     docsAnchor: 'linearizability',
-  }),
+  }, { afterwards: drawnReadies }),
   simulation(
     'everything',
     {

@@ -133,7 +133,7 @@ export class CheckedTable {
 
   private describeRows(): string {
     const rows = this.model.rows.map(({ row, handle }) => `${printRow(row)} with the handle ${printKey(handle)}`);
-    return `The rows of ${this.table.name}:\n${indented(rows.join('\n') || 'none')}`;
+    return `The rows of ${this.table.name} (table ${this.table.id}):\n${indented(rows.join('\n') || 'none')}`;
   }
 }
 

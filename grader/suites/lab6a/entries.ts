@@ -9,12 +9,14 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { StoredRow } from '#kit/sql/row-change';
+import type { Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
 
 import { drawTable } from './drawn-table';
 import { printKey, printRow, printType } from './print-values';
 import { type RowCode, loadRowCode, storedRow } from './row-code';
-import { PEOPLE, sampleTable } from './sample-table';
+import { sampleTable } from './sample-table';
+import { SIMILAR_TABLES } from './several-tables';
 import { TableModel } from './table-model';
 
 const COLUMNS = purpose('sql: columns of an index');
@@ -37,17 +39,20 @@ export const indexEntries = gradedTest('lab6a', 'index-entries', {
       [4n, null, null, null],
       [5n, '', '', 0n],
     ];
-    for (const row of rows) await context.part((part) => expectEntries(part, row));
+    for (const row of rows)
+      await context.part(async (part) => {
+        const code = await loadRowCode(part);
+        for (const table of SIMILAR_TABLES) expectEntries(code, table, row);
+      });
   },
 });
 
-async function expectEntries(context: ScenarioContext, values: readonly Value[]): Promise<void> {
-  const code = await loadRowCode(context);
-  const model = new TableModel(PEOPLE, code);
-  const stored = storedRow(code, PEOPLE, ...values);
-  for (const index of PEOPLE.indexes) {
+function expectEntries(code: RowCode, table: Table, values: readonly Value[]): void {
+  const model = new TableModel(table, code);
+  const stored = storedRow(code, table, ...values);
+  for (const index of table.indexes) {
     const expected = model.expectedEntry(index, stored);
-    const found = code.entryOf(PEOPLE, index, stored);
+    const found = code.entryOf(table, index, stored);
     const isUnique = index.isUnique && index.columns.every((id) => values[id] !== null);
     const describe = ({ key, value }: typeof found): string =>
       `the key ${printKey(key)} with the value ${printKey(value)}`;
@@ -56,7 +61,7 @@ async function expectEntries(context: ScenarioContext, values: readonly Value[])
       'index entries',
       () =>
         `entryOf was called for the row ${printRow(values)} with the handle ${printKey(stored.handle)}, and the ` +
-        `index ${index.name}. ` +
+        `index ${index.name} (id ${index.id}) of table ${table.id}. ` +
         `Other rows ${isUnique ? 'must not' : 'may'} have the same values.\n` +
         `Expected ${describe(expected)}.\nFound    ${describe(found)}.`,
     );

@@ -20,6 +20,7 @@ import {
   TEXTS,
   drawAscending,
 } from './sample-values';
+import { INDEX_BYTES_MAX } from './several-tables';
 
 const VALUES = purpose('sql: values in keys');
 const VALUES_PER_TYPE = 20;
@@ -80,6 +81,12 @@ export const textsInKeys = keyTest(
   'The keys of texts sort by code points, those of binary values by bytes, whatever follows them in the key',
   8,
   { main: TEXTS, others: OTHER_TEXTS },
+  (keys) => {
+    // The longest texts that an index can have. A character has up to four bytes.
+    const length = INDEX_BYTES_MAX / 4;
+    const start = '😀'.repeat(length - 1);
+    keys.expectAscending({ name: 'varchar', length }, [`${start}😀`, `${start}😁`]);
+  },
 );
 
 export const datesInKeys = keyTest(

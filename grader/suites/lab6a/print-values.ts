@@ -3,6 +3,9 @@ import type { ColumnType } from '#kit/sql/column-type';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
+/** Longer values are abbreviated. No column of an index is so long, so the texts of its values can be compared. */
+const PRINTED_LENGTH_MAX = 4_096;
+
 /** Formats a value as an SQL literal, and adds its kind if the literal is ambiguous. */
 export function printValue(value: Value | undefined): string {
   if (value === undefined) return 'no value';
@@ -10,6 +13,8 @@ export function printValue(value: Value | undefined): string {
   if (typeof value === 'bigint') return String(value);
   if (typeof value === 'number') return `${Object.is(value, -0) ? '-0' : value} (double)`;
   if (value instanceof Decimal) return `${value.toString()} (decimal)`;
+  if ((typeof value === 'string' || value instanceof Uint8Array) && value.length > PRINTED_LENGTH_MAX)
+    return `${printValue(value.slice(0, 8))} … ${printValue(value.slice(-8))} (length ${value.length})`;
   if (value instanceof Uint8Array) return `X'${toHex(value)}'`;
   return typeof value === 'string' ? printText(value) : `an invalid value: ${typeof value}`;
 }

@@ -16,6 +16,7 @@ import type { Value } from '#kit/sql/value';
 import { CheckedTable, describeChange } from './checked-table';
 import { type TableWithValues, drawTable } from './drawn-table';
 import { sampleTable } from './sample-table';
+import { changeLargeRows, changeSimilarTables } from './several-tables';
 
 const CHANGES = purpose('sql: random changes');
 const FAILURES = purpose('sql: reads that fail');
@@ -108,6 +109,9 @@ export const randomChanges = gradedTest('lab6a', 'random-changes', {
       for (let i = 0; i < CHANGES_PER_TABLE; i++) await checked.change(changes.next());
     });
     await context.part(changeDrawnTables);
+    // These parts have no random choices, so only some seeds run them.
+    if (new Draws(context, CHANGES, 2).oneIn(12))
+      for (const part of [changeSimilarTables, changeLargeRows]) await context.part(part);
   },
 });
 

@@ -14,6 +14,7 @@ import type { Value } from '#kit/sql/value';
 import { isSameValue, printRow, printValue } from './print-values';
 import { loadRowCode } from './row-code';
 import { DATES, NUMBERS, TEXTS } from './sample-values';
+import { LARGE_BYTES } from './several-tables';
 
 const ROWS = purpose('sql: stored rows');
 const SAMPLES = [...NUMBERS, ...TEXTS, ...DATES];
@@ -33,6 +34,8 @@ export const storedRows = gradedTest('lab6a', 'stored-rows', {
     const wide = drawRow(draws, draws.oneOf([33, 65, 300]));
     const long = [...longValues(draws.oneOf(LENGTHS)), ...longValues(draws.oneOf(LENGTHS))];
     for (const row of [...SPECIAL, ...drawn, wide, long]) await context.part((part) => expectSame(part, row));
+    // The largest values are slow, so only some seeds have them.
+    if (draws.oneIn(8)) await context.part((part) => expectSame(part, longValues(LARGE_BYTES)));
   },
 });
 

@@ -11,7 +11,7 @@ import type * as IndexJobs from '#labs/lab6b/index-jobs';
 const DEAD = 'node 1';
 const [FIRST, SECOND, THIRD] = ['node 10', 'node 11', 'node 12'];
 
-/** The jobs of the dead node. The third job's index and the last job's table are already gone. */
+/** The jobs of the dead node. The third job's index and the tables of the last two jobs are already gone. */
 const JOBS: readonly SchemaJob[] = [
   { kind: 'addIndex', owner: DEAD, tableId: 1, indexId: 1 },
   { kind: 'addIndex', owner: DEAD, tableId: 1, indexId: 2 },
@@ -19,6 +19,7 @@ const JOBS: readonly SchemaJob[] = [
   { kind: 'addColumn', owner: DEAD, tableId: 1, column: 1, after: 0 },
   { kind: 'dropColumn', owner: DEAD, tableId: 1, column: 2 },
   { kind: 'deleteTable', owner: DEAD, tableId: 2 },
+  { kind: 'addIndex', owner: DEAD, tableId: 2, indexId: 1 },
 ];
 
 const TABLE = numbersTable(1, [valueIndex('write-only'), valueIndex('backfill', { id: 2 })]);
@@ -41,6 +42,8 @@ const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edi
 class Adoption {
   /** A concurrent change that happens between the two calls of `edit`. */
   meanwhile: Edit = (schema) => schema;
+  /** As in the server, a node has one host for all of its calls. */
+  private readonly hosts = new Map<string, Partial<SchemaHost>>();
 
   constructor(
     private readonly code: ModuleScope,
@@ -48,7 +51,7 @@ class Adoption {
   ) {}
 
   adopt(id: string, job: SchemaJob): Promise<SchemaJob | undefined> {
-    const host: Partial<SchemaHost> = {
+    const host: Partial<SchemaHost> = this.hosts.get(id) ?? {
       id,
       readSchema: async () => this.schema,
       liveNodes: async () => [FIRST, SECOND, THIRD],
@@ -60,6 +63,7 @@ class Adoption {
         this.schema = edit(frozen(this.schema));
       },
     };
+    this.hosts.set(id, host);
     return this.code.load<typeof IndexJobs>('#labs/lab6b/index-jobs').adoptJob(host as SchemaHost, frozen({ ...job }));
   }
 
@@ -93,6 +97,14 @@ export async function checkAdoption(code: ModuleScope): Promise<void> {
     await notTaken(code, job);
     await notStored(code, job);
   }
+  await allTaken(code);
+}
+
+async function allTaken(code: ModuleScope): Promise<void> {
+  const adoption = new Adoption(code);
+  for (const job of JOBS) await adoption.adopt(FIRST, job);
+  const jobs = JOBS.map((job) => ({ ...job, owner: FIRST }));
+  adoption.expectSchema({ ...SCHEMA, jobs }, `${FIRST} takes all jobs of a dead node, one after the other.`);
 }
 
 async function takenOnce(code: ModuleScope, job: SchemaJob): Promise<void> {

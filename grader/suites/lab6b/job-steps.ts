@@ -15,6 +15,7 @@ import { Unavailable } from '#kit/unavailable';
 import type * as IndexJobs from '#labs/lab6b/index-jobs';
 
 import { INDEX, jobsIn, stateIn } from './job-rules';
+import { jobsAtOnce, jobsInTurn } from './several-jobs';
 import { type BackfillFailure, type Disturbance, SharedSchema } from './shared-schema';
 
 const REMOVAL: IndexJob = { ...INDEX, kind: 'dropIndex' };
@@ -110,6 +111,7 @@ export const jobSteps = gradedTest('lab6b', 'job-steps', {
         await expectFailure(code, failure);
         for (const disturbance of DISTURBANCES) await disturbEachCall(code, INDEX, disturbance, failure);
       });
+    for (const jobs of [jobsInTurn, jobsAtOnce]) await context.part(async (part) => jobs(await loadCode(part)));
   },
 });
 

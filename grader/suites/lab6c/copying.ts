@@ -17,6 +17,8 @@ import { printTimestamp } from '#kit/timestamp';
 import type { WriteOperation } from '#kit/engine';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 
+import { severalTargets } from './several-feeds';
+
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('exactly-once delivery') };
 
 const TRANSACTIONS = 20;
@@ -39,8 +41,8 @@ export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   docsAnchor: 'copying',
   async run(context) {
     for (const part of [withoutFaults, withFaults, withAnotherCopier]) await context.part(part);
-    // The long feed is slow and has no random choices, so only some seeds run it.
-    if (new Draws(context, CHOICE, LONG_FEED).oneIn(10)) await context.part(longFeed);
+    // These parts are slow and have no random choices, so only some seeds run them.
+    if (new Draws(context, CHOICE, LONG_FEED).oneIn(10)) for (const part of [longFeed, severalTargets]) await context.part(part);
   },
 });
 

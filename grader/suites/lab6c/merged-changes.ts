@@ -16,6 +16,8 @@ import type { KeyRange } from '#kit/engine';
 import { contains } from '#kit/store/key-range';
 import { printTimestamp } from '#kit/timestamp';
 
+import { twoMergers } from './several-feeds';
+
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('low watermarks') };
 
 export const oneOrder = gradedTest('lab6c', 'one-order', {
@@ -25,7 +27,7 @@ export const oneOrder = gradedTest('lab6c', 'one-order', {
   points: 8,
   docsAnchor: 'one-order',
   async run(context) {
-    for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges])
+    for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges, twoMergers])
       await context.part(part);
   },
 });

@@ -25,6 +25,8 @@ import { versionKey } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 import { bytesOf } from '#kit/bytes';
 
+import { twoRegions } from './several-feeds';
+
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: percolator('section 2.2') };
 
 /** The records of some keys around the timestamp 20. */
@@ -126,6 +128,7 @@ export const laterChanges = gradedTest('lab6c', 'later-changes', {
     for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage, anyBytesLater, manyChanges])
       await context.part(part);
     for (const actor of [0, 1, 2]) await context.part((part) => followRandomRegion(part, actor, {}));
+    await context.part(twoRegions);
   },
 });
 

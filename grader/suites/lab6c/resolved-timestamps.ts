@@ -18,6 +18,8 @@ import { spanner } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { WriteKind } from '#kit/mvcc/write';
 
+import { locksOfTwoRegions } from './several-feeds';
+
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: spanner('section 4.1.3'), docsAnchor: 'the-resolved-timestamp' };
 
 export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
@@ -38,6 +40,7 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
       await context.part(part);
     for (const actor of [3, 4, 5, 6, 7])
       await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
+    await context.part(locksOfTwoRegions);
   },
 });
 
