@@ -1,7 +1,7 @@
 /**
- * Goal: a replicator keeps its rules for every combination of term, vote, entries, commit index and messages in a ready.
- * Method: one store gets random messages of two fake stores. The test decides when a sync ends, so several events share
- * the next ready. In a simulated group, this is rare for events of different kinds.
+ * Goal: a replicator keeps its rules for every combination of term, vote, entries, commit index and messages in a
+ * ready. Method: one store gets random messages of two fake stores. The test decides when a sync ends, so several
+ * events share the next ready. In a simulated group, this is rare for events of different kinds.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import type { Replicator } from '#labs/lab5d/replicator';
@@ -205,7 +205,8 @@ class DrawnStore {
       check(
         index === ++this.applied,
         'order of applying',
-        () => `Store 1 applies entry ${index}. Expected entry ${this.applied}: each entry once, in the order of the log.`,
+        () =>
+          `Store 1 applies entry ${index}. Expected entry ${this.applied}: each entry once, in the order of the log.`,
       );
       check(
         this.isOnMajority(index, term),

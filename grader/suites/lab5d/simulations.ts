@@ -22,11 +22,7 @@ interface Options extends Omit<ReplicatorSimulation, 'untilMs'> {
   readonly afterwards?: (context: ScenarioContext) => Promise<void>;
 }
 
-function simulation(
-  name: string,
-  definition: Definition,
-  { afterwards, ...options }: Options = {},
-): SimulatedTest {
+function simulation(name: string, definition: Definition, { afterwards, ...options }: Options = {}): SimulatedTest {
   return gradedTest('lab5d', name, {
     ...STORE_DEFAULTS,
     method: 'simulation',
@@ -70,15 +66,19 @@ export const simulations: readonly SimulatedTest[] = [
     coveragePoints: ['a leader was deposed'],
     docsAnchor: 'linearizability',
   }),
-  simulation('crashes', {
-    title: 'No acknowledged command is lost when stores crash at any moment, and their disks are slow or fail',
-    points: 12,
-    seeds: 20,
-    faults: ['crash', 'slow disk', 'disk error'],
-    network: FAST_NETWORK,
-    coveragePoints: ['a store crashed', 'a node restarted'],
-    docsAnchor: 'linearizability',
-  }, { afterwards: drawnReadies }),
+  simulation(
+    'crashes',
+    {
+      title: 'No acknowledged command is lost when stores crash at any moment, and their disks are slow or fail',
+      points: 12,
+      seeds: 20,
+      faults: ['crash', 'slow disk', 'disk error'],
+      network: FAST_NETWORK,
+      coveragePoints: ['a store crashed', 'a node restarted'],
+      docsAnchor: 'linearizability',
+    },
+    { afterwards: drawnReadies },
+  ),
   simulation(
     'everything',
     {

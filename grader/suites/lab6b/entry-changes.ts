@@ -110,7 +110,14 @@ function similarWrites(state: IndexState, isUnique: boolean): readonly Write[] {
   return similarValues().flatMap(([type, values], i) => {
     const columns = ['a', 'b'].map((name): Column => ({ name, type, isNullable: true, state: 'public' }));
     // The tables differ in their ids, but have the same name, version and index ids.
-    const table = frozen({ ...numbersTable(2, indexes), id: 255 + i, columns, order: [0, 1], primaryKey: [], nextIndexId: 8 });
+    const table = frozen({
+      ...numbersTable(2, indexes),
+      id: 255 + i,
+      columns,
+      order: [0, 1],
+      primaryKey: [],
+      nextIndexId: 8,
+    });
     // Builds a row from a bit mask: each bit selects one of two values for the handle or a column.
     const rowAt = (bits: number): StoredRow => ({
       handle: handles[i % handles.length]![bits >> 2]!.slice(),

@@ -42,7 +42,8 @@ export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   async run(context) {
     for (const part of [withoutFaults, withFaults, withAnotherCopier]) await context.part(part);
     // These parts are slow and have no random choices, so only some seeds run them.
-    if (new Draws(context, CHOICE, LONG_FEED).oneIn(10)) for (const part of [longFeed, severalTargets]) await context.part(part);
+    if (new Draws(context, CHOICE, LONG_FEED).oneIn(10))
+      for (const part of [longFeed, severalTargets]) await context.part(part);
   },
 });
 
