@@ -8,7 +8,7 @@ interface About {
   readonly part: string;
   /** One sentence that states what the test checks, in terms that a student of the part understands. */
   readonly title: string;
-  /** A whole number; 100 per lab. A test earns all of its points or none. */
+  /** The test's score: a whole number, adding up to 100 per lab. A solution earns all of these points or none. */
   readonly points: number;
   /** Citations of the literature that explains the tested property. */
   readonly references: string;
@@ -32,8 +32,8 @@ export interface SimulatedTest extends About, Scenario {
    */
   readonly coveragePoints: readonly string[];
   /**
-   * The coverage points that are only required if the solution has an optional part, by the folder of that part. See
-   * `ScenarioContext.hasPart`. Default: none.
+   * The coverage points that are required only if the solution has an optional part, keyed by the folder of that part.
+   * See `ScenarioContext.hasPart`. Default: none.
    */
   readonly coverageOfParts?: Readonly<Record<string, readonly string[]>>;
 }

@@ -10,8 +10,8 @@ type Anchor = string;
 type Anchors = Anchor | Readonly<Record<Page, Anchor>>;
 
 /**
- * The anchors for an invariant of Raft. After lab2a they point to sections about the store: if Raft has passed lab2a,
- * the likely cause is that the store loses state.
+ * The anchors for an invariant of Raft. In the parts after lab2a, they link to sections about the store: if Raft has
+ * passed lab2a, the likely cause of a violation is that the store loses state.
  */
 function ofRaft(anchor: Anchor): Readonly<Record<Page, Anchor>> {
   return {

@@ -1,4 +1,7 @@
-/** Goal: a suite that is not a part runs only if it is named, and loads the parts that a solution has finished. */
+/**
+ * Goal: a suite that is not a part of the course runs only if the user names it, and it loads the parts that the
+ * solution has finished.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,11 +1,12 @@
 import { PARTS, type Part } from '#kit/parts';
 
 /**
- * A named list of tests, with a folder in `grader/suites/`, a folder in `grader/zoo/`, and a page. Each part has a
- * suite of the same name. A suite that is not a part has no code in `labs/` and no points: it only passes or fails.
+ * A named list of tests, with a folder in `grader/suites/`, a folder in `grader/zoo/`, and a page. Each part of the
+ * course has a suite of the same name. Other suites, such as `production`, have no code in `labs/` and no score: they
+ * only pass or fail.
  */
 export interface Suite extends Part {
-  /** The parts of a solution that the tests load. Only for a suite that is not a part. */
+  /** The parts of a solution that the tests load. Set only for a suite that is not a part of the course. */
   readonly loads?: LoadedParts;
 }
 
@@ -38,7 +39,7 @@ export function suiteOfTest(testId: string): Suite | undefined {
   return SUITES.find(({ name }) => testId.startsWith(`${name}/`));
 }
 
-/** Whether this is the name of a suite that is not a part. */
+/** Whether `name` names a suite that is not a part of the course, and so has no score. */
 export function isWithoutPoints(name: string): boolean {
   return SUITES.some((suite) => suite.name === name && suite.loads !== undefined);
 }

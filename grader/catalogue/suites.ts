@@ -32,7 +32,10 @@ export function testsOf(part: Part): readonly GradedTest[] {
   return suiteOf(part.folder).filter((test) => test.part === part.name);
 }
 
-/** A run of the debugger, which can be replayed like a test. */
+/**
+ * Returns the free run with this id, if any. A free run is the debugger's ungraded scenario, in which the user decides
+ * what happens. It can be replayed like a test.
+ */
 function freeRun(id: string, { folder }: Part): GradedTest | undefined {
   if (!id.includes('/free-run-')) return undefined;
   // Loaded only when it is needed, so that a worker starts fast.

@@ -21,8 +21,8 @@ export interface AboutFailure {
   /** The failure's topics, the most specific first: an error code, the violated property. */
   readonly topics?: readonly string[];
   /**
-   * Whether the code threw or did not terminate. That is unrelated to the section's property, so only a hint with a
-   * matching topic fits.
+   * Whether the code threw or did not terminate. Such a failure is unrelated to the section's property, so only a hint
+   * with a matching topic fits.
    */
   readonly isCrash?: boolean;
   /**
@@ -55,10 +55,11 @@ export function findSection(
 const PROPERTIES = '## The properties in detail';
 
 /**
- * The anchor of the section that explains a function: that of `anchor` if it names the function, or else the first
- * section below "The properties in detail" that does.
+ * Returns the anchor of the section that explains a function. Of the sections below "The properties in detail" that
+ * mention the function, it prefers the section `anchor`, and otherwise takes the first. If no section mentions the
+ * function, it returns `anchor`.
  *
- * @param name of the function: `campaign`, or `StandaloneStorage.write`
+ * @param name the function's name: `campaign`, or `StandaloneStorage.write`
  */
 export function anchorAbout(page: string, anchor: string, name: string): string {
   const code = `\`${name.split('.').at(-1)!}\``;

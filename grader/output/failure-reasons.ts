@@ -12,8 +12,8 @@ export function kindOf({ id, verdict, failure }: TestResult): FailureKind {
 }
 
 /**
- * Returns the function in which the first failure happened, provided that all other failures happened in it or in its
- * callees.
+ * Returns the function in which the first failure happened, provided that this function is also in the stack of every
+ * other failure.
  */
 export function commonFunction(first: TestResult, others: readonly TestResult[]): string | undefined {
   const [place] = functionsOf(first);

@@ -104,7 +104,7 @@ function printSame(shown: TestResult, tests: readonly TestResult[], style: Reaso
   return indented(text(count), style);
 }
 
-/** Prints the beginning of each remaining reason's message, in two lines if there is room. */
+/** Prints the beginning of the message of each remaining reason, in two lines if there is room. */
 function printOthers(
   first: TestResult,
   reasons: readonly (readonly TestResult[])[],
@@ -139,7 +139,10 @@ function printOthers(
   ];
 }
 
-/** A failure is called a consequence of the first one only if it happened in the same function. */
+/**
+ * Returns a remark that the failures of `tests` may be caused by the first failure. Empty unless they happened in the
+ * same function.
+ */
 function becauseOf(first: TestResult, tests: readonly TestResult[]): string {
   const name = commonFunction(first, tests);
   return name === undefined ? '' : ` (also in ${name}, perhaps because of it)`;

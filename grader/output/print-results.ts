@@ -90,7 +90,7 @@ function points({ earned, possible, parts, interrupted }: GradeResults): Summary
   return { sum: `${earned} of ${possible} points`, of: of.join(', '), all: earned === possible && !interrupted };
 }
 
-/** The summary of a suite without points, which always runs alone. */
+/** The summary of a suite that has no score. Such a suite always runs alone. */
 function passOrFail({ parts, interrupted }: GradeResults): Summary {
   const { part, tests } = parts[0]!;
   const hasFailed = tests.some(({ verdict }) => verdict !== 'pass' && verdict !== 'unknown');

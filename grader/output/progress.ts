@@ -24,7 +24,7 @@ export interface GradeProgress {
 
 /** The tests that will run. */
 export interface ProgressPlan extends Pick<Selection, 'tests'> {
-  /** The points of the tests that passed before and need not run again. */
+  /** The score of the tests that passed before and need not run again. */
   readonly earned: number;
   /**
    * Whether a terminal shows a test's failure as soon as any seed fails, although smaller seeds may still be running.

@@ -1,6 +1,6 @@
 /**
- * Goal: Ctrl-C ends a grade soon, however many reports it has to write. Method: a signal arrives while the first report
- * is written.
+ * Goal: Ctrl-C ends a grade quickly, however many reports are left to write.
+ * Method: send a signal while the first report is being written.
  */
 import type { TestRun } from '#grader/run/test-run';
 

@@ -13,7 +13,7 @@ import { visibleTexts } from '#kit/visible-text';
 import { htmlBundle } from './html-bundle';
 import { type ReportSource, reportSource } from './report-source';
 
-/** The ends of the names of a report's files. */
+/** The file name suffixes of a report. */
 export const REPORT_ENDINGS = ['.replay.json', '.txt', '.html'] as const;
 
 /** Writes a failing run as a page and as text, and a file for `--replay`. */

@@ -10,7 +10,7 @@ import { InputFiles, type TestInputs } from './test-inputs';
 /** A result and the key of its inputs. */
 interface Remembered {
   readonly key: string;
-  /** Absent for a type check, of which only success is remembered. */
+  /** Absent for a type check, because only successful type checks are remembered. */
   readonly result?: TestResult;
 }
 

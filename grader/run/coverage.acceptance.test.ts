@@ -1,7 +1,7 @@
 /**
- * Goal: a test passes only if it has covered its coverage points, and a correct solution does not lose points because
- * its first seeds miss a rare event. Method: run tests of the reference with other seeds and coverage points than those
- * of the catalogue.
+ * Goal: a test passes only if it has reached all its coverage points, and a correct solution does not fail because the
+ * first seeds miss a rare event. Method: run tests on the reference, with seeds and coverage points that differ from
+ * those in the catalogue.
  */
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { partsNamed } from '#kit/parts';

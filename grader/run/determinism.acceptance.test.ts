@@ -19,7 +19,7 @@ const poolOf = (size: number): GradePool => {
 };
 afterAll(() => pools.forEach((pool) => pool.close()));
 
-/** A counter in a module, which exists as long as the module's instance. Every third get makes one more read. */
+/** Keeps a module-level counter, which lives as long as the module instance. Every third get makes an extra read. */
 const withCounter = breakReference({
   'raw-api.ts': (text) =>
     text
@@ -57,8 +57,8 @@ test('the counter of the solution changes the trace, so that the test above can 
 
 /**
  * A source of nondeterminism that the loader cannot block. V8 optimizes a function at a machine-dependent time, and
- * optimized frames are smaller. So the recursion depth at which the stack overflows changes at some call, a different
- * one for each of these functions.
+ * optimized stack frames are smaller. So the recursion depth at which the stack overflows changes at an unpredictable
+ * call, which differs for each of these functions.
  */
 const DEPTHS = Array.from({ length: 10 }, (_, i) => {
   const depth = `const depth${i} = (): number => { try { return 1 + depth${i}(); } catch { return 1; } };`;

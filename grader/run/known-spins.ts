@@ -8,7 +8,7 @@ const BUILT_IN = 'a built-in function';
 
 /**
  * The endless loops that the tests of one grade have found. The first test that hits a loop uses the full CPU limit.
- * Later tests get a short limit, but one that is stopped outside a known loop runs again with the full limit. So a
+ * Later tests get a short limit, but a test that is stopped outside a known loop runs again with the full limit. So a
  * solution without an endless loop never fails because of the short limit.
  */
 export class KnownSpins {

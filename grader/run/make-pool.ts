@@ -27,7 +27,7 @@ export function makePool(
   return new WorkerPool(() => new WorkerProcess(options), size);
 }
 
-/** The typical memory use of one worker, and that of this process and the type check together. */
+/** The typical memory use of one worker, and the combined memory use of this process and the type check. */
 const [WORKER_MEGABYTES, OTHER_MEGABYTES] = [400, 300];
 
 /**

@@ -12,7 +12,7 @@ export interface GradeResults {
   readonly wallSeconds: number;
   /** CPU time of the workers for the finished tests. */
   readonly cpuSeconds: number;
-  /** CPU time that the tests could use. `null`: only each test has a budget, as in a soak. */
+  /** The CPU budget of all tests together. `null` if there are only budgets per test, as in a soak run. */
   readonly cpuBudgetSeconds: number | null;
   /** The grade was interrupted. Tests that had not finished are omitted. */
   readonly interrupted: boolean;
@@ -48,11 +48,14 @@ export interface TestResult {
   /** The CPU time of all runs of the test, including shrinking. It varies from grade to grade. */
   readonly cpuSeconds: number;
   readonly failure?: TestFailure;
-  /** The coverage points reached. Present only for a suite without points. */
+  /** The coverage points that were reached. Present only for a suite that has no score. */
   readonly coverage?: Coverage;
 }
 
-/** The coverage points that are required of the solution, in the order of the test. */
+/**
+ * The coverage points that the solution must reach, split into covered and missing, in the order in which the test
+ * lists them.
+ */
 export interface Coverage {
   readonly covered: readonly string[];
   readonly missing: readonly string[];
@@ -66,7 +69,7 @@ export interface TestFailure {
   readonly message: string;
   /** A command that reproduces the failure. */
   readonly replay: string;
-  /** The page and its docs anchor. */
+  /** The page and heading that explain the failure. */
   readonly docs: string;
   readonly references: string;
   /** The path of the report; `null` if there is none. */

@@ -7,14 +7,14 @@ import { type ExplainedFailure, NO_OUTPUT, type SeedResult, type SeedsResult } f
 import type { Chunk } from './plan/seed-order';
 
 /**
- * The result of one test, from its chunks, which end in any order. It does not depend on that order: it is the result
- * of the smallest failing seed, and covers the seeds up to it.
+ * Combines the results of a test's chunks of seeds, which finish in any order. The combined result does not depend on
+ * that order: it is the result of the smallest failing seed, and includes the seeds up to that seed.
  */
 export class TestRun {
   private readonly runs = new Map<number, SeedResult>();
   /** Everything that the test's seeds covered, including its coverage points. */
   readonly covered = new Set<string>();
-  /** The files of the overlay that its runs loaded. See `OVERLAY`. */
+  /** The files with mutated given code that the test's runs loaded. See `OVERLAY`. */
   readonly overlaid = new Set<string>();
   private failedAt = Infinity;
   private failure: Failure | undefined;
@@ -29,7 +29,7 @@ export class TestRun {
     readonly test: GradedTest,
     private readonly seeds: number,
     readonly budget: CpuBudget,
-    /** The coverage points that the seeds must cover. Default: all of the test. */
+    /** The coverage points that the seeds must reach. Default: all that the test lists. */
     readonly coveragePoints: readonly string[] = test.kind === 'simulated' ? test.coveragePoints : [],
   ) {}
 

@@ -1,6 +1,6 @@
 /**
- * Goal: the type check reads a solution as the module loader does, wherever it is. Method: a solution with one real
- * type error.
+ * Goal: the type check reads a solution as the module loader does, wherever the solution is located.
+ * Method: check a solution that has one real type error.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -43,8 +43,8 @@ interface Project {
 }
 
 /**
- * The solutions for which the compiler's incremental build information is kept. Others may be graded only once, or many
- * at the same time.
+ * The solutions for which the compiler's incremental build information is kept. Other solutions may be graded only
+ * once, or many of them at the same time.
  */
 const GRADED_OFTEN = [join(PROJECT_ROOT, 'labs'), join(PROJECT_ROOT, 'reference')];
 
@@ -140,8 +140,8 @@ export function errorsIn(output: string, folder: string): readonly CompilerError
 }
 
 /**
- * The compiler explains some errors in indented lines below them. The first one names the property that is wrong or
- * missing.
+ * The compiler explains some errors in indented lines below them. The first such line names the property that is wrong
+ * or missing.
  */
 function detailOf(next = ''): string {
   return next.startsWith('  ') ? ` ${next.trim()}` : '';

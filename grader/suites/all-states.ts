@@ -1,6 +1,6 @@
 /**
- * The coverage point that a complete exploration reports in addition to those of its test. If the count changes, the
- * exploration or the solution has changed.
+ * Returns the name of the coverage point that an exploration reports when it has visited all `count` states, in
+ * addition to the test's own coverage points. If the count changes, the exploration or the solution has changed.
  */
 export function allStates(count: number): string {
   return `all ${count} states`;

@@ -8,7 +8,8 @@ import type { RealTest } from '#grader/catalogue/graded-test';
 const HEARTBEAT_MS = 1000;
 
 /**
- * Runs a test on real sockets, until it ends, its time limit is over, or the solution makes a forbidden call or throws.
+ * Runs a test on real sockets. The run stops when the test ends, when its time limit expires, or when the solution
+ * throws or makes a forbidden call.
  */
 export async function runReal(
   test: RealTest,

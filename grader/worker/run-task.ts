@@ -50,8 +50,8 @@ export function onStart(fail: (error: unknown) => void): void {
 }
 
 /**
- * An unhandled rejection in the solution. It ends the current run, unless it is an injected fault: the run survives any
- * number of these.
+ * Handles an unhandled rejection in the solution. The rejection ends the current run, unless its error is an injected
+ * fault; a run survives any number of those.
  */
 export function unhandledRejection(error: unknown): void {
   if (errorName(error) === 'TypeKVError') return failRunning(error);

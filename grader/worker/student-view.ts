@@ -113,8 +113,8 @@ function missingAwait(early: EarlyAnswer | undefined, solution: readonly string[
 }
 
 /**
- * Returns the solution's lines that made the failed call which the message quotes. If it quotes none, uses the run's
- * last call, provided that it failed and the solution hid the error.
+ * Returns the solution's lines that made the failed call whose error the message quotes. If the message quotes no
+ * error, uses the run's last call, provided that this call failed and the solution hid the error.
  */
 function callSite(message: string, refused: readonly RefusedCall[], solution: readonly string[]): string[] {
   const quoted = refused.find(({ error }) => quotes(message, error));

@@ -86,7 +86,7 @@ export interface Merge {
   readonly hasConflict: boolean;
 }
 
-/** Three-way merge of one file: what the mutant changed in `base`, carried over to `now`. */
+/** Three-way merge of one file: applies the mutant's changes (from `base` to `mutated`) to the current text `now`. */
 export function mergeFile(base: string, now: string, mutated: string): Merge {
   return inTemporaryFolder((folder) => {
     writeFiles(folder, new Map(Object.entries({ base, now, mutated })));

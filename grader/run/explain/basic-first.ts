@@ -24,7 +24,7 @@ const LEVELS = [
   'scripted test',
   /** An exploration reports the shortest sequence of steps that leads to the failure. */
   'exploration',
-  /** A long run, which ends at the first wrong state. */
+  /** An invariant is violated in a long run, which ends at the first wrong state. */
   'invariant',
   /**
    * A crash names only the line that threw, often an assertion about a state that went wrong earlier. The levels above

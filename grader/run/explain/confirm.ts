@@ -28,8 +28,8 @@ export function isExplainable(run: TestRun): boolean {
 }
 
 /**
- * Whether a failure must be confirmed in another process. A call of a stub need not be: it fails the same way
- * everywhere.
+ * Whether a failure must be confirmed in another process. Calling a stub needs no confirmation, because it fails the
+ * same way everywhere.
  */
 export function needsConfirmation(run: TestRun): boolean {
   return run.smallestFailure!.failure.property !== 'not implemented';

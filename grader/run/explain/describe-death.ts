@@ -135,7 +135,10 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
   return { verdict: 'crash', property: 'spinning', message };
 }
 
-/** Describes the loop of the innermost function that has one. The functions that it calls merely use the time. */
+/**
+ * Describes the loop in the innermost function that has a loop. The functions called from that loop are not at fault,
+ * although they use the CPU time.
+ */
 function describeLoop(frames: readonly StackFrame[]): string {
   for (const frame of frames) {
     const code = codeOf(frame);

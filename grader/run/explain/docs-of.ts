@@ -3,8 +3,8 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { SUITES } from '#grader/catalogue/suite-list';
 
 /**
- * The page and heading that explain `property`: `docs/lab1.md#durability`. For a property without one, those of the
- * test.
+ * Returns the page and heading that explain `property`: `docs/lab1.md#durability`. If the property has no section,
+ * returns the test's own section.
  */
 export function docsOf({ part, docsAnchor }: GradedTest, property: string): string {
   const { page } = SUITES.find(({ name }) => name === part)!;

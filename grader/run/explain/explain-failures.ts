@@ -10,7 +10,7 @@ import type { TestRun } from '#grader/run/test-run';
 /** A finished test run, together with its plan. */
 export interface PlannedRun {
   readonly plan: PlannedTest;
-  /** The folders that it could load. */
+  /** The folders that the test could load. */
   readonly folders: PartFolders;
   readonly run: TestRun;
 }

@@ -26,7 +26,10 @@ export function inOrderOfWork<Failed>(
   return placed.sort((left, right) => compare(left.place, right.place)).map(({ each }) => each);
 }
 
-/** Whether a simulated test failed because the solution has a stub. Then the order of the part is that of its tasks. */
+/**
+ * Whether a simulated test failed because the solution has a stub. If so, the failures of that part are sorted in the
+ * order of the tasks on its page.
+ */
 export function isMissing({ testId, property }: FailureKind): boolean {
   return property === 'not implemented' && testById(testId).kind === 'simulated';
 }
@@ -41,7 +44,7 @@ type Place = readonly number[];
 function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>): Place {
   const test = testById(failure.testId);
   const part = SUITES.findIndex(({ name }) => name === test.part);
-  // Only a violation can be about a different property than the test's title. An exception has no property.
+  // Only a violation can concern a property other than the one in the test's title. An exception has no property.
   const isAbout = failure.verdict !== 'violation' || docsOf(test, failure.property).endsWith(`#${test.docsAnchor}`);
   const task = unfinished.has(test.part) ? taskOfTest(test.id) : 0;
   return [

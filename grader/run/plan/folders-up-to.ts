@@ -3,7 +3,7 @@ import { PARTS } from '#kit/parts';
 
 /**
  * The folders that a test of `part` can load: those of this part and of the parts before it. A suite that is not a part
- * loads all folders.
+ * of the course loads all folders.
  */
 export function foldersUpTo(part: string, folders: PartFolders): PartFolders {
   const last = PARTS.findIndex(({ name }) => name === part);

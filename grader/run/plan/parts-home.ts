@@ -7,10 +7,10 @@ import { isForeign, isSimilar } from '#harness/workers/loader/similar-names';
 import { PART_FOLDERS } from '#kit/parts';
 
 /**
- * Finds the folder that contains the parts' folders. It tries `path` and its `labs/`, and then the same in its only
- * subfolder, because archives often add a level.
+ * Finds the folder that contains the parts' folders. It tries `path` and `path/labs`. If `path` has exactly one
+ * subfolder, it then tries the same there, because archives often add a level.
  *
- * @returns `undefined` if there is none
+ * @returns `undefined` if there is no such folder
  */
 export function partsHome(path: string): string | undefined {
   const home = [path, findFile(path, join(path, 'labs'))].find((folder) => folder !== undefined && hasPart(folder));

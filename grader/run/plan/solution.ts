@@ -73,16 +73,17 @@ export function referenceFolder(what: string, instead: string, root = PROJECT_RO
 }
 
 /**
- * The folder of each part when `parts` are graded: assumed parts are in the reference, graded parts and the parts
- * before them in the solution. A suite that is not a part gets the folders that it loads.
+ * Returns the folder of each part for a grade of `parts`. Assumed parts come from the reference; graded parts and the
+ * parts before them come from the solution. A suite that is not a part of the course gets the folders that it loads.
  *
- * @throws UsageError if a folder is missing and another one was probably meant, or such a suite lacks a part
+ * @throws UsageError if a folder is missing and the user probably meant a similar folder, or if such a suite lacks a
+ *   part
  */
 export function foldersFor(solution: Solution, parts: readonly Suite[], assumed: ReadonlySet<string>): PartFolders {
   const [first] = parts;
   if (first?.loads !== undefined) return foldersOfSuite(solution, first.name, first.loads, assumed);
   const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
-  // An edition may have the reference of one optional lab, and not that of an earlier one.
+  // An edition may include the reference solution of an optional lab, but not that of an earlier optional lab.
   const isLeftOut = (part: Part): boolean =>
     solution.name === 'reference' &&
     part.optional === true &&
@@ -121,7 +122,7 @@ function foldersOfSuite(
   return Object.fromEntries([...needed, ...complete.flat()].map((folder) => [folder, finished(folder)!]));
 }
 
-/** The reference of one part. An edition may have that of some parts only. */
+/** Returns the folder of one part's reference solution. An edition may include the reference of only some parts. */
 function referenceOf(part: string, what: string, instead: string): string {
   const folder = join(referenceFolder(what, instead), part);
   if (!existsSync(folder))

@@ -26,7 +26,7 @@ export class CheckedMerger {
     return CheckedMerger.of(context, await loadCode(context), range, from);
   }
 
-  /** Creates a merger with modules that other mergers may use, too. */
+  /** Creates a merger from the modules in `code`, which other mergers may share. */
   static of(context: ScenarioContext, code: ModuleScope, range: KeyRange = {}, from = 0n): CheckedMerger {
     const { ChangeMerger: Merger } = code.load<{ ChangeMerger: typeof ChangeMerger }>('#labs/lab6c/change-merger');
     const notes = new SubjectNotes(context.simulation, 'merger', 'merger');

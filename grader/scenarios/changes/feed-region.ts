@@ -115,7 +115,7 @@ export class FeedRegion {
 
   /**
    * Creates the solution's feed for this region.
-   * @param neighbour the region whose instance of the solution's modules the feed shares, as on one store
+   * @param neighbour the region whose module instances the feed uses, as if both regions were on one store
    */
   feed(options: Partial<RegionFeedOptions> = {}, neighbour: FeedRegion = this): CheckedFeed {
     const { RegionFeed: Feed } = neighbour.load<{ RegionFeed: typeof RegionFeed }>('#labs/lab6c/region-feed');

@@ -7,8 +7,11 @@ import { Unavailable } from '#kit/unavailable';
 import { printTimestamp } from '#kit/timestamp';
 
 /**
- * A fault of a transaction on the target: it conflicts twice, another copier copies the next source transactions first,
- * the outcome of its commit is unknown, or the position cannot be read.
+ * A fault to inject into a transaction on the target:
+ * - the transaction conflicts twice;
+ * - another copier copies the next source transactions first;
+ * - the outcome of the commit is unknown;
+ * - the position cannot be read.
  */
 export type TargetFault =
   | 'conflict'

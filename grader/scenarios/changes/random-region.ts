@@ -35,7 +35,7 @@ interface Mutation {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
   readonly lock: Lock;
-  /** Shared by the mutations of a transaction. It is decided when its first key is unlocked. */
+  /** Shared by all mutations of a transaction. The outcome is decided when the transaction's first key is unlocked. */
   readonly outcome: { commit?: bigint | 'rolled back' };
 }
 

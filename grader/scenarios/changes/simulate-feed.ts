@@ -51,16 +51,18 @@ export interface FeedSimulation {
   readonly untilMs: number;
   /** How transactions commit. */
   readonly options: TransactionCluster['options'];
-  /** The client crashes in one of this many transactions. 0: never. */
+  /** The client crashes in a transaction with probability 1 / `crashOneOf`. 0 means never. */
   readonly crashOneOf: number;
-  /** The reader crashes in one of this many rounds of requests to the regions. 0: never. */
+  /**
+   * The reader crashes in a round of requests to the regions with probability 1 / `readerCrashOneOf`. 0 means never.
+   */
   readonly readerCrashOneOf: number;
   readonly changesRegions: boolean;
 }
 
 /**
- * A reader follows the feed of a cluster, while clients run transactions. Then all faults end, and the feed must become
- * complete. What it has delivered is compared with the records on the disks.
+ * Runs a reader that follows the change feed of a cluster while clients run transactions. Then all faults end, and the
+ * feed must catch up completely. The delivered changes are compared with the records on the disks.
  */
 export async function simulateFeed(context: ScenarioContext, run: FeedSimulation): Promise<void> {
   const { clients, untilMs, options, crashOneOf, readerCrashOneOf, changesRegions } = run;

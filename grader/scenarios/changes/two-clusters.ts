@@ -85,7 +85,10 @@ export class TwoClusters {
   }
 }
 
-/** Each transaction commits in one phase, and its records have an origin. */
+/**
+ * Returns a copy target that writes to `cluster`. Each transaction commits in one phase, and its records have an
+ * origin, which marks them as copies.
+ */
 function targetOf(cluster: Cluster): CopyTarget {
   const { region } = cluster;
   return {

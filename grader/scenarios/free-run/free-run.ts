@@ -14,10 +14,10 @@ export function freeRunId(part: string, { stores, clients }: FreeRunSize): strin
 }
 
 /**
- * Creates a free run: stores and clients to experiment with in the debugger. It is not a graded test and has no points.
- * All invariants are checked, and the history is checked after each answer.
+ * Creates a free run: stores and clients that the user experiments with in the debugger. It is not a graded test and
+ * has no score. All invariants are checked, and the history is checked after each answer.
  *
- * @param own the part's own free run, if it defines one
+ * @param own the part's own scenario for the debugger, if it defines one
  * @returns `undefined` if `id` does not name a free run
  */
 export function freeRunById(id: string, own?: FreeRun): SimulatedTest | undefined {
@@ -45,8 +45,8 @@ function freeRun(part: string, size: FreeRunSize, run: FreeRun): SimulatedTest {
 }
 
 /**
- * Chooses the free run by the part's position in the course, because parts build on each other. Optional parts use the
- * Raft run, unless they define their own.
+ * Chooses the debugger's default scenario by the part's position in the course, because parts build on each other.
+ * Optional parts use plain Raft nodes, unless they define their own scenario.
  */
 function freeRunOf(name: string): FreeRun {
   const has = (first: string): boolean => positionOf(name) >= positionOf(first);

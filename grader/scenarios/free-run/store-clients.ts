@@ -65,7 +65,10 @@ export async function sendRequests(
   }
 }
 
-/** Splits the region between the keys, and then moves a peer of the first region away and back. */
+/**
+ * Splits the region between the clients' keys. Then removes the first region's peer from the last store, and adds a
+ * peer there again.
+ */
 async function changeRegions(context: ScenarioContext, group: StoreGroup): Promise<void> {
   const orders = new OrderClient(context, group);
   const storeId = group.stores.length;

@@ -10,7 +10,8 @@ const TRANSACTIONS = 6;
 const KEYS = ['x', 'y'];
 
 /**
- * Each client reads a key, waits, reads the other one, and writes one of them: clients 1 and 2 write different keys.
+ * Runs transactions on two keys. Each client reads one key, waits, reads the other key, and writes one of them. Clients
+ * 1 and 2 write different keys.
  */
 export async function runTransactions(context: ScenarioContext, { stores, clients }: FreeRunSize): Promise<void> {
   const cluster = await startTransactions(context, {

@@ -1,6 +1,7 @@
 /**
- * The data of a region as plain lists, and the requests of transactions on them, as Percolator describes them. Obvious
- * rather than fast: a solution is compared with it. Requests return a new region and never change the old one.
+ * A model of a region: its data as plain lists, and the transaction requests as Percolator describes them. Solutions
+ * are compared with this model, so it is simple rather than fast. Requests return a new region and never change the old
+ * one.
  */
 import { equalBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';

@@ -16,8 +16,8 @@ export interface ExploredGroup extends Pick<GroupCode, 'config' | 'changes'> {
 const MEMBERS = [1, 2, 3] as const;
 
 /**
- * Exploration bounds with no inputs; each test adds its own. The state limit is above the number of states that the
- * reference reaches.
+ * Exploration bounds that allow no inputs; each test raises the bounds that it needs. The state limit is above the
+ * number of states that the reference reaches.
  */
 export const NO_INPUTS: RaftBounds = {
   inputs: 0,

@@ -52,7 +52,10 @@ export function appendRejection({ from, to, term }: Envelope, index: number): Me
   return makeMessage(MessageType.MsgAppendResponse, to, { from, term, index, reject: true });
 }
 
-/** Entries of these terms, from index `first` on. Their data contains index and term, and `note`. */
+/**
+ * Creates entries with these terms, starting at index `first`. The data of each entry contains its index, its term and
+ * `note`.
+ */
 export function entriesOf(terms: readonly number[], first = 1, note = ''): Entry[] {
   return terms.map((term, i) => makeEntry(term, first + i, bytesOf(`${first + i}@${term}${note}`)));
 }

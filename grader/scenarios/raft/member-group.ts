@@ -86,8 +86,8 @@ export class MemberGroup extends ScriptedGroup {
   }
 
   /**
-   * If the candidate requests no votes, or no node responds, a membership rule is violated. Otherwise a rule of lab2a
-   * is.
+   * Blames a membership rule if the candidate requested no votes or no node responded. Otherwise blames a rule of
+   * lab2a.
    */
   protected override failedElection(id: number, since: number): Property {
     const sent = this.sent.slice(since);

@@ -123,8 +123,8 @@ export function describeContext({ context }: Pick<Message, 'context'>): string {
 }
 
 /**
- * Whether a queued message must stay unchanged. A queued heartbeat may take the context of a newer round, because it is
- * sent after that round began. The context of an append is never read.
+ * Whether a queued message must stay unchanged. A queued heartbeat may get the context of a newer heartbeat round,
+ * because it is sent after that round began. The context of an append is never read.
  */
 function mustStay({ msgType }: Message): boolean {
   return msgType !== MessageType.MsgHeartbeat && msgType !== MessageType.MsgAppend;

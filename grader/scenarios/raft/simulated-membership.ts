@@ -1,7 +1,7 @@
 /**
  * Goal: no sequence of membership changes and transfers violates a property of Raft or stops the group. Method: a
- * client proposes changes, transfers, compactions and data at random, while faults are injected. Then all faults end,
- * and a leader must be elected that its members follow, and that commits.
+ * client requests random changes, transfers, compactions and data entries, while faults are injected. Then all faults
+ * end. The group must elect a leader that all members follow and that commits entries.
  */
 import type { NodeChange } from '#harness/checkers/raft/node-view';
 import { MembersFromLog } from '#harness/checkers/raft/invariants/members-from-log';
@@ -132,7 +132,10 @@ export interface MembershipRequest {
   readonly request: never;
 }
 
-/** Of ten requests, three add, three remove, two transfer, one compacts, one proposes data. */
+/**
+ * Draws a request. On average, three of ten add a member, three remove a member, two are transfers, one is a compaction
+ * and one proposes data.
+ */
 function singleRequest(context: ScenarioContext, i: number): MembershipRequest {
   return requestWith(context, i, (kind, node) => {
     const change = kind < 3 ? addNode(node) : removeNode(node);
@@ -141,8 +144,9 @@ function singleRequest(context: ScenarioContext, i: number): MembershipRequest {
 }
 
 /**
- * Of ten requests, six are changes, two transfer, one compacts, one proposes data.
- * @param changeOf the request of a change; `kind` is 0 to 5, and `node` a node that it can be about
+ * Draws a request. On average, six of ten are membership changes, two are transfers, one is a compaction and one
+ * proposes data.
+ * @param changeOf builds the request for a membership change from a random `kind` (0 to 5) and a random `node`
  */
 export function requestWith(
   { simulation: { choices } }: ScenarioContext,

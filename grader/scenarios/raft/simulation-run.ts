@@ -80,7 +80,7 @@ function diskLatency({ simulation: { choices } }: ScenarioContext): () => number
   return () => choices.choose(DISK_LATENCY, 0, ++writes, 21);
 }
 
-/** Proposes repeatedly until the faults end: three times out of four to a leader, if there is one. */
+/** Proposes entries until the faults end. Three of four proposals go to a leader, if there is one. */
 export async function proposeUntilHealing({ context, group, client, untilMs }: RaftSimulation): Promise<void> {
   const { simulation } = context;
   for (let i = 1; simulation.now < untilMs * MICROSECONDS_PER_MILLISECOND; i++) {

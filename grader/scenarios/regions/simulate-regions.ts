@@ -34,7 +34,7 @@ const CONFIG: StoreGroupOptions['config'] = {
   hibernatingReportTicks: 20,
 };
 
-/** Idle regions hibernate in two of three seeds, and in one of three as soon as they can. */
+/** The idle ticks after which a region hibernates. Each seed draws one value: never, as soon as possible, or later. */
 const HIBERNATE_TICKS = [0, 1, 10];
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Goal: a replicator stays correct if entries are replaced or the term changes during a sync. Random faults rarely
- * cause this. Method: the majority stops receiving messages from the leader and its minority, while that leader accepts
- * commands. The disks of the minority stall until the next leader has replaced these entries. As always, the
+ * cause this. Method: drop the messages from the leader and a minority of the stores to the majority, while that leader
+ * accepts commands. Stall the disks of the minority until the next leader has replaced these entries. As always, the
  * replicator's invariants are checked at each call.
  */
 import { Draws } from '#grader/scenarios/draws';
@@ -16,7 +16,10 @@ const REPLACEMENTS = purpose('replicators: replaced leaders');
 
 /** Two rounds, so that a store whose entries were replaced in the first can lead in the second. */
 const ROUNDS = 2;
-/** More commands than the next two leaders append, so that the old leader's log is truncated to a shorter one. */
+/**
+ * More commands than the next two leaders append, so that the old leader's log becomes shorter when its entries are
+ * replaced.
+ */
 const LOST_COMMANDS = 8;
 /** The pause between two commands, and a wait that covers several heartbeats, in virtual milliseconds. */
 const GAP_MS = 15;

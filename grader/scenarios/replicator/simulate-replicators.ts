@@ -1,7 +1,7 @@
 /**
- * Goal: whatever the design of a replicator is, its store must be correct. Method: clients use shared keys during the
- * random faults of the test. Then all faults end. One more command of each client must be answered, and no store may
- * keep a command without an answer.
+ * Goal: a store is correct whatever the design of its replicator. Method: clients use shared keys during the random
+ * faults of the test. Then all faults end. One more command of each client must be answered, and no store may have an
+ * unanswered command left.
  */
 import { ClientWorkload } from '#grader/scenarios/store/client-workload';
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';

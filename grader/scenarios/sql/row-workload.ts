@@ -13,7 +13,10 @@ import { neighbouringTables } from './neighbouring-tables';
 
 const WRITES = purpose('sql: writes of a client');
 
-/** The first client id under which shrinking can remove transactions. No other client uses these ids. */
+/**
+ * The first of the client ids that identify these transactions for shrinking, which can remove them. No other client
+ * uses these ids.
+ */
 const FIRST_CLIENT = 2_000;
 
 /** An upper bound for the transactions of one client in a run. */
@@ -31,7 +34,7 @@ const VALUES = [null, 0, 128, 129];
 export interface RowWorkloadOptions {
   /** The longest pause within a transaction and between two, in milliseconds. */
   readonly pauseMs: number;
-  /** The maximum of a longer pause, which one in ten transactions makes. */
+  /** The maximum length of the longer pause that one in ten transactions makes. */
   readonly longPauseMs: number;
 }
 

@@ -7,7 +7,10 @@ import type { ScriptedStore } from './scripted-store';
 /** The property that the data on disk equals the result of applying all entries up to the applied index. */
 export const APPLIED_STATE = 'applied state';
 
-/** Checks that no reader is open. Only the answer to a read hands over a reader; any other one would leak. */
+/**
+ * Checks that no reader is open. Only the answer to a read passes a reader to the caller; any other open reader would
+ * leak.
+ */
 export function expectNoReaders({ engine }: ScriptedStore, when: string): void {
   check(
     engine.openReaders === 0,

@@ -1,6 +1,6 @@
 /**
  * Goal: reads that bypass the Raft log are linearizable, like reads that go through it.
- * Method: the graded simulation of lab2b, with all its faults.
+ * Method: run the graded simulation of lab2b, with all its faults.
  */
 import type { CodeSource } from '#harness/scenario/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';

@@ -16,7 +16,9 @@ const ELECTED_WITHIN_MS = 20_000;
 export const HEALED_WITHIN_MS = 10_000;
 
 export interface ClusterSimulation {
-  /** Each seed draws one number of stores and one of clients. Default: 3 or 5 stores, 1, 5 or 20 clients. */
+  /**
+   * The numbers of stores and of clients from which each seed draws. Default: 3 or 5 stores, and 1, 5 or 20 clients.
+   */
   readonly sizes?: { readonly stores: readonly number[]; readonly clients: readonly number[] };
   /** Virtual time after which clients begin no operation and no fault begins. */
   readonly untilMs: number;

@@ -19,8 +19,8 @@ export function dataBytes(data: Data): Uint8Array {
 }
 
 /**
- * Sends raw requests and decodes the responses. A response that is malformed or has an `error` is a violation. A store
- * that is down or crashes is not.
+ * Sends raw requests and decodes the responses. A response that is malformed or has an `error` is a violation. It is no
+ * violation if the store is down or crashes.
  */
 export class SimulatedRawClient {
   /** @param refused the property that a response with an `error` violates */

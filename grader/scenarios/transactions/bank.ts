@@ -7,7 +7,10 @@ export const ACCOUNTS = ['a/account', 'e/account', 'm/account', 't/account'] as 
 const OPENING_BALANCE = 100;
 const TOTAL = OPENING_BALANCE * ACCOUNTS.length;
 
-/** The number of client 1's transaction that opens the accounts. If shrinking removes it, all balances start at 0. */
+/**
+ * The number of the transaction in which client 1 opens the accounts. If shrinking removes this transaction, all
+ * balances start at 0.
+ */
 export const OPENING = 0;
 
 /**

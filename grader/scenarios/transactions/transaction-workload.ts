@@ -21,8 +21,8 @@ const GAP = purpose('transactions: from one to the next');
 const CRASH = purpose('transactions: crash of the client');
 
 /**
- * Operation numbers under which shrinking can also remove the final read, and the client's crash in a given
- * transaction.
+ * Pseudo operation numbers for the final read and for the client's crash in a transaction. They let shrinking remove
+ * these events like ordinary operations.
  */
 const LAST_READ = BESIDE_OPERATIONS;
 const CRASHES = 2 * BESIDE_OPERATIONS;
@@ -36,7 +36,7 @@ export interface TransactionWorkloadOptions {
   readonly untilMs?: number;
   /** Each transaction is drawn from this list with equal probability. */
   readonly kinds: readonly TransactionKind[];
-  /** The client crashes in one of this many transactions, between any two steps. 0: never. */
+  /** The client crashes in a transaction with probability 1 / `crashOneOf`, between any two steps. 0 means never. */
   readonly crashOneOf?: number;
   /** The maximum pause between two transactions of a client, in virtual milliseconds. Default 40. */
   readonly everyMs?: number;
@@ -159,8 +159,8 @@ export class TransactionWorkload {
 
 /**
  * Reports the coverage point "write skew": two concurrent transactions both committed, and each read a key that the
- * other wrote. Snapshot isolation allows this; serializability does not. A solution that prevents it aborts
- * transactions that may commit.
+ * other wrote. Snapshot isolation allows this; serializability does not. A solution that prevents write skew aborts
+ * transactions needlessly.
  */
 function coverWriteSkew(context: Pick<ScenarioContext, 'cover'>, transactions: readonly Transaction[]): void {
   const writers = transactions.filter(

@@ -15,7 +15,7 @@ const PAUSE = purpose('crash test: pause between requests');
 const WHAT = purpose('crash test: what to do');
 const FAMILY = purpose('crash test: column family of a writer');
 
-/** Faults start before the first of these two times; clients run until the second. In virtual milliseconds. */
+/** Faults start before `FAULTS_UNTIL_MS`, and clients run until `CLIENTS_UNTIL_MS`. Both are virtual milliseconds. */
 const FAULTS_UNTIL_MS = 60;
 const CLIENTS_UNTIL_MS = 120;
 
@@ -85,7 +85,7 @@ class SingleWriter {
     this.wrote({ value, because: `put "${value}"` }, (await this.client.put(this.key, value, this.cf)).kind);
   }
 
-  /** Writes its key and another one, which may be in another column family. */
+  /** Writes one batch with this writer's key and a second key, which may be in another column family. */
   private async writeBatch(): Promise<void> {
     const value = `${this.key}${this.requests}`;
     const other = { type: 'put', cf: 'default', key: bytesOf(`beside ${this.key}`), value: bytesOf(value) } as const;

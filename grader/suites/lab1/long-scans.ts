@@ -12,7 +12,7 @@ const SCANS = 3;
 /** A batch changes every seventh key, so that its keys are spread over the whole scan. */
 const STRIDE = 7;
 /**
- * The number of other changes that follow each of these keys in a batch. The batch then has over 1,000 changes, which
+ * The number of filler changes that follow each scanned key in a batch. The batch then has over 1,000 changes, which
  * exposes a solution that splits large batches.
  */
 const CHANGES_BETWEEN = 24;

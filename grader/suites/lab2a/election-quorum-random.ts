@@ -1,7 +1,7 @@
 /**
- * Goal: from the election on, a leader checks every `electionTicks` ticks who has responded since the last check, and
- * counts each member once, itself included. Method: random members respond at random ticks. After each tick the leader
- * is compared with a set.
+ * Goal: every `electionTicks` ticks after its election, a leader checks which members have responded since the last
+ * check. It counts each member once, including itself. Method: random members respond at random ticks. After each tick,
+ * the leader is compared with a model: the set of members that have responded.
  */
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';

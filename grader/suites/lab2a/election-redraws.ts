@@ -1,6 +1,7 @@
 /**
- * Goal: whatever restarts the election timer, the timeout is drawn again. Method: `random` returns 0 until the timer
- * restarts, and random numbers from then on. A timeout that was drawn before is always the lowest one.
+ * Goal: every restart of the election timer draws a new timeout, whatever caused the restart. Method: `random` returns
+ * 0 until the timer restarts, and random numbers from then on. So a timeout that was drawn before the restart is always
+ * the minimum.
  */
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';

@@ -1,7 +1,7 @@
 /**
- * Goal: whatever a node receives, its term, role, vote and leader, its responses and its election timer are those of
- * figure 2. Method: a node of each role receives random messages and ticks, and restarts. After each of them it is
- * compared with a model.
+ * Goal: whatever a node receives, its state (term, role, vote and leader), its responses and its election timer follow
+ * figure 2 of the Raft paper. Method: give a node of each role random messages, ticks and restarts. After each input,
+ * compare the node with a model.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';

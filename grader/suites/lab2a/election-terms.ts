@@ -20,7 +20,7 @@ import { groupWith, ROLES } from './roles';
 
 const PROPERTY = 'terms';
 
-/** The message types of part 2aa, plus one of part 2ab, of which only the term matters here. */
+/** The message types of part 2aa, plus one type of part 2ab. Only the term of that last message matters here. */
 const MESSAGES: readonly ((envelope: Envelope) => Message)[] = [
   (envelope) => voteRequest(envelope),
   (envelope) => vote(envelope),

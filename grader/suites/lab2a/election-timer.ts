@@ -46,7 +46,7 @@ async function rejectedRequests(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A candidate's election timer is not reset by rejections: neither by those of a minority, nor by those that it sends.
+ * Rejections do not reset a candidate's election timer, whether it receives them from a minority or sends them itself.
  */
 async function receivedRejections(context: ScenarioContext): Promise<void> {
   const messages: readonly (readonly [string, (term: number) => Message])[] = [

@@ -1,7 +1,7 @@
 /**
- * Goal: the functions of log.ts return and change exactly what their descriptions say, for any window. Method: random
- * calls on one log, each compared with a model that keeps the whole log. The results are compared again at the end: a
- * message in flight must not change with the log.
+ * Goal: the functions of log.ts return and change exactly what their descriptions say, however far the log is
+ * compacted. Method: make random calls on one log, and compare each with a model that keeps the whole log. Compare the
+ * results again at the end, because a message in flight must not change when the log changes.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';

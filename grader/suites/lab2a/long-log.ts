@@ -1,6 +1,6 @@
 /**
- * Goal: no loop over entries ends early. Method: a log with more entries than a plausible limit, and one call of each
- * function that reads it.
+ * Goal: no loop over entries ends early.
+ * Method: build a log with more entries than any plausible loop limit, and call each function that reads the log once.
  */
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/scenario/property';

@@ -27,7 +27,7 @@ export class ReadyModel {
     this.unanswered++;
   }
 
-  /** The hard state that a ready must have. */
+  /** The hard state that a ready must have; `undefined` if it equals the hard state on disk. */
   hardStateOf({ term, vote, commit }: RaftStatus): HardState | undefined {
     const { hardState } = this.disk;
     const isSame = hardState.term === term && hardState.vote === vote && hardState.commit === commit;

@@ -1,7 +1,7 @@
 /**
- * Goal: each ready has exactly what is new, and advance takes exactly that as done, whatever happens in between.
- * Method: a follower receives random requests of one leader after another; readies, advances and restarts come at any
- * time. Each ready is compared with a model.
+ * Goal: each ready contains exactly the new state, and `advance` marks exactly that state as done, whatever happens
+ * between the two calls. Method: a follower receives random requests from successive leaders; readies, advances and
+ * restarts come at any time. Each ready is compared with a model.
  */
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';

@@ -41,7 +41,7 @@ async function moreEntries(node: ScriptedNode): Promise<void> {
   node.expectNothing('After advance without changes');
 }
 
-/** Entries 2 and 3 of a ready are replaced by others, up to index `last`, before advance. */
+/** Before `advance` is called, entries 2 and 3 of a ready are replaced by new entries that end at index `last`. */
 async function replaced(node: ScriptedNode, last: number): Promise<void> {
   node.append(1, [0, 0], entries(1, 1, 3));
   const first = node.ready();

@@ -73,7 +73,10 @@ class Disorder {
     else if (group.inFlight.length > 0) group.deliver(this.draw(group.inFlight.length));
   }
 
-  /** The followers wait long enough to vote for another node; messages of their leader are still in flight. */
+  /**
+   * Ticks the followers until they may vote for another node, and lets `next` campaign. Messages of the old leader are
+   * still in flight.
+   */
   private changeLeader(next: number): void {
     const { group } = this;
     for (const id of group.ids) if (group.status(id).role !== 'leader') group.tick(id, ELECTION_TICKS);

@@ -45,7 +45,10 @@ async function partC(context: ScenarioContext): Promise<ScriptedGroup> {
   return group;
 }
 
-/** S4 receives no entries. The others receive none of the leader's own term, except appends that they reject. */
+/**
+ * Drops all appends to S4. The other nodes receive entries of the leader's own term only in appends that they will
+ * reject.
+ */
 function isDroppedInPartC(group: ScriptedGroup, { msgType, to, index, entries, term }: Message): boolean {
   if (msgType !== MessageType.MsgAppend) return false;
   return to === 4 || (entries.some((entry) => entry.term === term) && group.status(to).lastIndex >= index);

@@ -130,8 +130,8 @@ async function unreachableFollower(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * The first appends of a full window are lost. The follower rejects the next one, and its responses alone let it catch
- * up.
+ * The first appends of a full in-flight window are lost. The follower rejects the next append, and must catch up
+ * through its responses alone.
  */
 async function lostAppends(context: ScenarioContext): Promise<void> {
   for (let lost = 1; lost < WINDOW; lost++) {

@@ -90,7 +90,10 @@ const LATE: readonly LateResponse[] = [
   { what: 'an earlier rejection of all entries', make: (group) => rejection(group, 2, 0) },
 ];
 
-/** In a group of five, nodes 2 and 3 acknowledge an entry; between the two, a late response of node 2 arrives. */
+/**
+ * In a group of five, node 2 and then node 3 acknowledge an entry. Between the two acknowledgements, a late response of
+ * node 2 arrives.
+ */
 async function matchStays(context: ScenarioContext, { what, make }: LateResponse): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5 });
   await group.elect(1);

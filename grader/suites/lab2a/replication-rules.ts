@@ -56,7 +56,10 @@ class ReplicationRun {
     this.followers = new Map(others.map((id) => [id, new FollowerModel(logs[id - 1]!)]));
   }
 
-  /** The election loses all appends, so that each follower still has its random log. */
+  /**
+   * Starts a group and elects a leader. All appends are dropped during the election, so that each follower keeps its
+   * random log.
+   */
   static async start(context: ScenarioContext, steps: RandomSteps): Promise<ReplicationRun> {
     const size = chooseBetween(context.simulation.choices, RULES, 0, 0, 2, 5);
     const logs = randomLogs(context, size);

@@ -94,7 +94,10 @@ async function applyInSteps(store: ScriptedStore, commands: readonly Command[], 
   expectNoReaders(store, 'Commands were applied that no client of this store has sent');
 }
 
-/** One round puts all keys in two column families. The next one deletes every second key in one of them. */
+/**
+ * The first batch puts all keys in two column families. The second batch deletes every second key in one of the
+ * families.
+ */
 async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const entries = awkwardEntries();

@@ -5,7 +5,7 @@ import { RAFT_COLUMN_FAMILY } from '#kit/store/layout';
 
 import type { RecordedWrite } from '#grader/scenarios/store/recorded-engine';
 
-/** No write has put a record of the store that was on disk already with the same content. */
+/** Checks that no write has rewritten a record of the store with the content that it already had on disk. */
 export function expectOnlyChanged(writes: readonly RecordedWrite[]): void {
   const onDisk = new Map<string, Uint8Array>();
   for (const [number, { batch }] of writes.entries()) {

@@ -69,7 +69,10 @@ async function committedByNextLeader(store: ScriptedStore): Promise<void> {
   for (const callback of waiting) callback.expectDone('the leader of term 4 has committed its entry');
 }
 
-/** Figure 8: entries that were overwritten in this log are on another store, and its leader commits them. */
+/**
+ * Figure 8 of the Raft paper: entries that were overwritten in this log survive on another store, which becomes leader
+ * and commits them.
+ */
 async function committedAfterOverwriting(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(2);
   const waiting = [1, 2, 3].map(() => propose(store, peer));

@@ -47,8 +47,8 @@ function fill(peer: FakePeer): void {
 }
 
 /**
- * The types are in no particular order: a ready's messages leave in the order of the ready, and all of them after its
- * state is durable.
+ * The types are deliberately unsorted: the messages of a ready must be sent in their original order, and only after the
+ * ready's state is durable.
  */
 const TYPES = [
   MessageType.MsgHeartbeat,
@@ -74,7 +74,7 @@ async function persistThenSend(context: ScenarioContext): Promise<void> {
     await expectOneBatch(store, peers);
     peers.forEach(expectSent);
   }
-  // A peer without anything to persist still sends, and so do the peers after it.
+  // A peer with nothing to persist must still send its messages, and so must the peers after it.
   const idle = peers[1]!;
   idle.raft.queue({ ...message(idle, 2), reject: true });
   peers.filter((peer) => peer !== idle).forEach(fill);

@@ -116,8 +116,8 @@ async function overwrittenByAnotherLeader(store: ScriptedStore): Promise<void> {
 }
 
 /**
- * A leader is deposed and elected again later. Its entry of a later term is not the one that it proposed before at the
- * same index.
+ * A leader is deposed and later re-elected. It must not mistake its entry of the later term for its earlier proposal at
+ * the same index.
  */
 async function overwrittenBeforeNextTerm(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(2);

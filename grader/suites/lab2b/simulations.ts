@@ -42,7 +42,7 @@ export const unreliableNetwork = linearizabilityTest(
     faults: UNRELIABLE,
     coveragePoints: ['an outcome was unknown'],
   },
-  // Few links are unreliable at the same time. A long fault makes it probable that an operation meets one.
+  // Only a few links are unreliable at a time. Long faults make it likely that an operation uses such a link.
   { longestFaultMs: UNTIL_MS },
 );
 

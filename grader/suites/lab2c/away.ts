@@ -151,7 +151,7 @@ export const twoLeaders = awayTest('two-leaders', {
   onSnapshot({ context, group, away }, what, from) {
     if (what === 'arrived' || context.scriptedFaults.length > 1) return;
     const window = { fromMs: nowMs(context), toMs: nowMs(context) + DELAY_MS };
-    // Only the store that returned still receives messages of this leader, with a delay. The others elect another
+    // Only the returning store still receives messages from this leader, with a delay. The other stores elect a new
     // leader.
     const side = group.stores.map(({ id }) => id).filter((id) => id !== from && id !== away.id);
     const droppedLinks = side.flatMap((id) => [

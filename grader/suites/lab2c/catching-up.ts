@@ -57,7 +57,7 @@ function statusOf(store: KvStore): { readonly lastIndex: number; readonly applie
   return store.service!.store.peer(1)!.status();
 }
 
-/** The smallest truncated index of the stores that run. */
+/** The smallest truncated index among all stores except `away`. */
 function truncated(group: StoreGroup, away: KvStore): number {
   const others = group.stores.filter((store) => store !== away);
   return Math.min(...others.map((store) => store.service!.store.peer(1)!.applyState.truncatedIndex));

@@ -28,9 +28,9 @@ export class PendingProposals {
     };
     const first = peer.applyState.appliedIndex + 1;
     const earlier = Array.from({ length: Math.max(0, index - 2 - first) }, (_, i) => first + i);
-    // The first proposal is lost. Its index is higher than those of later ones, because this peer's log was truncated
-    // after it was proposed. The snapshot may include the next three, even the one of an earlier term: only the
-    // snapshot's last entry is known to have `term`.
+    // The first proposal is lost. Its index is higher than those of later proposals, because this peer's log was
+    // truncated after it was made. The snapshot may include the next three proposals, even the one from an earlier
+    // term: only the snapshot's last entry is known to have `term`.
     this.pending = [
       pending(index + 2, term - 1),
       pending(index - 2, term - 1),

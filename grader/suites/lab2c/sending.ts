@@ -39,8 +39,8 @@ export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-g
 });
 
 /**
- * Node 1 is leader, node 2 starts with a log of these terms, node 3 has all entries. Snapshots are lost, so that the
- * test delivers them.
+ * Starts a group in which node 1 leads, node 2 has a log with these terms, and node 3 has all entries. Snapshots are
+ * dropped, so that the test can deliver them itself.
  */
 async function startLeader(context: ScenarioContext, terms: readonly number[]): Promise<ScriptedGroup> {
   const storage = [compactedLog(DISCARDED, APPLIED), storageWith(terms), compactedLog(DISCARDED, APPLIED)];

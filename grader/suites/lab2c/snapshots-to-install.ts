@@ -32,7 +32,7 @@ export function diskWithLongLog(): WriteOperation[] {
 /** A snapshot whose index is beyond the end of the long log. */
 export const SNAPSHOT_AFTER_LONG_LOG: SnapshotFields = { index: 2_600, term: 4 };
 
-/** One snapshot is after the whole log, the other replaces the end of the log. */
+/** The first snapshot lies beyond the end of the log. The second replaces the end of the log. */
 export const SNAPSHOTS: readonly SnapshotFields[] = [
   { index: 20, term: 4 },
   { index: 10, term: 3 },

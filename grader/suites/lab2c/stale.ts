@@ -110,7 +110,10 @@ async function conflicts(context: ScenarioContext): Promise<void> {
   await conflictsWithLaterTerm(context);
 }
 
-/** The entry in the log is of a later term than the snapshot's: its leader was deposed before it was committed. */
+/**
+ * The entry in the log has a later term than the snapshot's last entry: the leader that wrote it was deposed before
+ * committing it.
+ */
 async function conflictsWithLaterTerm(context: ScenarioContext): Promise<void> {
   const node = await start(context, RECEIVING);
   const readies = node.snapshot(4, { index: 13, term: 2 });

@@ -95,8 +95,8 @@ export const NEW_DATA: readonly SnapshotEntry[] = [
 ];
 
 /**
- * The region in the snapshot: another epoch, and a peer on another store. It was split, so the first and the last old
- * keys are not in it.
+ * The region in the snapshot, with a new epoch and a peer on another store. The region was split, so it no longer
+ * contains the first and the last of the old keys.
  */
 export const NEW_REGION: Region = {
   ...REGION,

@@ -34,8 +34,8 @@ export const adding = gradedTest('lab3a', 'add-member', {
 });
 
 /**
- * Adding a member raises the quorum: 2 of 3 nodes commit the change and the entries proposed before it is applied, but
- * 2 of 4 commit nothing.
+ * Adding a member raises the quorum. Two of three nodes can commit the change and the entries that are proposed before
+ * it is applied. After that, two of four nodes cannot commit.
  */
 async function commitNeedsMore(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });

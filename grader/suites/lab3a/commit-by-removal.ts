@@ -26,7 +26,8 @@ export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
 });
 
 /**
- * Removing a lagging member lowers the quorum, and so commits the next entry, which only half of the old members have.
+ * Removing a lagging member lowers the quorum. This commits the next entry, although only half of the old members have
+ * it.
  */
 async function removesLagging(context: ScenarioContext, founders: readonly number[], removed: number): Promise<void> {
   const node = await MemberNode.lead(context, founders);

@@ -79,7 +79,7 @@ export function compactTo(compactIndex: number): AdminRequest {
   return { cmdType: AdminCmdType.CompactLog, compactLog: { compactIndex, compactTerm: 1 } };
 }
 
-/** Commands of a sender that knows `region`. */
+/** These functions build the commands of a sender that knows `region`. */
 export function adminFor(region: Region, request: AdminRequest): RaftCmdRequest {
   return adminCommand(headerFor(region), request);
 }

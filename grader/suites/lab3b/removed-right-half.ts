@@ -27,8 +27,8 @@ export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
 });
 
 /**
- * Two forms of tombstone: one without key range and other peers, as after the data is deleted, and one with both. Each
- * names the removed peer.
+ * Two forms of tombstone. The first has no key range and no other peers, as after the data was deleted; the second has
+ * both. Each names the removed peer.
  */
 const TOMBSTONES: readonly Region[] = [
   { id: 8, ...NO_KEYS, regionEpoch: { confVer: 9, version: 5 }, peers: [peerOf(8, 1)] },

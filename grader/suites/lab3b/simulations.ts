@@ -19,7 +19,7 @@ function regionsTest(name: string, definition: Definition, run: RegionsSimulatio
   });
 }
 
-/** The keys of the clients, one before them and one after them. */
+/** The split keys: the keys that the clients use, plus one smaller and one greater key. */
 const SPLIT_KEYS = ['A', 'b', 'c', 'd', 'e', 'f'].map(bytesOf);
 
 export const movingPeers = regionsTest(

@@ -21,7 +21,7 @@ export function halvesOf(
   return [left, { id: newRegionId, startKey: splitKey, endKey: region.endKey, regionEpoch, peers }];
 }
 
-/** The log of a new region, as `initialLog` says, with this term and vote. */
+/** Checks that a new region has the log that `initialLog` describes, with this term and vote. */
 export function expectInitialLog(
   tree: MemTree,
   regionId: number,

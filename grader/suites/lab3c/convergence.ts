@@ -20,8 +20,8 @@ const REGIONS_MAX = 15;
 /** The maximum number of orders in a message. */
 const ORDERS_SHOWN = 8;
 /**
- * The maximum number of orders per region until the cluster is balanced. It allows for repairing replicas, a few moves
- * of each, and leadership transfers.
+ * The maximum number of orders per region until the cluster is balanced. It leaves room for repairing replicas, moving
+ * each replica a few times, and transferring leadership.
  */
 const ORDERS_PER_REGION = 20;
 const ROUNDS_MAX = 500;

@@ -36,7 +36,7 @@ async function after(
   cluster.expectRegions(regions, PROPERTY, `The heartbeat of region ${next.id} was accepted`);
 }
 
-/** The scheduler does not know the new region on the left until it reports. */
+/** After a split, the scheduler learns of the new left region only from that region's own heartbeat. */
 async function split(context: ScenarioContext): Promise<void> {
   const old = { id: 1, version: 2, size: 100 };
   const right = { id: 1, range: ['m', ''], version: 3, size: 40 } as const;
@@ -65,7 +65,7 @@ async function partly(context: ScenarioContext): Promise<void> {
   await after(context, [G, P, Z], moved, [P, moved]);
 }
 
-/** Three regions meet at two similar keys. Only the one in the middle is replaced. */
+/** Two similar keys are the bounds between three regions. A heartbeat must replace only the middle region. */
 async function similarBounds(context: ScenarioContext): Promise<void> {
   for (const [start, end] of awkwardRanges()) {
     const [left, right] = [{ ...G, range: ['', start] } as const, { ...Z, range: [end, ''] } as const];

@@ -79,8 +79,8 @@ async function noOverlap(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Keys are compared byte by byte: "M" < "Z" < "a" < "c" < "d" < "z" < "é", and a prefix comes first. As text, byte 100
- * is below byte 99.
+ * Keys are compared byte by byte: "M" < "Z" < "a" < "c" < "d" < "z" < "é", and a prefix comes first. A solution that
+ * compares bytes as decimal strings would sort 100 ("d") before 99 ("c").
  */
 async function orderOfBytes(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(

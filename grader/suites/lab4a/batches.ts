@@ -33,7 +33,7 @@ type Call = readonly [
   value?: string,
 ];
 
-/** The encoded keys "k" and "abcdefgh", and the empty one. */
+/** The encodings of the keys "k", "abcdefgh" and "", in hexadecimal. */
 const K = '6b00000000000000f8';
 const EIGHT_BYTES = '6162636465666768ff0000000000000000f7';
 const EMPTY = '0000000000000000f7';

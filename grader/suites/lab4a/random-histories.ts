@@ -1,7 +1,7 @@
 /**
- * Goal: the functions that read are right after any history. Method: random transactions on a model of the region, with
- * commits, rollbacks and locks. Its records are written to the disk. Then each function is called for each key, in
- * transactions before, between and after them.
+ * Goal: the reading functions are correct after any history. Method: run random transactions on a model of the region,
+ * with commits, rollbacks and locks, and write the model's records to the disk. Then call each function for each key,
+ * at timestamps before, between and after these transactions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';

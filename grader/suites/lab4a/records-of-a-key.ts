@@ -56,7 +56,7 @@ export const ownRecord = gradedTest('lab4a', 'own-record', {
   },
 });
 
-/** Every second key has a record, so each key without one is beside a similar key that has one. */
+/** Only every second key has a record, so each key without a record is next to a similar key with a record. */
 async function similarKeysApart(
   context: ScenarioContext,
   expect: 'expectCurrentWrite' | 'expectMostRecentWrite',
@@ -98,7 +98,7 @@ async function committedLongAfter(context: ScenarioContext): Promise<void> {
 async function ownRecords(context: ScenarioContext, base: bigint): Promise<void> {
   const region = await MvccRegion.start(context, [
     ...committedPut('k', 'v', base + 1n, base + 2n),
-    // Transaction 5 was rolled back while transaction 3 had its lock.
+    // Transaction 5 was rolled back while transaction 3 held the lock on this key.
     committed('k', WriteKind.Delete, base + 3n, base + 7n),
     rolledBack('k', base + 5n),
     committed('k', WriteKind.Lock, base + 8n, base + 20n),

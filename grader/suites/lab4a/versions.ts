@@ -60,7 +60,7 @@ async function otherKeys(context: ScenarioContext): Promise<void> {
   transaction.end();
 }
 
-/** Every second key has a value, so each key without one is beside a similar key that has one. */
+/** Only every second key has a value, so each key without a value is next to a similar key with a value. */
 async function anyBytes(context: ScenarioContext): Promise<void> {
   for (const parity of [0, 1]) {
     const entries = awkwardEntries();

@@ -1,6 +1,6 @@
 /**
- * Goal: each request is atomic. Method: clients send requests of transactions on few keys at the same time. The
- * responses, and the data on the disk at the end, must be those of the same requests one after another, in some order.
+ * Goal: each request is atomic. Method: clients send concurrent transaction requests on a few keys. The responses and
+ * the final data on disk must match some sequential order of the same requests.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { indented } from '#grader/scenarios/describe';

@@ -1,7 +1,7 @@
 /**
- * Goal: after any sequence of requests, the next one is answered and written as Percolator says. Method: random
- * requests, each compared with a plain model of the region. The test itself rolls back some keys, because that is a
- * request of lab4c.
+ * Goal: after any sequence of requests, the next request responds and writes as Percolator specifies. Method: send
+ * random requests, and compare each with a simple model of the region. The test rolls back some keys itself, because
+ * the rollback request belongs to lab4c.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';

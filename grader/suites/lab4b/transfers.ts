@@ -1,7 +1,7 @@
 /**
- * Goal: the three requests together are transactions with snapshot isolation. Method: clients transfer money between
- * accounts, and another one adds up all accounts at one timestamp. A conflict ends a transfer, and the client starts it
- * again.
+ * Goal: get, prewrite and commit together provide transactions with snapshot isolation. Method: clients transfer money
+ * between accounts, while another client adds up all accounts at one timestamp. After a conflict, the client retries
+ * its transfer.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { percolator } from '#grader/suites/references';

@@ -1,6 +1,6 @@
 /**
- * Goal: garbage collection is invisible for transactions. Method: whole transactions with and without faults; then the
- * same with a known bug.
+ * Goal: garbage collection is invisible to transactions.
+ * Method: run whole transactions with and without faults. Then run them again with a known bug.
  */
 import { GarbageCollector } from '#cluster/client/transactions/garbage-collector';
 import { ALL_FAULTS } from '#grader/scenarios/store/faults';

@@ -19,7 +19,10 @@ const transfer: Program = {
 
 const readAll: Program = { name: 'reads all keys', writes: () => ({}) };
 
-/** Both read the same keys and write them: only one can commit, unless the second one has seen the first. */
+/**
+ * Both transactions read and write the same keys. Only one may commit, unless the second has seen the writes of the
+ * first.
+ */
 export const transfers: ExploredPair = { ...TWO_KEYS, programs: [transfer, transfer] };
 
 /** Each transaction writes a key that the other only reads, so write skew is possible. */
@@ -38,7 +41,7 @@ export const readAndWrite: ExploredPair = {
   programs: [{ name: 'writes 2 to all keys', writes: () => ({ x: '2', y: '2', z: '2' }) }, readAll],
 };
 
-/** A scan must continue after the deleted key, and must see the lock of the new one, which is alone in its region. */
+/** The scan must continue after the deleted key, and must see the lock of the new key, which is alone in its region. */
 export const scanAndMove: ExploredPair = {
   keys: [['x', 'y'], ['z']],
   before: { x: '1', y: '1', z: null },

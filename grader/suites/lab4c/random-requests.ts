@@ -1,6 +1,6 @@
 /**
- * Goal: in every situation that transactions can leave, each request does what the contract says. Method: random
- * requests of a few transactions on a few keys. Each response and the whole region are compared with an obvious model,
+ * Goal: each request follows its contract in every state that transactions can leave behind. Method: send random
+ * requests of a few transactions on a few keys. Compare each response and the whole region with a brute-force model,
  * which searches all records.
  */
 import { gradedTest } from '#grader/catalogue/define-test';

@@ -42,8 +42,8 @@ export interface ResolveAnswer {
 }
 
 /**
- * Checks that each key that had the transaction's lock when the request began has lost it, through this request or
- * another.
+ * Checks that all locks that the transaction held when the request began are gone, whether this request or another
+ * removed them.
  */
 export function checkResolved({ request, found, seen, property, fail }: ResolveAnswer): void {
   const { startVersion } = request;
@@ -59,8 +59,8 @@ export function checkResolved({ request, found, seen, property, fail }: ResolveA
 }
 
 /**
- * Whether another request has rolled back a key that this one should commit, or has committed one that it should roll
- * back.
+ * Whether another request has rolled back a key that this request should commit, or has committed a key that this
+ * request should roll back.
  */
 function isContradicted({ writes }: RegionModel, { startVersion, commitVersion }: ResolveLockRequest): boolean {
   const own = writes.filter(({ startTimestamp }) => startTimestamp === startVersion);

@@ -1,6 +1,6 @@
 /**
- * Goal: a request that resolves locks changes only what is still there when it writes. Method: another request runs
- * after it has read the locks, and before it acquires the latches.
+ * Goal: a request that resolves locks changes only the locks that still exist when it writes.
+ * Method: run a second request after the resolve request has read the locks, and before it acquires the latches.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { describeRequest, describeResponse } from '#grader/scenarios/mvcc/transaction-requests';

@@ -112,7 +112,7 @@ async function severalAgreements(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A pre-vote request must not reset the election timer. Otherwise nodes that cannot win could keep the only possible
+ * A pre-vote request must not reset the election timer. Otherwise nodes that cannot win could prevent the only possible
  * winner from campaigning. Node 1 campaigns without a pre-vote here.
  */
 async function timerContinues(context: ScenarioContext): Promise<void> {

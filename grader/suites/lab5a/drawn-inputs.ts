@@ -186,7 +186,8 @@ class DrawnInputs {
     const { node, draws, subject } = this;
     const { role, term, leader, electionElapsed, config } = node.state;
     const isProtected = role === 'leader' || (leader !== 0 && electionElapsed < config.electionTicks);
-    // The test of responses runs before the student has written `ignoresCampaign`, so it may still return false.
+    // The test of pre-vote responses runs before the student has written `ignoresCampaign`, so that function may still
+    // return false.
     if (isProtected && subject !== 'ignoring' && subject !== 'transferring') return;
     const from = leader !== 0 && leader !== node.id && draws.oneIn(4) ? leader : this.anySender();
     const context = draws.oneOf([
@@ -311,7 +312,8 @@ class DrawnInputs {
     this.expectUnmarked(node.receive(answer, this.property), what);
     if (!this.isMember() || 2 * agreeing.length <= members.length)
       node.expect(node.id, { role, term }, PROPERTIES.counting, what);
-    // A removal can complete a majority. Then the node may campaign at any later answer.
+    // Removing a member can turn the granted pre-votes into a majority. The node may then campaign at any later
+    // response.
     else if (counts && !round!.isLost)
       node.expect(node.id, { role: 'candidate', term: term + 1 }, PROPERTIES.counting, what);
   }

@@ -33,8 +33,8 @@ const PROMISES = purpose('promises: drawn inputs');
 const RUNS = 12;
 const STEPS = 80;
 /**
- * The length of the log. Its entries are of an earlier term than that of any leader, so only a heartbeat tells that
- * they are committed.
+ * The length of the log. Its entries are older than the term of any leader, so the node can learn only from a heartbeat
+ * that they are committed.
  */
 const ENTRIES = 30;
 

@@ -1,6 +1,6 @@
 /**
- * Goal: each change produces the right next configuration. Method: scripted sequences of changes with their expected
- * configurations, and random changes that are compared with a model.
+ * Goal: each change produces the right next configuration. Method: apply scripted sequences of changes and check the
+ * expected configurations. Then apply random changes and compare with a model.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';

@@ -20,8 +20,8 @@ function groupOf(
 }
 
 /**
- * In the first group, the new configuration can commit while a node with the old one is elected; twelve steps are
- * enough to show the result. In the second, a leader leaves the group. tests/grader/two-sided.acceptance.test.ts
+ * In the first group, the new configuration can be committed while a node with the old configuration is elected; twelve
+ * steps are enough to show the result. In the second group, a leader leaves. tests/grader/two-sided.acceptance.test.ts
  * records how many states the reference reaches.
  */
 const GROUPS: readonly ExploredGroup[] = [

@@ -188,8 +188,9 @@ export class JointGroup extends MemberGroup {
 }
 
 /**
- * Checks after each event that a node's outgoing snapshots carry its configuration, and that it has adopted that of a
- * received snapshot. Otherwise it would use the wrong voters, and the test would fail far from the cause.
+ * Checks after each event that a node's outgoing snapshots carry its configuration, and that the node has adopted the
+ * configuration of a received snapshot. Otherwise it would use the wrong voters, and the test would fail far from the
+ * cause.
  */
 function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }: Readonly<RaftState>): void {
   const own = describeConfState(confState);

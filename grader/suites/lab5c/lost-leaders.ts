@@ -1,6 +1,7 @@
 /**
- * Goal: a group whose leader is lost between two changes continues, and its nodes end in the same configuration.
- * Method: the leader is lost at each point of a replacement: after each message that is delivered.
+ * Goal: a group that loses its leader between two changes makes progress, and all its nodes end in the same
+ * configuration. Method: replace a member, and lose the leader at each possible moment, that is, after each delivered
+ * message.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { START, addNode } from '#grader/scenarios/raft/changes';

@@ -1,6 +1,6 @@
 /**
- * Goal: while a member is replaced, the group tolerates the failure of any one node, as before. Method: the replacement
- * takes its steps one after the other; after each of them, each node fails once.
+ * Goal: while a member is being replaced, the group still tolerates the failure of any single node.
+ * Method: perform the replacement step by step. After each step, let each node fail once.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';

@@ -61,7 +61,9 @@ export async function simulateJoint(context: ScenarioContext, more: Partial<Raft
   });
 }
 
-/** Of six changes, one leaves a joint configuration, and the others change one to three nodes. */
+/**
+ * Draws a request. One in six membership changes leaves a joint configuration; the others change one to three nodes.
+ */
 function jointRequest(context: ScenarioContext, i: number): MembershipRequest {
   const { choices } = context.simulation;
   return requestWith(context, i, (kind, node) => {

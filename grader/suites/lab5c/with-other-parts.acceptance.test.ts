@@ -1,6 +1,6 @@
 /**
- * Goal: joint consensus works together with PreVote and with reads without the log.
- * Method: the graded simulation with these parts enabled, and single nodes with random configurations.
+ * Goal: joint consensus works together with PreVote and with reads that bypass the log.
+ * Method: run the graded simulation with these parts enabled, and test single nodes with random configurations.
  */
 import { START } from '#grader/scenarios/raft/changes';
 import type { Draws } from '#grader/scenarios/draws';

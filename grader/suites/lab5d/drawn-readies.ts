@@ -1,7 +1,7 @@
 /**
- * Goal: a replicator keeps its rules for every combination of term, vote, entries, commit index and messages in a
- * ready. Method: one store gets random messages of two fake stores. The test decides when a sync ends, so several
- * events share the next ready. In a simulated group, this is rare for events of different kinds.
+ * Goal: a replicator follows its rules for every combination of term, vote, entries, commit index and messages in a
+ * ready. Method: one store gets random messages from two fake stores. The test decides when a sync ends, so several
+ * events end up in the next ready. In a simulated group, events of different kinds rarely share a ready.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import type { Replicator } from '#labs/lab5d/replicator';

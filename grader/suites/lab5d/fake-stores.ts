@@ -28,7 +28,10 @@ export class FakeStores {
     if ([MessageType.MsgRequestVote, MessageType.MsgAppend].includes(message.msgType)) this.requests.push(message);
   }
 
-  /** Grants a vote to store 1, or acknowledges its entries. `undefined`: no request of its term waits. */
+  /**
+   * Returns a response that grants a vote to store 1 or acknowledges its entries; `undefined` if no request of its
+   * current term is waiting.
+   */
   response(): Message | undefined {
     const { term } = this.node.status();
     const request = this.requests.splice(0).findLast((sent) => sent.term === term && this.leader.term < term);

@@ -1,7 +1,7 @@
 /**
- * Goal: any efficient design earns the points. Method: clients put load on three stores without faults. The host counts
- * messages and syncs, and measures virtual time. Each limit lies between the results of a naive solution and of the
- * reference.
+ * Goal: any efficient design passes these tests. Method: clients put load on three stores without faults. The host
+ * counts messages and syncs, and measures virtual time. Each limit lies between the results of a naive solution and of
+ * the reference.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';

@@ -1,6 +1,6 @@
 /**
- * Goal: after each change, the index entries are those of the rows. Method: scripted changes of a table with three
- * indexes. A model says what must happen.
+ * Goal: after each change, the index entries match the rows.
+ * Method: apply scripted changes to a table with three indexes, and compare the results with a model.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';

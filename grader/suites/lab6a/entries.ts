@@ -1,6 +1,6 @@
 /**
- * Goal: an index leads from values to rows, in the order of the values. Method: the entries of rows with equal values,
- * with NULL, and in random order.
+ * Goal: an index maps values to rows, in the order of the values.
+ * Method: check the index entries of rows with equal values, of rows with NULL, and of rows in random order.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';

@@ -4,7 +4,10 @@ import type { SqlTransaction } from '#kit/sql/transaction';
 import { contains } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
 
-/** A read is answered this many steps after the read that began after it, which reverses their order. */
+/**
+ * Each read is answered this many microtask steps earlier than the previous read, so concurrent reads finish in reverse
+ * order.
+ */
 const STEPS_BETWEEN_ANSWERS = 4;
 const FIRST_ANSWER_STEPS = 40;
 

@@ -3,7 +3,10 @@ import type { ColumnType } from '#kit/sql/column-type';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
-/** Longer values are abbreviated. No column of an index is so long, so the texts of its values can be compared. */
+/**
+ * Longer values are abbreviated. No indexed column is that long, so indexed values can be compared by their printed
+ * texts.
+ */
 const PRINTED_LENGTH_MAX = 4_096;
 
 /** Formats a value as an SQL literal, and adds its kind if the literal is ambiguous. */

@@ -1,6 +1,6 @@
 /**
  * Goal: all rules hold together, for all kinds of tables.
- * Method: random changes of few rows with few distinct values, so that many changes conflict.
+ * Method: make random changes to a few rows with few distinct values, so that many changes conflict.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';

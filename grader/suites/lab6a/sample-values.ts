@@ -64,8 +64,8 @@ function drawFloat(draws: Draws): number {
 }
 
 /**
- * Characters of one to four bytes in UTF-8. The last two sort differently in UTF-16. Some decoders strip the byte order
- * mark before them.
+ * Characters of one to four bytes in UTF-8. The last two sort differently in UTF-16. The third from last is the byte
+ * order mark, which some decoders strip.
  */
 const CHARACTERS = ['\0', '\u0001', ' ', 'A', 'a', 'b', 'é', '\ufeff', '\uffee', '😀'];
 

@@ -1,6 +1,7 @@
 /**
- * Goal: a solution keeps nothing from one table for another one, and handles values of every size. Method: one instance
- * of the code changes tables with equal names, versions, index ids and rows, and then a table with the largest values.
+ * Goal: a solution carries no state over from one table to another, and handles values of every size. Method: one
+ * instance of the solution changes several tables that have equal names, versions, index ids and rows. Then it changes
+ * a table with the largest values.
  */
 import { frozen } from '#grader/scenarios/sql/frozen';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -12,10 +13,13 @@ import { PEOPLE, sampleTable } from './sample-table';
 /** The longest key that the server allows for an index. */
 export const INDEX_BYTES_MAX = 3_072;
 
-/** More bytes than a function call can have arguments, so `push(...bytes)` overflows the stack. */
+/** More bytes than the maximum number of arguments of a call, so `push(...bytes)` overflows the stack. */
 export const LARGE_BYTES = 500_000;
 
-/** `people`, and the tables that clients create after they have dropped it. The ids have the same lowest byte. */
+/**
+ * The table `people`, and variants that clients could create after dropping it. All their ids have the same lowest
+ * byte.
+ */
 export const SIMILAR_TABLES: readonly Table[] = [
   PEOPLE,
   frozen({ ...PEOPLE, id: PEOPLE.id + 256 }),

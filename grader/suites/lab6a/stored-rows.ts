@@ -54,7 +54,9 @@ const SPECIAL: readonly Columns[] = [
   Array.from({ length: 400 }, (_, id) => (id % 50 === 3 ? BigInt(id) : undefined)),
 ];
 
-/** Value lengths in bytes, around the points at which a length prefix with 7 or 8 bits per byte needs one more byte. */
+/**
+ * Value lengths in bytes, around the thresholds at which a length prefix (with 7 or 8 bits per byte) grows by one byte.
+ */
 const LENGTHS = [127, 128, 255, 256, 16_384, 32_768, 65_536];
 
 function longValues(length: number): Columns {

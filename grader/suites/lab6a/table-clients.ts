@@ -42,7 +42,7 @@ export interface TableClientsOptions {
   readonly clients: number;
   /** Virtual time after which clients begin no transaction. */
   readonly untilMs: number;
-  /** The client crashes in one of this many transactions, between any two steps. Default: never. */
+  /** The client crashes in a transaction with probability 1 / `crashOneOf`, between any two steps. Default: never. */
   readonly crashOneOf?: number;
 }
 

@@ -39,7 +39,7 @@ export class BackfilledTable {
   private readonly rows = new Map<number, NumberRow>();
   /** The value of `v` in the entry of each row. */
   private readonly entries = new Map<number, number | null>();
-  /** A counter of all row writes. The next field stores its value at each row's last write. */
+  /** A counter of all row writes. `writtenAt` stores the counter's value at each row's last write. */
   private writes = 0;
   private readonly writtenAt = new Map<number, number>();
   private failed = 0;

@@ -1,6 +1,6 @@
 /**
- * Goal: a node keeps nothing from one job for another one. Method: one host runs the jobs of several indexes in several
- * tables, one after the other and at the same time. The indexes of different tables have equal ids.
+ * Goal: a node carries no state over from one job to another. Method: one host runs the jobs of several indexes in
+ * several tables, first in sequence and then concurrently. The indexes of different tables have equal ids.
  */
 import { indented } from '#grader/scenarios/describe';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
@@ -19,7 +19,10 @@ import type * as IndexJobs from '#labs/lab6b/index-jobs';
 
 import { stateAfterStep } from './job-rules';
 
-/** The ids are equal in their lowest byte, or as a sum, or when they are written one after the other: 1|11, 11|1. */
+/**
+ * Table ids that collide if a solution keeps only their lowest byte, adds them to an index id, or concatenates them
+ * with an index id (1|11 and 11|1).
+ */
 const TABLE_IDS = [1, 11, 257];
 const INDEX_IDS = [1, 11, 257];
 const JOBS = TABLE_IDS.flatMap((tableId) =>

@@ -32,8 +32,8 @@ export interface BackfillFailure {
 }
 
 /**
- * The initial schema. Besides the job's own, it has tables, indexes and jobs of other nodes, listed before and after
- * them and partly with the same ids.
+ * The initial schema. Besides the job's own table, index and job entry, it has other tables, indexes and jobs, also of
+ * other nodes. These are listed before and after the job's own, and some have the same ids.
  */
 function firstSchema(job: IndexJob): Schema {
   const { tableId, indexId } = INDEX;

@@ -39,7 +39,7 @@ const HISTORY: WriteBatch = [
   ...committedPut('b', 'b1', 15n, 25n),
   ...committedPut('c', 'c1', 5n, 6n),
   committed('c', WriteKind.Delete, 26n, 27n),
-  // No changes: only rolled back, only locked, not committed.
+  // These keys have no changes: their writes were rolled back, only locked the key, or are not committed yet.
   rolledBack('d', 28n),
   committed('e', WriteKind.Lock, 29n, 30n),
   storedValue('f', 'f1', 90n),
@@ -193,7 +193,7 @@ async function noChanges(context: ScenarioContext): Promise<void> {
   });
 }
 
-/** A version was committed, hidden by a newer one, and collected, all since the last call. */
+/** Between two calls, a version is committed, superseded by a newer version, and garbage-collected. */
 async function garbage(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context);
   const feed = region.feed();
@@ -250,8 +250,8 @@ export const fewReads = gradedTest('lab6c', 'few-reads', {
 });
 
 /**
- * Checks that a feed does not rescan the region. With locks, a feed that starts at 95 does not advance and its first
- * call finds no change, but its next call must not behave like a first call.
+ * Checks that a feed does not rescan the region. If there are locks, a feed that starts at timestamp 95 does not
+ * advance, and its first call finds no change. Even then, its next call must not repeat the initial scan.
  */
 async function countReads(context: ScenarioContext, lockCount: number, from: bigint): Promise<void> {
   const keys = MANY_KEYS.slice(0, SOME);

@@ -179,8 +179,8 @@ export const meanwhile = gradedTest('lab6c', 'meanwhile', {
 });
 
 /**
- * The points in a call at which a transaction commits. An efficient feed awaits two host responses per call, but one
- * that awaits more must not miss changes either.
+ * The moments during a call at which a transaction commits. An efficient feed awaits two host responses per call, but a
+ * feed that awaits more must not miss changes either.
  */
 const MOMENTS: readonly Moment[] = [
   'after the first answer of the host',

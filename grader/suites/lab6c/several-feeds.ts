@@ -1,6 +1,6 @@
 /**
- * Goal: a solution keeps nothing from one region, feed or target for another one, and handles large values. Method: one
- * instance of the code serves several of them, with equal timestamps.
+ * Goal: a solution carries no state over from one region, feed or target to another, and handles large values.
+ * Method: one instance of the solution serves several regions, feeds and targets, with equal timestamps.
  */
 import type { copyChanges } from '#labs/lab6c/copy-changes';
 import { CheckedMerger } from '#grader/scenarios/changes/checked-merger';
@@ -14,7 +14,9 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Change } from '#kit/changes/change';
 
-/** More bytes than a function call can have arguments, so `String.fromCharCode(...bytes)` overflows the stack. */
+/**
+ * More bytes than the maximum number of arguments of a call, so `String.fromCharCode(...bytes)` overflows the stack.
+ */
 const LARGE_BYTES = 500_000;
 
 function largeChange(key: string, start: bigint, commit: bigint): Change {
