@@ -1,7 +1,7 @@
 /**
  * Goal: the fast checker gives the verdicts of the plain search, and its linearizations and explanations are correct.
- * Method: thousands of small random histories of all models, with much concurrency, unknown outcomes and mistakes,
- * compared with `plainSearch`.
+ * Method: generate thousands of small random histories for all models, with much concurrency, unknown outcomes and
+ * injected bugs, and compare the verdicts with those of `plainSearch`.
  */
 import { deadline, type Operation } from './history';
 import { checkLinearizability } from './linearizability';
@@ -59,7 +59,10 @@ function showsWitness(model: AnyModel, operations: readonly AnyOperation[]): boo
   });
 }
 
-/** Whether the history is legal before the return of the first stuck operation, and illegal with it. */
+/**
+ * Whether the explanation names the right operation: the history is legal before the return of the first operation in
+ * `stuck`, and illegal once it includes that return.
+ */
 function explains(model: AnyModel, operations: readonly AnyOperation[]): boolean {
   const result = checkLinearizability(model, operations, { maxSteps: MAX_STEPS });
   if (result.verdict !== 'illegal') return false;

@@ -10,8 +10,8 @@ export interface IllegalExplanation<Input, Output> {
   /** A linearization of the history up to, but not including, the first illegal return. */
   readonly longestPrefix: readonly Operation<Input, Output>[];
   /**
-   * The operation with the first illegal return, followed by the operations that were open then and are not in
-   * `longestPrefix`.
+   * First the operation whose return makes the history illegal, then the other operations that were open (invoked, but
+   * not returned) at that time and are not in `longestPrefix`.
    */
   readonly stuck: readonly Operation<Input, Output>[];
   readonly message: string;
@@ -41,10 +41,13 @@ class FirstIllegalReturn<State, Input, Output> {
   /** The check of the prefix up to return `high`, once that prefix has been checked. */
   private illegal: PartitionCheck<State, Input, Output> | undefined;
   private readonly returns: readonly number[];
-  /** The history is linearizable before return `low`, and illegal with return `high`. */
+  /**
+   * Bounds of the search, as indexes into `returns`: the history is linearizable before return `low`, and illegal once
+   * it includes return `high`.
+   */
   private low: number;
   private high: number;
-  /** The return at which `longestPrefix` ends. */
+  /** The index of the return at which `longestPrefix` ends. */
   private longest = -1;
 
   constructor(
@@ -58,8 +61,8 @@ class FirstIllegalReturn<State, Input, Output> {
   }
 
   /**
-   * Finds the index of the first illegal return. It is usually close to one of the bounds, so the search starts there
-   * with doubling steps, and then bisects.
+   * Finds the first illegal return, and returns its time. That return is usually close to one of the bounds, so the
+   * search starts at a bound with doubling steps, and then bisects.
    */
   find(): number {
     const fromBelow = this.low > 0;

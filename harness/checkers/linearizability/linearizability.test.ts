@@ -1,6 +1,6 @@
 /**
- * Goal: the verdicts, budgets and explanations of the linearizability checker are correct. Method: small histories with
- * explicit times.
+ * Goal: the verdicts, budgets and explanations of the linearizability checker are correct. Method: check small
+ * handwritten histories with explicit times.
  */
 import { bytesOf } from '#kit/bytes';
 import type { Operation } from './history';

@@ -24,8 +24,8 @@ export interface SequentialModel<State, Input, Output> {
   fingerprint(state: State): string;
 
   /**
-   * A key for an operation. Two operations may have the same key only if `step` treats them alike in every state. They
-   * then form one class in the search.
+   * A key for an operation. Two operations may have the same key only if `step` treats them alike in every state. The
+   * search treats operations with the same key as interchangeable (one equivalence class).
    */
   identify(input: Input, output: Output | undefined): string;
 

@@ -1,7 +1,7 @@
 /**
- * Goal: the checker gives the known verdicts of published histories. Method: the environment variable TYPEKV_HISTORIES
- * names a folder with `verdicts.json` (by the name of the history) and the histories in `etcd/` and `kv/`. They are not
- * part of this repository.
+ * Goal: the checker gives the known verdicts of published histories. Method: check the histories in the folder that the
+ * environment variable TYPEKV_HISTORIES names. That folder has the histories in `etcd/` and `kv/`, and their verdicts
+ * in `verdicts.json`, keyed by the name of the history. The histories are not part of this repository.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';

@@ -19,7 +19,7 @@ export class GroupWatcher {
   /** The nodes to check after this event. They are keyed by id, because one event may touch a node more than once. */
   private readonly touched = new Map<number, Watched>();
 
-  /** @param more invariants and coverage points of the test */
+  /** @param more the test's additional invariants, and observers that report coverage */
   constructor(durable: DurableLogs, more: readonly RaftInvariant[]) {
     this.invariants = [...raftInvariants(durable), ...more];
   }

@@ -79,8 +79,8 @@ export function termOf({ start, startTerm, log }: NodeView, index: number): numb
 
 /**
  * Whether the entry at `index` is committed only in a leader's memory, because the leader counted its own copy before
- * that was durable. If the leader crashes now, the entry can be lost before any other node learns of the commit. This
- * happens to a leader without other members, and to one that sends entries before writing them.
+ * that copy was durable. If the leader crashes now, the entry can be lost before any other node learns of the commit.
+ * This happens if the leader is the only voter, or if it sends entries before writing them.
  */
 export function isCommitVolatile(
   { before, after }: NodeChange,

@@ -32,7 +32,10 @@ export type AnomalyName =
   | 'write conflict'
   /** A committed write disappeared when another transaction was rolled back. */
   | 'dirty rollback'
-  /** A read found an older version than an earlier transaction, which had ended before the reader began. */
+  /**
+   * A read found an older version than another transaction had already read. That transaction had ended before the
+   * reader began.
+   */
   | 'time travel'
   | 'duplicate timestamp'
   | 'commit before start'
@@ -44,7 +47,7 @@ export type AnomalyName =
   | 'dirty write'
   /** A cycle of overwrites and reads of each other's writes: G1c. */
   | 'circular information flow'
-  /** A cycle with one anti-dependency: G-single, a state was read that never existed. */
+  /** A cycle with exactly one anti-dependency (G-single): a transaction read a state that never existed. */
   | 'read skew'
   /**
    * A cycle with several anti-dependencies, no two of them adjacent: two readers saw two writes in different orders.
@@ -58,8 +61,8 @@ export interface Violation {
   /** The ids of the transactions in the message, each once. */
   readonly transactions: readonly number[];
   /**
-   * The operation that the timestamps do not explain. Missing if the timestamps are wrong, or if the violation was
-   * found without them.
+   * The operation that the timestamps do not explain. Missing if the timestamps themselves are wrong, or if the
+   * violation was found by the cycle search, which does not use timestamps.
    */
   readonly wrong?: WrongOperation;
   /**

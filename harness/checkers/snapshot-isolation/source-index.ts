@@ -42,8 +42,8 @@ export class SourceIndex {
   }
 
   /**
-   * Adds a write. A transaction's writes must be added in reverse order, so that a value that it wrote twice counts as
-   * final if its last write was.
+   * Adds a write. A transaction's writes must be added last to first: if it wrote the same value twice, only the write
+   * that is added first is kept, and that must be the later write.
    */
   private add(key: string, value: string | null, source: Source): void {
     let byValue = this.sources.get(key);

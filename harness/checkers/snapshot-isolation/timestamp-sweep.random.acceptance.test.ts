@@ -6,7 +6,7 @@ import type { Transaction } from './transaction';
 
 /**
  * Goal: the verdicts of the sweep are correct. Method: compare them with `plainTimestampCheck` on small random
- * histories close to the limit of what is legal.
+ * histories that are barely legal or barely illegal.
  */
 
 const SMALL = {

@@ -74,7 +74,7 @@ export class DataCheck {
   }
 
   /**
-   * Checks that every key of a range that is on the disk belongs to a region.
+   * Checks that every key that the disk has in `range` belongs to a region.
    * @throws RunFailed
    */
   checkOthers(range: KeyRange, tree: MemTree, who: string): void {

@@ -10,7 +10,10 @@ import type { StoreRecords } from './store-records';
 export class RecordCheck {
   /** Caches the last successful comparison per region id: the record on disk, and the expected region. */
   private readonly verified = new Map<number, { readonly found: Region; readonly region: Region }>();
-  /** The split that has created a region on this store, until its peer writes. Keyed by region id. */
+  /**
+   * For each region that a split has created on this store, a description of that split. It is kept until the region's
+   * peer first writes to the disk. Keyed by region id.
+   */
   private readonly splits = new Map<number, string>();
 
   constructor(
@@ -19,7 +22,7 @@ export class RecordCheck {
     private readonly records: StoreRecords,
   ) {}
 
-  /** The split that has created the region. `undefined` after its peer has written. */
+  /** Describes the split that created the region. `undefined` once the region's peer has written to the disk. */
   splitOf(regionId: number): string | undefined {
     return this.splits.get(regionId);
   }
@@ -50,7 +53,7 @@ export class RecordCheck {
     );
     this.checkSame(found, region, index, who);
     const first = before.applyState.appliedIndex;
-    // Splits that a snapshot has skipped create no region on this store.
+    // If the store skipped the splits by installing a snapshot, they create no regions on this store.
     if (after.applyState.truncatedIndex > first) return;
     const history = this.expected.map.history(regionId)!;
     for (let i = first + 1; i <= index; i++) this.checkCreated(history.at(i)?.created, { regionId, index: i }, who);

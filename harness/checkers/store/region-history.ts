@@ -69,10 +69,11 @@ export class RegionHistory {
   }
 
   /**
-   * Adds the entries that a node has committed. A node that commits through a snapshot does not have them, but another
-   * node committed them before. This is called during an event and not only after it: a store that crashes in that
-   * event may have started to write the effect of an entry that it has just committed, and a batch in flight may
-   * survive.
+   * Adds the entries that a node has committed. If the node got them in a snapshot, they are not in its log, but they
+   * were already added when another node committed them.
+   *
+   * This method is also called in the middle of an event. A store that crashes in that event may have started to write
+   * the effect of an entry that it has just committed, and that write may survive the crash.
    */
   committed({ committed, entries, snapshotIndex }: LogState): void {
     const entryAt = (index: number): Entry | undefined => entries[index - snapshotIndex - 1];
@@ -89,8 +90,9 @@ export class RegionHistory {
 
   /**
    * Forgets committed entries that a crash has lost. The only voter of a region commits an entry as soon as it appends
-   * it, before it is durable. Its effect was never visible, so another entry can take its index.
-   * @param isOther whether there is now another entry at an index
+   * it, before the entry is durable. The effect of such an entry was never visible, so another entry can take its
+   * index.
+   * @param isOther whether the entry that is now at an index differs from the recorded entry
    */
   private forgetLost(isOther: (index: number) => boolean): void {
     const position = this.states.findIndex((_, i) => i > 0 && isOther(this.first + i));

@@ -1,6 +1,6 @@
 /**
- * Goal: each model agrees with the independent implementation in the random workloads. Method: sequences of operations
- * with correct and wrong results.
+ * Goal: each model agrees with the independent implementation in the random workloads. Method: give each model
+ * sequences of operations with correct and with wrong results.
  */
 import { ILLEGAL } from '../model';
 import { RANDOM_CASES } from '../random/cases';

@@ -17,8 +17,8 @@ export interface RandomCase {
   readonly model: SequentialModel<unknown, unknown, unknown>;
   readonly workload: RandomWorkload<unknown, { readonly kind: string }, unknown>;
   /**
-   * The maximum number of operations for which `plainSearch` is fast: it tries all orders of appends that no operation
-   * reads.
+   * The maximum number of operations for which `plainSearch` is still fast. Appends that no operation reads make it
+   * slow, because it tries all their orders.
    */
   readonly plainOperations: number;
 }

@@ -16,7 +16,10 @@ export interface RandomWorkload<State, Input, Output> {
   perform(state: State, input: Input): [State, Output];
 }
 
-/** How values are drawn: a fresh value each time, a fresh or sometimes an empty value, or one of a number of values. */
+/**
+ * How written values are drawn. `fresh`: each value is unique. `fresh or empty`: each value is unique or, sometimes,
+ * empty. A number: each value is picked from a set of that size.
+ */
 export type Values = 'fresh' | 'fresh or empty' | number;
 
 function drawValue(random: RandomIntegers, ordinal: number, values: Values): string {

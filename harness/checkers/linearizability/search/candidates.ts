@@ -94,8 +94,9 @@ export class Candidates {
 
   /**
    * **Pruning rule: no effect.** An indeterminate operation that does not change the state can be removed from the
-   * front of any completion. The exception is a write while an operation that leaves garbage (see `Facts`) is open.
-   * Trying that write stands for the garbage followed by the write, which does not change the state either.
+   * front of any completion. The exception is a write to a location in which an open operation leaves garbage (see
+   * `Facts`). The search places the garbage directly before such a write, so the write must be tried even though the
+   * two together do not change the state.
    */
   private hasNoEffect(rank: number): boolean {
     const { facts, next } = this.history;
@@ -105,10 +106,10 @@ export class Candidates {
   }
 
   /**
-   * **Pruning rule: symmetry.** Among equivalent open operations (one class), only the one that returns first is tried.
-   * If a completion begins with another one, swap the two, or replace the other if this one does not occur. Both are
-   * open, so either may come first, and the other still precedes its own, later return. Indeterminate operations are
-   * tried only if no determinate one of the class is open.
+   * **Pruning rule: symmetry.** Among equivalent open operations (one class), only the operation A that returns first
+   * is tried. If a completion begins with another operation B of the class, swap A and B, or replace B by A if A does
+   * not occur in the completion. Both are open, so either may come first, and B still precedes its own, later return.
+   * Indeterminate operations are tried only if no determinate operation of the class is open.
    */
   private isFirstOfClass(rank: number): boolean {
     const operationClass = this.history.classOf[rank]!;
@@ -168,8 +169,9 @@ export class Candidates {
 }
 
 /**
- * For each location, the earliest invocation times of an indeterminate operation that writes it, and of one that
- * depends on it, whether linearized or not.
+ * For each location, two times: the earliest invocation of an indeterminate operation that writes the location, and the
+ * earliest invocation of an indeterminate operation that depends on it. Operations count whether they are linearized or
+ * not.
  */
 function indeterminateUseOf({ timeline, facts }: CompiledHistory): { written: Float64Array; dependedOn: Float64Array } {
   const written = new Float64Array(facts.locations.length).fill(Infinity);

@@ -22,13 +22,13 @@ export class Configuration {
   isLinearized(rank: number): boolean {
     if (rank < this.target) return true;
     const { timeline } = this;
-    // A slot belongs to an operation only while it is open.
+    // An operation that is not open yet cannot be linearized. Its slot in `bits` may still belong to another operation.
     if (rank < timeline.determinate && timeline.openSince[rank]! > this.target) return false;
     const bit = this.bitOf(rank);
     return (this.bits[bit >> 5]! & (1 << (bit & 31))) !== 0;
   }
 
-  /** Linearizes an open operation. The target does not change. */
+  /** Linearizes an open operation. Does not advance `target`; see `advance`. */
   take(rank: number): void {
     const bit = this.bitOf(rank);
     this.bits[bit >> 5]! |= 1 << (bit & 31);

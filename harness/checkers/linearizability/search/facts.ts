@@ -39,7 +39,10 @@ export interface Facts {
   readonly overwrites: readonly (readonly number[])[];
   /** For each operation: the locations that it depends on other than by requiring a fact. */
   readonly dependsOn: readonly (readonly number[])[];
-  /** For each operation: the fact that it establishes if it is a blind write, otherwise `NONE`. */
+  /**
+   * For each operation: the fact that it establishes if it is a blind write (its only effect is one write), otherwise
+   * `NONE`.
+   */
   readonly blind: Int32Array;
   /**
    * For each operation: the location in which it always leaves garbage, if that is its only effect; otherwise `NONE`.

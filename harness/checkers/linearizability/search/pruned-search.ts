@@ -29,7 +29,8 @@ export class PrunedSearch {
   /** The number of visited configurations. */
   steps = 0;
   /**
-   * The highest target that the search has reached. The history before the return of that operation is linearizable.
+   * The highest target (see `Timeline`) that the search has reached. The history is linearizable up to, but not
+   * including, the return of that operation.
    */
   furthestTarget = 0;
   private readonly configuration: Configuration;

@@ -54,8 +54,8 @@ export class CommittedByMajority implements RaftInvariant {
   }
 
   /**
-   * Whether a member has the entry. Its disk counts, too, because it may have crashed right after acknowledging the
-   * entry.
+   * Whether a member has the entry in memory or on its disk. The disk is checked because the member may have crashed
+   * right after acknowledging the entry.
    */
   private has(member: number, index: number, term: number): boolean {
     const view = this.views.get(member);

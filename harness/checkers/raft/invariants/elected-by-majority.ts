@@ -52,7 +52,10 @@ export class ElectedByMajority implements RaftInvariant {
     throw violated('elected by a majority', 'figure 2, candidates; section 5.2', message);
   }
 
-  /** A member's vote in a term. Its disk counts, too, because it may have crashed right after sending the vote. */
+  /**
+   * A member's vote in a term. If no vote was observed, the member's disk is checked, because the member may have
+   * crashed right after sending the vote.
+   */
   private voteOf(member: number, term: number): number {
     const hardState = this.durable(member).hardState();
     return this.votes.get(term)?.get(member) ?? (hardState.term === term ? hardState.vote : 0);

@@ -27,8 +27,8 @@ export class EntryOrigin implements RaftInvariant {
   }
 
   /**
-   * Checks that a leader had created an entry that a node has received. The disks count, too, because the leader may
-   * have crashed right after sending it.
+   * Checks a received entry that has not been seen in any log before. The entry must be on the disk of another member:
+   * its leader may have crashed right after sending it.
    */
   private checkReceived({ node, role, term: nodeTerm, members }: NodeView, index: number, term: number): void {
     if (members.some((member) => member !== node && this.durable(member).has(index, term))) return;

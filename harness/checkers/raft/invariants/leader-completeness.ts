@@ -19,7 +19,7 @@ interface Committed {
 export class LeaderCompleteness implements RaftInvariant {
   /** The committed entries. The position in the array is the index of the entry. */
   private readonly committed: Committed[] = [];
-  /** For each node, the highest committed index that has been recorded from it. */
+  /** For each node, the highest index up to which its committed entries have been recorded in `committed`. */
   private readonly noted = new Map<number, number>();
 
   constructor(private readonly durable: (node: number) => Pick<DurableLog, 'has'>) {}

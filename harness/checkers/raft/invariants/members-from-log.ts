@@ -7,7 +7,7 @@ import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
  * entry changes them.
  */
 export class MembersFromLog implements RaftInvariant {
-  /** For each applied index, the first node that was seen with that index. */
+  /** For each applied index, the view of the first node that was observed with that applied index. */
   private readonly known: NodeView[] = [];
 
   check({ after }: NodeChange): void {

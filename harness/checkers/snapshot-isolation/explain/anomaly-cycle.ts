@@ -20,8 +20,9 @@ export interface Link {
 }
 
 /**
- * Finds the cycle of dependencies that a violation belongs to. The history is legal up to the violation, so any cycle
- * among the transactions that had started by then must contain one of the violation's transactions.
+ * Finds the cycle of dependencies that a violation belongs to. It first searches the transactions that had started by
+ * the time of the violation. The history is legal before the violation, so any cycle among them must contain one of the
+ * violation's transactions.
  */
 export function cycleOf(
   transactions: readonly Transaction[],
@@ -70,8 +71,8 @@ function searchWithin(
 }
 
 /**
- * The later transactions, reduced to their reads of values that `writers` wrote. These reads show the order in which
- * blind writes took effect.
+ * The other transactions that read a value written by `writers`, each reduced to just these reads. The reads show the
+ * order in which blind writes took effect.
  */
 function observersOf(writers: readonly Transaction[], transactions: readonly Transaction[]): Transaction[] {
   const isOfWriters = (key: string, value: string | null): boolean =>

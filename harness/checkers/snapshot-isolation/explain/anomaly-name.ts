@@ -18,7 +18,8 @@ export function nameOfAnomaly(
   evidence: TransactionEvidence,
 ): AnomalyName {
   if (removalOf(history, violation, evidence) !== undefined) return 'dirty rollback';
-  // A cycle that needs session or real-time order has a less specific name than the timestamp check gives.
+  // If a cycle needs session order or real-time order, its name is less specific than the name from the timestamp
+  // check, so it is not used.
   if (cycle !== undefined && !isOfTime(cycle)) return cycle.anomaly;
   return violation.anomaly === 'stale read' && wasSeenBefore(history, violation) ? 'time travel' : violation.anomaly;
 }

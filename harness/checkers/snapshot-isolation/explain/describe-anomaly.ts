@@ -5,9 +5,9 @@ const LINES_MAX = 8;
 const COLUMNS = 72;
 
 /**
- * The message of an anomaly: its name, the transactions with their timestamps, reads and writes, and what was expected.
- * If that is too long for a terminal, it has only the transactions with the wrong operation and the dependency that
- * closes the cycle; the report has all of them.
+ * The message for an anomaly: its name, the transactions with their timestamps, reads and writes, and what was
+ * expected. If the message would be too long for a terminal, it lists only the transaction with the wrong operation and
+ * the two transactions of the dependency that closes the cycle. The report always shows all transactions.
  */
 export function describeAnomaly(anomaly: Anomaly): string {
   const { transactions, dependencies } = anomaly;

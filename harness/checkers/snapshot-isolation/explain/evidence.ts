@@ -1,8 +1,8 @@
 import type { Transaction } from '../transaction';
 
 /**
- * The record of a transaction on a key: its lock, its committed version, the record of its rollback, or nothing.
- * `removed`: the transaction had locked the key, and the lock was removed.
+ * What a transaction has left on a key: its lock, its committed version, its rollback record, or nothing. `removed`
+ * means that the transaction had locked the key, and the lock was removed.
  */
 export type KeyState = 'nothing' | 'lock' | 'version' | 'rollback' | 'removed';
 
@@ -11,8 +11,8 @@ export interface TransactionEvidence {
   /** The name that also appears in the values that the transaction wrote: `client 5, transaction 4`. */
   nameOf(transaction: Transaction): string;
   /**
-   * The record that a request of `other` found on a key that `writer` wrote. Undefined if it is not certain, because
-   * other requests were in flight.
+   * What `writer` had left on a key when a request of `other` reached that key. Undefined if concurrent requests make
+   * this uncertain.
    *
    * @param request whether `other` read the key or prewrote it
    */

@@ -1,6 +1,6 @@
 /**
  * Goal: an anomaly has its textbook name, the transactions and versions that matter, and a short message. Method:
- * scripted histories, one per name.
+ * explain one scripted history for each name of an anomaly.
  */
 import { reads, transaction, writes } from '../scripted-transactions';
 import { checkTimestamps } from '../timestamp-sweep';
@@ -85,7 +85,7 @@ describe('an anomaly', () => {
 
   test.each(NAMES)('of the name “%s” has a message of at most 8 lines on a terminal', (_, transactions) => {
     const lines = describeAnomaly(explain(transactions)).split('\n');
-    // A grade indents messages by 4 of 80 columns.
+    // The grader's output has 80 columns, and indents messages by 4.
     expect(lines.reduce((sum, line) => sum + Math.ceil(line.length / 70), 0)).toBeLessThanOrEqual(8);
   });
 

@@ -2,7 +2,7 @@ import type { Transaction } from '../transaction';
 import type { Link } from './anomaly-cycle';
 
 /**
- * A short label for a dependency in the picture. For the one that closes the cycle, it says why the timestamps
+ * A short label for a dependency in the picture. If the dependency closes the cycle, the label says why the timestamps
  * contradict it.
  * @param from the transaction that must come first
  */

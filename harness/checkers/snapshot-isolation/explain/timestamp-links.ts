@@ -3,8 +3,8 @@ import { type Transaction, settledAt } from '../transaction';
 import { isContradicted, type Link } from './anomaly-cycle';
 
 /**
- * Derives the dependencies of a violation from the timestamps, for one that has no cycle of data dependencies. `byId`
- * has all transactions.
+ * Derives the dependencies of a violation from the timestamps. Used if the violation has no cycle of data dependencies.
+ * `byId` has all transactions.
  */
 export function timestampLinks({ transactions, wrong }: Violation, byId: ReadonlyMap<number, Transaction>): Link[] {
   const [first, second] = transactions.map((id) => byId.get(id)!);
@@ -14,7 +14,7 @@ export function timestampLinks({ transactions, wrong }: Violation, byId: Readonl
   return [{ from: first!.id, to: second.id, kind: 'write-write', key: wrong.key }];
 }
 
-/** @param writer the writer of the value that was read, or of the one that should have been read */
+/** @param writer the transaction that wrote either the value that was read, or the value that should have been read */
 function linksOfRead(
   reader: Transaction,
   writer: Transaction | undefined,

@@ -12,14 +12,15 @@ export interface Edge {
 }
 
 /**
- * The required order of the points of all transactions. Each transaction has two points: its snapshot and its commit.
+ * The required order of the snapshots and commits of all transactions. The vertices of this graph are called *points*.
+ * Each transaction has two: its snapshot and its commit.
  *
  * A snapshot comes before its commit. For an anti-dependency, the snapshot of the first transaction comes before the
  * commit of the second; for every other dependency, the commit of the first comes before the snapshot of the second. A
- * history has snapshot isolation if and only if there is an order of the points: a cycle here is a cycle of
- * dependencies in which no two anti-dependencies follow each other, which is the theorem of Cerone & Gotsman (Analysing
- * Snapshot Isolation, JACM 2018). Two in a row, as in write skew, form no cycle: no edge leads from a commit to its own
- * snapshot.
+ * history has snapshot isolation if and only if the points can be ordered. A cycle in this graph is a cycle of
+ * dependencies in which no two anti-dependencies follow each other, as in the theorem of Cerone & Gotsman (Analysing
+ * Snapshot Isolation, JACM 2018). Two anti-dependencies in a row, as in write skew, form no cycle, because no edge
+ * leads from a commit to its own snapshot.
  */
 export class ConstraintGraph {
   /** The outgoing edges of each point. */

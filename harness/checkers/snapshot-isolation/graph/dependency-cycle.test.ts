@@ -16,7 +16,7 @@ describe('the shortest cycle', () => {
   });
 
   test('does not count moments of real time', () => {
-    // 0 leads through the moments 4, 5 and 6 to 1, and through the points 2 and 3 back to itself.
+    // Vertex 0 has a path to 1 through the real-time vertices 4, 5 and 6, and a path back to itself through 2 and 3.
     const successors = graph([4, 2], [0], [3], [0], [5], [6], [1]);
     const cycle = shortestCycle(successors, [0, 1, 2, 3, 4, 5, 6], 4);
     expect(cycle.map(({ to }) => to)).toEqual([4, 5, 6, 1, 0]);

@@ -3,8 +3,8 @@ import type { ConstraintGraph, Edge } from './constraint-graph';
 import { strongComponents } from './strong-components';
 
 /**
- * A short cycle of dependencies in the graph, or undefined if it has none. If there are several, the most severe
- * anomaly: a cycle of overwrites only, else one without anti-dependencies, else the shortest.
+ * A short cycle of dependencies in the graph, or undefined if there is none. Among several cycles, it picks the most
+ * severe anomaly: a cycle of overwrites only, else a cycle without anti-dependencies, else the shortest cycle.
  */
 export function dependencyCycle(graph: ConstraintGraph): Dependency[] | undefined {
   const components = cyclic(graph.successors);
@@ -26,8 +26,8 @@ function cyclic(successors: readonly (readonly Edge[])[]): number[][] {
 }
 
 /**
- * Converts a cycle of edges to dependencies. A path through moments of real time becomes one dependency, on the
- * transaction at whose end it starts.
+ * Converts a cycle of edges to dependencies. A path through auxiliary real-time vertices (see `addPrecedence`) becomes
+ * a single dependency, which starts at the transaction where the path starts.
  */
 function dependenciesOf(cycle: readonly Edge[], { firstMoment, ids }: ConstraintGraph): Dependency[] {
   const dependencies: Dependency[] = [];
@@ -39,13 +39,13 @@ function dependenciesOf(cycle: readonly Edge[], { firstMoment, ids }: Constraint
   return dependencies;
 }
 
-/** The maximum number of points of one component from which a cycle is searched for. */
+/** The maximum number of start vertices per strongly connected component in the search for a shortest cycle. */
 const MAX_ROOTS = 64;
 
 /**
- * The shortest cycle in a strongly connected component of more than one point. In a large component, only cycles
- * through its first points are searched. The cycle begins at a transaction's point. Points from `free` on are moments
- * of real time and do not count.
+ * The shortest cycle in a strongly connected component of more than one vertex. In a large component, only cycles
+ * through its first `MAX_ROOTS` vertices are searched. The cycle begins at a snapshot or a commit. Vertices numbered
+ * `free` or higher are auxiliary real-time vertices, and do not count towards the length.
  */
 export function shortestCycle(
   successors: readonly (readonly Edge[])[],
@@ -69,7 +69,10 @@ function weight(cycle: readonly Edge[], free: number): number {
   return cycle.filter(({ to }) => to < free).length;
 }
 
-/** A breadth-first search, in which a step to a moment of real time stays on the same level. */
+/**
+ * Finds the shortest cycle through `root` by breadth-first search. A step to an auxiliary real-time vertex (numbered
+ * `free` or higher) costs nothing, so it stays on the same level.
+ */
 function cycleThrough(
   root: number,
   successors: readonly (readonly Edge[])[],
@@ -78,7 +81,7 @@ function cycleThrough(
 ): Edge[] | undefined {
   const cameBy = new Map<number, Edge>();
   for (let level = [root], next: number[] = []; level.length > 0; level = next, next = []) {
-    // The loop also visits the points that it appends to `level`.
+    // The loop also visits the vertices that it appends to `level`.
     for (const point of level) {
       for (const edge of successors[point]!) {
         if (!members.has(edge.to) || cameBy.has(edge.to)) continue;

@@ -14,21 +14,23 @@ export interface LikelyExecution {
    * before one of its readers had a snapshot. `undefined` if all reads found their values.
    */
   readonly conflict: OpenPair | undefined;
-  /** The cost in steps: the number of points, keys and readers that were visited. */
+  /** The cost in steps: the number of graph vertices, keys and readers that were visited. */
   readonly steps: number;
 }
 
 /**
  * Executes the transactions one step at a time, so that their reads find the values that they found in the history.
  *
- * A point is ready when all points before it in the graph have been executed. A commit also waits for the snapshots of
- * all readers of the versions that it replaces; the snapshot of a writer waits until no other writer of its keys is
- * between snapshot and commit. A snapshot without writes, and a commit that need not wait, are executed at once: that
- * can only help the others. So the only choice is which writer begins next: one that can commit at once, else the one
- * whose commit waits for the fewest readers. If all wait for each other, the execution has taken a wrong turn before;
- * it continues with the best candidate.
+ * A snapshot or commit is ready when all its predecessors in the graph have been executed. A commit also waits for the
+ * snapshots of all readers of the versions that it replaces. The snapshot of a writer waits until no other writer of
+ * its keys is between snapshot and commit.
  *
- * @param preference decides between equal candidates: the lowest number comes first, by the index of the transaction
+ * The snapshot of a read-only transaction, and a commit that need not wait, are executed at once, because this can only
+ * help the other transactions. So the only choice is which writer begins next. The execution prefers a writer that can
+ * commit at once, else the writer whose commit waits for the fewest readers. If all transactions wait for each other,
+ * an earlier choice was wrong, and the execution continues with the best candidate.
+ *
+ * @param preference breaks ties between candidates. It has a number for each transaction index; the lowest number wins
  */
 export function likelyExecution(
   graph: ConstraintGraph,
@@ -102,7 +104,7 @@ class Execution {
     }
   }
 
-  /** Handles a point whose predecessors in the graph have all been executed. */
+  /** Handles a snapshot or commit whose predecessors in the graph have all been executed. */
   private arrive(point: number): void {
     const transaction = point >> 1;
     const isFree = point >= this.graph.firstMoment || this.keysWritten[transaction]!.length === 0;

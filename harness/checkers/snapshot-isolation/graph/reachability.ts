@@ -1,11 +1,14 @@
 import type { ConstraintGraph } from './constraint-graph';
 
-/** The transitive closure of the graph on the transactions' points, as one bit set per point. */
+/**
+ * The transitive closure of the graph, restricted to the snapshots and commits of transactions. It has one bit set per
+ * vertex.
+ */
 export class Reachability {
   private readonly words: number;
   private readonly rows: Int32Array;
 
-  /** `order`: all points of an acyclic graph in reverse topological order. */
+  /** `order`: all vertices of an acyclic graph in reverse topological order. */
   constructor(graph: ConstraintGraph, order: readonly number[]) {
     this.words = Math.ceil(graph.firstMoment / 32);
     this.rows = new Int32Array(graph.successors.length * this.words);

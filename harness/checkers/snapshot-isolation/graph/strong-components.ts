@@ -14,9 +14,9 @@ const UNSEEN = -1;
 
 class ComponentSearch {
   readonly components: number[][] = [];
-  /** Tarjan's index: when a point was first visited. */
+  /** Tarjan's index: when a vertex was first visited. */
   private readonly seenAt: Int32Array;
-  /** Tarjan's low link: the earliest `seenAt` that the point is known to lead back to. */
+  /** Tarjan's low link: the earliest `seenAt` that the vertex is known to lead back to. */
   private readonly leadsBackTo: Int32Array;
   private readonly isOpen: Uint8Array;
   private readonly open: number[] = [];
@@ -45,7 +45,7 @@ class ComponentSearch {
     }
   }
 
-  /** The next unvisited successor of a point, for the depth-first search to descend to. */
+  /** The next unvisited successor of a vertex, for the depth-first search to descend to. */
   private step(point: number): number | undefined {
     const edges = this.successors[point]!;
     while (this.nextEdge[point]! < edges.length) {

@@ -16,7 +16,7 @@ export interface OpenPair {
  * second writer committed.
  */
 export class VersionOrder {
-  /** The source point of each added edge, so that the additions can be undone. */
+  /** The source vertex of each added edge, so that the additions can be undone. */
   readonly trail: number[] = [];
 
   constructor(readonly graph: ConstraintGraph) {}
@@ -81,13 +81,13 @@ export class VersionOrder {
 
 /** One pass over all keys: for each two versions, if one order would close a cycle, adds the other order. */
 export class OrderInference {
-  /** Whether the graph got new edges. If so, they may decide pairs in `open`. */
+  /** Whether this pass added edges to the graph. If so, the new edges may decide the order of pairs in `open`. */
   hasGrown = false;
   readonly open: OpenPair[] = [];
   /** The cost in steps: the number of pairs and readers that were visited. */
   steps = 0;
 
-  /** `rank`: the position of each point in a topological order of the graph. */
+  /** `rank`: the position of each vertex in a topological order of the graph. */
   constructor(
     private readonly order: VersionOrder,
     private readonly reachability: Reachability,
@@ -115,7 +115,7 @@ export class OrderInference {
 
   /**
    * Orders the other versions of a key relative to `first`. `nearest` collects the writers that certainly come after
-   * `first`; a writer that comes after one of them needs no edge of its own.
+   * `first`. A writer that follows any writer in `nearest` is ordered by transitivity, and needs no edge of its own.
    */
   private orderAfter(first: number, ofKey: Versions, inTime: readonly number[]): void {
     const nearest: number[] = [];

@@ -77,8 +77,8 @@ export class VersionSearch {
   }
 
   /**
-   * Repeats the guessed execution, each time fixing the order of the two versions on which the last attempt failed.
-   * This is much cheaper than inferring all consequences of that order.
+   * Guesses an execution (`likelyExecution`) repeatedly. After each failed guess, it adds an order for the two versions
+   * on which the guess failed. This is much cheaper than inferring all consequences of that order.
    */
   private repairedExecution(preference: Int32Array): LikelyExecution {
     for (let repairs = 0; ; repairs++) {
@@ -111,7 +111,10 @@ export class VersionSearch {
     return isAcyclic;
   }
 
-  /** Tries both orders of a pair. It is most effective on a pair on which a guessed execution has failed. */
+  /**
+   * Tries both orders of a pair of versions. Branching is most effective on a pair on which a guessed execution has
+   * failed.
+   */
   private branch(pair: OpenPair): Inference {
     const inference = this.attempt(pair);
     if (inference.kind !== 'cycle') return inference;

@@ -21,7 +21,10 @@ export function plainTimestampCheck(transactions: readonly Transaction[]): boole
   );
   const open = transactions.filter((each) => each.status === 'indeterminate' && writtenKeys(each).length > 0);
 
-  /** The candidate commit times: each gap between known timestamps has one for each open transaction. */
+  /**
+   * The candidate commit times. Each gap between known timestamps gets as many candidates as there are transactions in
+   * `open`, so that these can commit there in any order.
+   */
   const places = scale.flatMap((_, index) => open.map((__, nth) => index + (nth + 1) / (open.length + 1)));
   const isPossible = (index: number, commits: Commits): boolean => {
     const transaction = open[index];

@@ -25,8 +25,8 @@ function resultsOf(
 }
 
 /**
- * For each injected bug, an anomaly that the sweep reports for it, and one that the cycle search reports. The search
- * detects an old timestamp only if its effects were read.
+ * For each injected bug: an anomaly that the timestamp check reports for it, and an anomaly that the cycle search
+ * reports. The cycle search detects an old timestamp only if a read shows its effects.
  */
 const SHOWS_AS: [DatabaseMistake, string, string][] = [
   ['old snapshot', 'stale read', 'session violation'],

@@ -11,7 +11,7 @@ export interface OpenTransaction {
   readonly mistake: DatabaseMistake | undefined;
   readonly snapshot: bigint;
   readonly writes: Map<string, string | null>;
-  /** Whether its client learns the commit timestamp if it commits. */
+  /** Whether the client learns the commit timestamp if the transaction commits. */
   tellsTimestamp: boolean;
   operationsLeft: number;
 }
@@ -93,7 +93,7 @@ export class SimulatedDatabase {
     return true;
   }
 
-  /** Takes a commit timestamp, and does not commit. */
+  /** Allocates a commit timestamp for the transaction, but does not commit it. */
   failToCommit(open: OpenTransaction): void {
     this.open.delete(open);
     open.record.commitTimestamp = this.timestamp();
@@ -142,7 +142,7 @@ export class SimulatedDatabase {
     return this.lastTimestamp;
   }
 
-  /** A timestamp in the past, in most cases one that was not allocated before. */
+  /** A timestamp in the past. In most cases, no transaction has been given this timestamp. */
   private pastTimestamp(): bigint {
     const back = BigInt(1 + this.random.below(12));
     return this.lastTimestamp > back ? this.lastTimestamp - back : 0n;

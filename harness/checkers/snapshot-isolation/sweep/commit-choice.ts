@@ -27,8 +27,8 @@ export class CommitChoice {
   }
 
   /**
-   * Searches for outcomes that explain all reads. Returns undefined if there are some, `unknown` if the step budget is
-   * exhausted, and otherwise the failure.
+   * Searches for outcomes of the indeterminate transactions that explain all reads. Returns undefined on success,
+   * `unknown` if the step budget is exhausted, and otherwise the failure.
    */
   search(): SweepFailure | 'unknown' | undefined {
     const found = this.explains(new Set());
@@ -36,8 +36,8 @@ export class CommitChoice {
   }
 
   /**
-   * Whether the current choice of commits can be extended to explain all reads, without the transactions in `excluded`.
-   * If not, the choice is left unchanged.
+   * Whether all reads can be explained by assuming that more indeterminate transactions committed, other than those in
+   * `excluded`. If not, the sweep's assumptions are left unchanged.
    */
   private explains(excluded: ReadonlySet<Transaction>): 'yes' | 'no' | 'unknown' {
     if (this.steps >= this.maxSteps) return 'unknown';

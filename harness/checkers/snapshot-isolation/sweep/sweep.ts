@@ -28,13 +28,14 @@ interface Mark {
 }
 
 /**
- * Visits all timestamps in order, for a choice of the indeterminate transactions that committed. It maintains the
- * latest committed version of each key, and the writer of each key that is between its start and its commit: at most
- * one is allowed. When the choice changes, it goes back to the first event that this affects.
+ * Visits all start and commit timestamps in order, given an assumption about which indeterminate transactions
+ * committed. For each key, it tracks the latest committed version, and the writer that is between its start and its
+ * commit; at most one such writer is allowed. When the assumption changes, the sweep rewinds to the first event that
+ * the change affects.
  *
  * A commit with an unknown timestamp is postponed as long as possible: until a read sees it, or until another writer of
- * one of its keys starts. It cannot be later than that, and reads before that point have not seen it, so no other
- * timestamp explains more.
+ * one of its keys starts. The commit cannot be later than that, and earlier reads have not seen it, so no other
+ * timestamp explains more reads.
  */
 export class Sweep {
   /** The cost in steps: the number of events and reads that were visited. */
@@ -70,8 +71,8 @@ export class Sweep {
   }
 
   /**
-   * Resumes the sweep after the last visited event, and returns the first violation, if any. After a failure, call it
-   * only once the choice has changed for a transaction that started earlier.
+   * Resumes the sweep after the last visited event, and returns the first violation, if any. After a violation, call it
+   * again only once `choose` has changed the outcome of a transaction that started before the violation.
    */
   run(): SweepFailure | undefined {
     while (this.marks.length < this.timeline.length) {
@@ -112,8 +113,8 @@ export class Sweep {
   }
 
   /**
-   * Finds a write conflict with an overlapping transaction. Both have committed whatever the other choices are, so no
-   * read is in doubt.
+   * Finds a write conflict with an overlapping transaction. Assuming that more transactions committed cannot remove
+   * such a conflict, so the result lists no `doubtful` reads.
    */
   private conflictOf(footprint: Footprint): Wrong | undefined {
     for (const key of footprint.writes.keys()) {
