@@ -27,7 +27,7 @@ export function checkPair(one: LocalState, other: LocalState): void {
  * Checks that a leader commits only entries that a majority has (`CommittedByMajority`). The check is skipped if the
  * same input also applied a membership change, because it is then unknown which voters counted for which entry. The
  * other invariants still detect two disjoint majorities.
- * @param others the group before the input that changed `before` to `after`
+ * @param others the states of the group's nodes before the input; the input changed one node from `before` to `after`
  * @throws RunFailed
  */
 export function checkCommit(

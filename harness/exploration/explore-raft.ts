@@ -38,7 +38,10 @@ export interface RaftExploration {
 
 export interface ExploreRaftOptions {
   readonly group: GroupCode;
-  /** Whether the first node is leader of term 1 at the beginning; some messages of its election are still in flight. */
+  /**
+   * Whether the exploration starts with the first node already elected as leader of term 1. Some messages of that
+   * election are then still in flight.
+   */
   readonly led?: boolean;
   readonly bounds: RaftBounds;
   /** Called once per 4096 states, so that watchdogs see progress. */
@@ -47,7 +50,7 @@ export interface ExploreRaftOptions {
 
 const STATES_PER_PAUSE = 4096;
 
-/** The exploration stops after this number of states of single nodes, too. */
+/** The exploration also stops after this number of local states (states of single nodes). */
 const LOCAL_STATES_MAX = 2 ** 17;
 
 /**
@@ -72,7 +75,10 @@ class RaftSearch {
   private readonly messages = new MessageTable();
   private readonly bounds: RaftBounds;
   private readonly states = new GroupStates();
-  /** The pairs of local states that were already checked: for each id, the ids of later states. */
+  /**
+   * The pairs of local states that were already checked. For each state id, the set has the higher ids that it was
+   * paired with.
+   */
   private readonly compared: (Set<number> | undefined)[] = [];
   /** The local states that lead to the initial state of the search. */
   private readonly prefix: LocalState[] = [];

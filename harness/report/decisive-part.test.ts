@@ -1,6 +1,6 @@
 /**
- * Goal: the report of a run with very many events is short, and shows what explains the failure. Method: long traces of
- * a few kinds.
+ * Goal: the report of a run with very many events is short, and shows the events that explain the failure. Method:
+ * shorten several kinds of long traces, and check which events remain.
  */
 import { decisivePart, omittedEvents } from '#harness/report/decisive-part';
 import { omission } from '#harness/report/omission';

@@ -101,8 +101,8 @@ function withoutGaps(events: readonly TraceEvent[], ranges: readonly Range[]): T
 }
 
 /**
- * Summarizes an omitted gap. It keeps the events whose state is still current or that later events refer to, and counts
- * the others.
+ * Summarizes a range of omitted events. It keeps the events that describe a state that is still current, and those that
+ * later events refer to. One `omitted` event counts the rest.
  */
 function summaryOf(gap: readonly TraceEvent[], next: readonly TraceEvent[]): TraceEvent[] {
   const referred = new Set(next.filter(({ kind }) => ENDS.has(kind)).map(subjectOf));
@@ -138,8 +138,8 @@ function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): T
 }
 
 /**
- * Reduces a `state` event to the fields that `isNew` accepts. Such an event has only the fields that changed, so an
- * older one may still be partly current.
+ * Reduces a `state` event to the fields that `isNew` accepts. A `state` event has only the fields that changed, so some
+ * fields of an older event may still be current.
  */
 function newFields(event: TraceEvent, isNew: (name: string) => boolean): TraceEvent[] {
   const { region } = event.data;

@@ -1,4 +1,7 @@
-/** Goal: a report shows the part of a test that failed, with the names of its messages. Method: small traces. */
+/**
+ * Goal: a report shows only the part of a test that failed, and names the actors as the test's messages do. Method:
+ * extract the failing part from small traces.
+ */
 import { failingPart } from '#harness/report/failing-part';
 import type { TraceEvent } from '#harness/trace/trace';
 import type { TraceData } from '#harness/trace/trace';

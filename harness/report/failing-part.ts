@@ -2,19 +2,20 @@ import type { TraceEvent } from '#harness/trace/trace';
 
 /** The part of a run that failed. */
 export interface FailingPart {
-  /** The events, in which the actors are renamed to the names of their subjects. */
+  /** The events, with each actor renamed to the name that the test gave it. */
   readonly events: readonly TraceEvent[];
   /**
-   * Whether the subjects act only when the test calls them. Then only the order of the events matters, not their time.
+   * Whether the subjects (the nodes, stores or peers under test) act only when the test calls them. Then only the order
+   * of the events matters, not their time.
    */
   readonly isScripted: boolean;
   /** The number of subjects that are omitted, because they belong to parts of the test that passed. */
   readonly leftOut: number;
-  /** The names of the subjects, keyed by their actors in the trace. */
+  /** The names that the test gave its subjects, keyed by their actor names in the trace. */
   readonly names: ReadonlyMap<string, string>;
 }
 
-/** A subject of the test (`NoteData.subject`), and when it was created. */
+/** A node, store or peer that the test created (see `NoteData.subject`), and when it was created. */
 interface Subject {
   readonly actor: string;
   readonly name: string;
@@ -23,9 +24,9 @@ interface Subject {
 }
 
 /**
- * Extracts the failing part of a test that creates several groups of nodes, stores or peers one after the other. It
- * keeps the subjects that were active after the last subject was created. Events of other actors are kept from the
- * creation of the first such subject on.
+ * Extracts the failing part of a test that creates several groups of *subjects* (the nodes, stores or peers under test)
+ * one after the other. It keeps the subjects that were active after the last subject was created. Events of other
+ * actors are kept from the moment at which the first kept subject was created.
  */
 export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>

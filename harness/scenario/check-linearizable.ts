@@ -9,8 +9,8 @@ const STEPS = 1_000_000;
 
 /**
  * Throws a violation if the history is not linearizable. If the checker exceeds its step budget, it runs again with ten
- * times as many steps. After that the verdict is `unknown`, which costs no points.
- * @param describe the message of the violation; default: the one of the checker
+ * times as many steps. If it exceeds that budget too, the verdict is `unknown`, which does not lower the grade.
+ * @param describe returns the message of the violation; default: the checker's own message
  */
 export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,

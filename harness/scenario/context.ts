@@ -15,8 +15,9 @@ import { SimulatedNode, type NodeInterfaces } from '#harness/simulation/simulate
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
 /**
- * Maps each operation's name (`client.operation`) to its earliest start time in virtual microseconds. The times are for
- * shrinking: without them, removing one operation would move the later ones away from the faults that they met.
+ * Maps each operation's name (`client.operation`) to its earliest start time in virtual microseconds. Shrinking needs
+ * these times: without them, removing one operation would make the later operations start earlier, and miss the faults
+ * that hit them in the original run.
  */
 export type Timetable = Readonly<Record<string, number>>;
 
@@ -75,7 +76,7 @@ type WithoutWindow<WindowFault> = WindowFault extends Window ? Omit<WindowFault,
 export class ScenarioContext implements OperationFilter {
   readonly simulation: Simulation;
   readonly network: SimulatedNetwork;
-  /** The coverage points of this run; see `cover`. */
+  /** The coverage points (named situations, see `cover`) that this run has reached. */
   readonly covered = new Set<string>();
   /**
    * Returns a text to print with a failure, such as the history or the state of a store. A scenario may replace this
@@ -148,7 +149,10 @@ export class ScenarioContext implements OperationFilter {
     return this.options.hasPart?.(folder) ?? true;
   }
 
-  /** Reports a coverage point: something that must happen in at least one seed of the test. */
+  /**
+   * Reports that the run has reached a coverage point: a named situation that must occur in at least one seed of the
+   * test.
+   */
   cover(point: string): void {
     this.covered.add(point);
   }
@@ -201,8 +205,8 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Fresh instances of all modules, for clients. With them, a client runs the code under test, even if that is a
-   * mutant.
+   * Fresh instances of all modules, for clients. With these modules, a client runs the code under test, even if that
+   * code has a deliberately injected bug (a mutant).
    */
   clientCode(): ModuleScope {
     return this.options.loadCode('clients');
@@ -215,9 +219,9 @@ export class ScenarioContext implements OperationFilter {
   }
 
   /**
-   * Whether the client's operation should run: a shrunk run leaves some out. `History.record` asks for its operations.
-   * A scenario without a history asks here before each operation, because only the scenario knows what else depends on
-   * the operation.
+   * Whether the client's operation should run: a shrunk run leaves some operations out. `History.record` calls this
+   * method itself. A scenario without a `History` must call it before each operation, because only the scenario knows
+   * what else depends on the operation.
    */
   shouldRun(clientId: number, operation: number): boolean {
     if (this.leavesOut(clientId, operation)) return false;

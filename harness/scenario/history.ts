@@ -36,8 +36,9 @@ export class History<Input, Output> {
   }
 
   /**
-   * Executes `call` and records it when it returns. A refused call was not applied and is not recorded.
-   * Record all calls of a client or none of them: a report finds them in the trace by their number.
+   * Executes `call` and records it when it returns. A refused call was not applied and is not recorded. Either all
+   * calls of a client must go through this method or none, because a report finds them in the trace by their sequence
+   * number.
    * @returns how the call ended; `skipped` if the filter left it out
    */
   async record<Response>(

@@ -159,8 +159,8 @@ function instanceOf(code: CodeSource, simulation: Simulation, actor: string): Mo
 }
 
 /**
- * Runs `run`, and returns its failure. If a stub was called, that is reported instead of whatever the test noticed
- * first, because the stub's error may not have surfaced yet.
+ * Runs `run`, and returns its failure. If a failing run called an unimplemented stub, the stub is reported instead of
+ * the failure that the test noticed first, because the stub's error may not have surfaced yet.
  */
 async function failureOf(run: () => Promise<void>): Promise<Failure | undefined> {
   let stub: NotImplemented | undefined;

@@ -1,6 +1,6 @@
 /**
- * Goal: traced calls are recorded with their results, and behave like untraced calls. Method: a small object in a
- * simulation.
+ * Goal: traced calls are recorded with their results, and behave like untraced calls. Method: trace the calls of a
+ * small object in a simulation.
  */
 import { tracedCall, tracedCalls } from '#harness/scenario/traced-calls';
 import { SeededChoices } from '#harness/simulation/choices/seeded';

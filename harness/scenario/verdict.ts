@@ -7,9 +7,10 @@ import type { Property } from '#harness/scenario/property';
  * - `pass`;
  * - `violation`: a property was violated;
  * - `stuck`: no progress within the bounds of virtual time and events;
- * - `crash`: an exception, an unhandled rejection, a spinning loop, an exit, too much memory or output in the solution;
- * - `unknown`: a checker exceeded its step budget, or a file of TypeKV is missing. This is an internal error: never a
- *   lost point, and never a pass.
+ * - `crash`: the solution threw, left a rejection unhandled, looped endlessly, exited, or used too much memory or
+ *   output;
+ * - `unknown`: a checker exceeded its step budget, or a file of TypeKV is missing. This is an internal error: it
+ *   neither lowers the grade nor counts as a pass.
  */
 export type Verdict = 'pass' | 'violation' | 'stuck' | 'crash' | 'unknown';
 

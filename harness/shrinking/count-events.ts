@@ -8,9 +8,10 @@ const COUNTED: ReadonlySet<string> = new Set<EventKind>(['invoke', 'return', 'cr
 const EXCHANGE_LENGTH = 2;
 
 /**
- * Measures how long a run is to read. It counts faults, client calls and answers, crashes, and changes of a store's
- * public status. It does not count ticks, disk completions, messages that change nothing, or a new applied index, which
- * follows from the commit index. A call that is retried until its answer differs counts once.
+ * Measures the size of a run as the number of events that a person has to read. It counts faults, client calls and
+ * answers, crashes, and changes of a store's public status. It does not count ticks, disk completions, messages that
+ * change nothing, or a new applied index, which follows from the commit index. A call that is retried until its answer
+ * differs counts once.
  */
 export function countEvents(run: Pick<RunResult, 'faults' | 'scriptedFaults' | 'trace'>): number {
   const counted = withoutApplied(run.trace).filter(

@@ -24,8 +24,8 @@ export async function minimize<Item>(
 }
 
 /**
- * Starts at the end, because the last items are rarely the cause. Continues with the remaining items after each
- * success.
+ * Tries to remove each piece in turn, and keeps every removal after which `fails` still holds. It starts at the end,
+ * because the last items are rarely the cause.
  */
 async function leaveOnePieceOut<Item>(
   items: readonly Item[],

@@ -61,7 +61,9 @@ const SEEDS_PER_SMALL = 4;
 /** The share of the budget for small runs. */
 const SMALL_SHARE = 1 / 3;
 
-/** The number of seeds that are tried for a candidate with another latency, other faults, stores or clients. */
+/**
+ * The number of seeds that are tried for a candidate that changes the latency, the faults, the stores or the clients.
+ */
 const SEEDS_PER_CANDIDATE = 2;
 
 /** The first passes remove only large pieces: the list is divided into this many pieces. */
@@ -127,7 +129,7 @@ class Search {
 
   /**
    * Tries runs with few clients and operations, either without faults or with the faults that the seed draws. The first
-   * attempts omit the clients' other actions.
+   * attempts omit the clients' extra actions, such as crashes (see `BESIDE_OPERATIONS`).
    */
   async findSmall(): Promise<void> {
     const { operations } = this.options.run;
@@ -200,14 +202,14 @@ class Search {
   private async tryRun(seed: number, variation: RunVariation): Promise<boolean> {
     const left = this.options.maxEvents - this.spent - RUN_COST;
     if (left <= 0) return false;
-    // A test that only calls functions has no events.
+    // Allow at least one event, because a test that only calls functions has none.
     const maxEvents = Math.min(Math.max(1, this.best.events), left);
     const run = await this.run(seed, variation, { keepEvents: false, maxEvents });
     this.runs++;
     this.spent += run.events + RUN_COST;
     if (!isSameFailure(run.failure, this.options.run.failure)) return false;
     this.best = run;
-    // Operations are selected by name: a run that takes longer than before would otherwise execute more of them.
+    // Pin the list of operations. Otherwise a later candidate that runs for longer would execute more operations.
     this.variation = { ...variation, faults: run.faults, operations: run.operations };
     return true;
   }

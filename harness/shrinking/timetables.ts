@@ -21,7 +21,9 @@ export function only(operations: Timetable, names: readonly string[]): Timetable
   return Object.fromEntries(names.map((name) => [name, operations[name]!]));
 }
 
-/** A timetable with the first `count` operations of each of the first clients, without fixed start times. */
+/**
+ * A timetable with the first `operations` operations of each of the first `clients` clients, without fixed start times.
+ */
 export function firstOperations(
   operations: Timetable,
   { clients, operations: count }: { clients: number; operations: number },
@@ -32,7 +34,7 @@ export function firstOperations(
   );
 }
 
-/** The actions of the first `clients` clients other than operations; see `BESIDE_OPERATIONS`. */
+/** The extra actions, such as crashes, of the first `clients` clients; see `BESIDE_OPERATIONS`. */
 export function besideOperations(operations: Timetable, clients: number): Timetable {
   const ids = firstClients(operations, clients);
   const names = namesOf(operations).filter(

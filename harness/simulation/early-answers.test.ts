@@ -10,8 +10,8 @@ const write = (engine: Engine): Promise<void> =>
   engine.write([{ type: 'put', cf: 'default', key: bytesOf('k'), value: bytesOf('v') }], { sync: true });
 
 /**
- * A store with a method that awaits its write, one that does not, and one that does nothing while the store writes on
- * its own.
+ * A store with three methods: one awaits its write, one forgets to await its write, and one writes nothing while the
+ * store writes in the background.
  */
 function startStore(context: ScenarioContext) {
   return context.store(async ({ engine }) => {

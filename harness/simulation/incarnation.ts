@@ -64,7 +64,10 @@ export class Incarnation {
     return this.alive ? answer : never();
   }
 
-  /** Makes a synchronous interface call, which may throw. It is counted afterwards: see `countCall`. */
+  /**
+   * Makes a synchronous interface call, which may throw. Afterwards the call is counted towards a pending crash; see
+   * `countCall`.
+   */
   callNow<T>(make: () => T): T {
     try {
       return make();
@@ -74,7 +77,9 @@ export class Incarnation {
     }
   }
 
-  /** Counts a synchronous interface call, after it was made. */
+  /**
+   * Counts a synchronous interface call that was just made, so that `crashAfterCalls` can crash the store at this call.
+   */
   countCall(): void {
     if (this.alive && ++this.calls >= this.crashAtCall) this.host.crash();
   }
@@ -114,7 +119,7 @@ export class Incarnation {
     });
   }
 
-  /** Creates the subject that describes a disk operation in the debugger. */
+  /** Creates the `EventSubject` that describes a disk operation in the debugger. */
   operation(about: () => string): EventSubject {
     return this.simulation.describesEvents ? { kind: 'disk', actor: this.actor, about } : this.operations;
   }

@@ -1,4 +1,7 @@
-/** Goal: a failed call is a possible cause of a later failure only if its error was hidden. */
+/**
+ * Goal: a failed interface call is reported as a possible cause of a later failure only if the solution may have
+ * swallowed its error.
+ */
 import { checkRefused } from '#harness/scenario/check';
 import { violation } from '#harness/scenario/verdict';
 import { bytesOf } from '#kit/bytes';

@@ -4,7 +4,10 @@ import { runStores } from './testing/run-stores';
 
 const CLOCK: Fault = { kind: 'clock', store: 1, offsetMs: -3000, driftPpm: 10_000 };
 
-/** Reads a store's clock every 10 virtual milliseconds. The clock fault begins `before` or after the first reading. */
+/**
+ * Reads a store's clock every 10 virtual milliseconds. The clock fault begins before the first reading if `before` is
+ * true, and otherwise after it.
+ */
 async function readings(before: boolean): Promise<number[]> {
   const seen: number[] = [];
   await runStores(

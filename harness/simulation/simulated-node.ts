@@ -38,11 +38,11 @@ export interface NodeInterfaces {
   readonly messages: StoreMessages;
   readonly call: CallNode;
   /**
-   * Counts a call that the node's host code has just made to storage of its own, so that a crash can hit that call.
-   * Returns false if the node crashed during the call; the caller must then stop.
+   * For harness code that keeps the node's data outside the engine: counts an access to that data as an interface call,
+   * so that a crash can hit it. Returns false if the node crashed during the access; the caller must then stop.
    */
   step(): boolean;
-  /** Returns false after the node has crashed. For host code that has storage of its own. */
+  /** Returns false after the node has crashed. For harness code that keeps the node's data outside the engine. */
   isAlive(): boolean;
 }
 
@@ -71,7 +71,10 @@ export class SimulatedNode<Service> {
   readonly actor: string;
   readonly disk: SimulatedDisk;
   readonly clock: SimulatedClock;
-  /** The durable data of host code that has storage of its own. The debugger shows it while the store is down. */
+  /**
+   * The node's durable data, if harness code keeps it outside the engine. The debugger shows it while the store is
+   * down.
+   */
   ownData: object | undefined;
   private readonly timing: DiskTiming;
   private second: { readonly disk: SimulatedDisk; readonly timing: DiskTiming } | undefined;

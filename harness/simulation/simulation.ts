@@ -28,13 +28,14 @@ export interface SimulationOptions {
   /** Element 0 is incremented with every event. A watchdog in another thread reads it. */
   readonly beats?: Int32Array;
   /**
-   * Called after each event, when all the code that it woke is waiting again. Returning true ends the run without a
-   * verdict.
+   * Called after each event, once all code that the event resumed is waiting again. Returning true ends the run without
+   * a verdict.
    */
   readonly afterEvent?: () => boolean;
   /**
-   * Slows down a run that is shown live. Called with the time of the next event, which runs as soon as the result is
-   * `undefined`. While a returned promise is pending, new events may be scheduled.
+   * Slows down a run that is shown live. It is called with the time of the next event. If it returns `undefined`, the
+   * event runs. If it returns a promise, the simulation waits and then asks again; new events may be scheduled
+   * meanwhile.
    */
   readonly pace?: ((nextAt: number | undefined) => Promise<void> | undefined) | undefined;
 }

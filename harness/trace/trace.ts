@@ -133,7 +133,8 @@ export class Trace {
   }
 
   /**
-   * The events after the first `recorded` ones. `recorded` must be recent, because older events may have been dropped.
+   * The events that were recorded since the `recorded` property had the given value. That value must be recent, because
+   * older events may have been dropped.
    */
   since(recorded: number): readonly TraceEvent[] {
     const events = this.events();

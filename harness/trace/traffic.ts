@@ -38,12 +38,13 @@ export function describeFlood(events: readonly TraceEvent[]): string {
   const last = events.slice(-FLOOD.events);
   const micros = last.length < FLOOD.events ? Infinity : last.at(-1)!.at - last[0]!.at;
   const count = (isCounted: (kind: string) => boolean): number => last.filter(({ kind }) => isCounted(kind)).length;
-  // Rule out an endless loop in the solution: such a loop uses the disk, or sends without receiving anything.
+  // Do not report a flood if the solution is in an endless loop. Such a loop has more disk events than received
+  // messages, or receives nothing at all.
   if (micros > FLOOD.micros || count((kind) => kind === 'receive') <= count((kind) => DISK_KINDS.has(kind))) return '';
   return ` ${FLOOD_SENTENCE}${describeLastMessages(events)}`;
 }
 
-/** The messages at the end of a run, in a line of its own; empty if events are not kept. */
+/** Summarizes the messages that were sent at the end of a run, on a separate line. Empty if events are not kept. */
 export function describeLastMessages(events: readonly TraceEvent[]): string {
   if (events.length === 0) return '';
   const start = events.findLastIndex(({ at }) => at < events.at(-1)!.at - FLOOD.micros) + 1;

@@ -75,12 +75,13 @@ export type EventKind = keyof EventData;
  */
 export interface NoteData {
   /**
-   * The test creates the actor: a node, a fake peer or a store. `name` is its name in the test's messages.
+   * The test creates a *subject*: an actor under test, such as a node, a fake peer or a store. `name` is its name in
+   * the test's messages.
    *
    * A report shows only the subjects that were active after the last subject was created; earlier subjects belong to
    * parts of the test that passed. `kind` is missing if the subject acts only when the test calls it. `store` means
-   * that it runs by itself. `shared` means that several subjects use it, so it is shown from the first shown subject
-   * on.
+   * that it runs by itself. `shared` means that several subjects use it; its events are shown from the creation of the
+   * first subject that the report shows.
    */
   subject: { name: string; kind?: 'store' | 'shared' };
   /**

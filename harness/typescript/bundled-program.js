@@ -71,8 +71,8 @@ function runBundle(root, name, code) {
 }
 
 /**
- * Reads a cache file and verifies its checksum. `undefined` if the file is missing or damaged, or was written with
- * another `seed`.
+ * Reads a cache file and verifies its checksum. `undefined` if the file is missing or damaged, or if its checksum was
+ * computed with another initial value `seed`.
  */
 function readChecked(file, seed) {
   const bytes = readCacheFile(file);

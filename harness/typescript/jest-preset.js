@@ -1,7 +1,8 @@
 'use strict';
 /**
- * The settings of jest for a student's project, which has TypeKV as a package. Every import of a part is the student's
- * file, also in the given code, and there is one instance of the kit.
+ * The Jest settings for a student's project, which has TypeKV as a package. Every `#labs/…` import resolves to the
+ * student's file, even if the given code imports it. The student's code and the given code share one instance of the
+ * kit.
  */
 const { join } = require('node:path');
 

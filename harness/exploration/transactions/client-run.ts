@@ -90,8 +90,8 @@ export class ClientRun {
       lockTtlMs: LOCK_TTL_MS,
       timestamp: () => this.timestamp(),
     });
-    // A client needs the current time to decide whether a lock has expired. This is not a separate step: the
-    // exploration puts the time into the request.
+    // A client needs the current time to decide whether a lock has expired. Getting that time is not a step of the
+    // exploration: the resolver gets a dummy value, and the exploration puts the current time into the request.
     const resolver = new LockResolver({ ...options, timestamp: () => Promise.resolve(0n) });
     return new ClientTransaction(options, resolver, startTimestamp, RUNTIME.now());
   }

@@ -74,8 +74,9 @@ function historyOf(last: Answer | undefined): Answer[] {
 }
 
 /**
- * Detects a retry. A client that meets a lock retries its request later, and knows no more than at the first attempt.
- * It gets the same state as then, or a waiting client would create new states forever.
+ * Detects a retry, and returns the client's state at the first attempt. A client that meets a lock retries its request
+ * later, and has learned nothing in between. Reusing the earlier state keeps a waiting client from creating new states
+ * forever.
  */
 function repeated(last: Answer | undefined, calls: readonly Call[]): ClientState | undefined {
   const requests = digestOf(calls);

@@ -11,7 +11,7 @@ export interface GroupState {
   readonly regions: readonly RegionState[];
   /** The counter of the next timestamp. */
   readonly next: number;
-  /** Whether the locks of the first transactions have expired. */
+  /** Whether the step `expire` has happened, which expires the locks of the transactions that had started by then. */
   readonly hasExpired: boolean;
   /**
    * The duplicate of a request that is in flight. `undefined` if no request was duplicated; `null` if the duplicate has

@@ -100,7 +100,7 @@ class Layout {
 
   private x(moment: string): number {
     const { moments, versions } = this.anomaly;
-    // On a wide screen there is space for the value of the last version.
+    // Leave space at the right for the value of the last version, up to a quarter of the width.
     const longest = Math.max(0, ...versions.map(({ value }) => value.length)) * CHARACTER;
     const [first, last] = [MARGIN + 24, this.width - MARGIN - Math.max(24, Math.min(longest + 12, this.width / 4))];
     return Math.round(first + ((last - first) * moments.indexOf(moment)) / Math.max(1, moments.length - 1));
@@ -148,8 +148,8 @@ class Layout {
   }
 
   /**
-   * Draws an arrow from the point that must come first to the one that must come later. An arrow that points left
-   * contradicts the timestamps.
+   * Draws the arrow of a dependency, from the event that must come first to the event that must come later. An arrow
+   * that goes to the left contradicts the timestamps.
    */
   private arrow(
     dependency: AnomalyDependency,

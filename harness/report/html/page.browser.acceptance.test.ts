@@ -1,7 +1,7 @@
 /**
- * Goal: the page works in a browser, from disk, without any request. Method: a headless Chromium. The contents of the
- * canvas are checked with the tooltip and the panel, which describe the object under the pointer and the selected
- * event.
+ * Goal: the page works in a browser, from disk, without any request. Method: open the page in a headless Chromium. To
+ * check what the canvas shows, the tests read the tooltip, which describes the object under the pointer, and the panel,
+ * which describes the selected event.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

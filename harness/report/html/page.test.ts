@@ -1,5 +1,5 @@
 /**
- * Goal: text of a solution is always text on the page, and the page sends no requests. Method: put markup into every
+ * Goal: the page never interprets text from a solution as markup, and sends no requests. Method: put markup into every
  * field of a report and search for it in the page. `page.browser.acceptance.test.ts` opens the same page in a browser.
  */
 import { hostileReport } from '#harness/report/testing/hostile-report';

@@ -11,8 +11,8 @@ export interface StandalonePage {
   /** The bundled script of the page. */
   readonly script?: string | undefined;
   /**
-   * Whether the page starts workers that compile code. They inherit its content security policy, so that code cannot
-   * open a connection either. Default: false.
+   * Whether the page starts workers that compile code. The workers inherit the page's Content Security Policy, so the
+   * compiled code cannot open a connection either. Default: false.
    */
   readonly compilesCode?: boolean;
 }
@@ -41,8 +41,8 @@ ${script === undefined ? '' : `<script nonce="${nonce}">${codeForScript(script)}
 }
 
 /**
- * The nonce that scripts and styles need in order to run. It is a hash of the untrusted text, so that text cannot
- * contain it.
+ * The Content Security Policy nonce that scripts and styles need in order to run. The nonce is a hash of the untrusted
+ * text, so the untrusted text cannot contain the nonce.
  */
 function nonceOf(foreign: string): string {
   const hash = new RunningHash();

@@ -7,8 +7,9 @@ import type { ReportEvent } from '#harness/report/report-data';
 import type { EventData, NoteData, StoreStatus, TraceValue } from '#harness/trace/vocabulary';
 
 /**
- * The event with this index in one line, without its time and actor: `→ store 2: append #17, entries 4..6`. The number
- * identifies the message at its other end. For a status, only the changed fields.
+ * Describes the event with this index in one line, without its time and actor: `→ store 2: append #17, entries 4..6`.
+ * The number (`#17`) lets the reader match the sending of a message with its arrival. For a status event, only the
+ * changed fields are shown.
  */
 export function describeEvent(run: RunModel, index: number): string {
   const event = run.report.events[index]!;

@@ -81,7 +81,8 @@ function statusChangingEvents(events: readonly ReportEvent[]): ReadonlySet<numbe
 const EVENTS_IN_VIEW = 90;
 
 /**
- * The initial view is extended to include the illegal operations, but only up to this factor in the number of events.
+ * The initial view is extended to include the illegal operations, but to at most this multiple of `EVENTS_IN_VIEW`
+ * events.
  */
 const STRETCH_MAX = 4;
 

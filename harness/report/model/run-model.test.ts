@@ -1,4 +1,4 @@
-/** Goal: the model finds the relations between the events of a run. Method: small scripted runs. */
+/** Goal: the model finds the relations between the events of a run. Method: build the model for small scripted runs. */
 import { causalPast } from '#harness/report/model/causal-past';
 import { describeEvent } from '#harness/report/model/describe-event';
 import { interestingWindow, routineEvents } from '#harness/report/model/interesting-events';

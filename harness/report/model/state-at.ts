@@ -31,7 +31,7 @@ export function statesAt(run: RunModel, index: number): ActorState[] {
 function storeAt(run: RunModel, actor: string, index: number): ActorState {
   const peers = run.timelines.get(actor)!.map((timeline) => peerAt(timeline, index));
   const existing = peers.filter((peer) => peerExists(peer, peer.span));
-  // A store without peers gets one entry nevertheless, to show whether it is up or down.
+  // A store without peers still gets one entry, which shows whether the store is up or down.
   return {
     actor,
     kind: 'store',

@@ -3,8 +3,8 @@ import { END_KINDS } from '#harness/trace/vocabulary';
 import type { ReportEvent } from '#harness/report/report-data';
 
 /**
- * The kinds of events that start a new step, because the previous event did not cause them. The following events of the
- * same actor at the same time are their consequences.
+ * The kinds of events that always start a new step, because they are not a consequence of the previous event. The
+ * events that follow at the same actor and time belong to that step.
  */
 const CAUSES: ReadonlySet<string> = new Set([
   ...['call', 'receive', 'invoke', 'return', 'crash', 'start', 'pause', 'resume', 'timer', 'written'],
@@ -12,8 +12,9 @@ const CAUSES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The step of each event. A step is an event and its direct consequences. Two events belong to one step if they are at
- * the same time, of the same actor, and no cause is between them. Steps are counted from 0, in the order of the run.
+ * The step of each event. A step is an event and its direct consequences. Two events belong to one step if they have
+ * the same time and the same actor, and no event of a kind in `CAUSES` lies between them. Steps are counted from 0, in
+ * the order of the run.
  */
 export function stepsOf(events: readonly ReportEvent[]): number[] {
   let step = -1;

@@ -3,7 +3,7 @@ export interface Row {
   readonly at: number;
   /** The number of the row's step, counted from 1; see `stepsOf`. */
   readonly step: number;
-  /** The row represents all routine events from `at` to the next row. */
+  /** Whether the row stands for all routine events from `at` to the next row. */
   readonly folded: boolean;
   readonly cells: readonly Cell[];
 }

@@ -33,7 +33,8 @@ export function rowsOf(run: RunModel): Row[] {
     const what = shows[index];
     if (what !== undefined) {
       if (folded.length === 0) foldedAt = place;
-      // A refused request is counted once, when it returns.
+      // Count a refused request only once, at its return. Its other events are treated as `state` events, which are not
+      // counted.
       folded.push({ actor: event.actor, what: what === 'refused' && event.kind !== 'return' ? 'state' : what });
       return;
     }

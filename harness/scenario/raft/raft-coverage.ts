@@ -1,7 +1,10 @@
 import { type NodeChange, lastIndexOf } from '#harness/checkers/raft/node-view';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 
-/** Reports coverage points of Raft, which a test can require over its seeds. */
+/**
+ * Reports which Raft situations a run has reached (coverage points). A test can require that each occurs in at least
+ * one of its seeds.
+ */
 export class RaftCoverage implements RaftInvariant {
   private readonly leaders = new Set<number>();
 

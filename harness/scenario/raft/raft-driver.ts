@@ -74,11 +74,12 @@ export class RaftDriver {
   }
 
   /**
-   * Applies entries to the state machine, and passes membership changes to the node, too. The data of such an entry is
-   * the encoded change.
+   * Applies entries to the state machine, and also passes membership changes to the node. The data of a membership
+   * entry is the encoded change.
    *
-   * If a snapshot has arrived since `ready`, the node already has the snapshot's newer configuration. Then entries with
-   * a change of part 5c are not applied: the snapshot replaces them, or the node applies them again after a crash.
+   * If a snapshot has arrived since `ready`, the node already has the snapshot's newer configuration. If the entries
+   * then include a `ConfChangeV2` (part 5c), none of them is applied: either the snapshot replaces them, or the node
+   * gets to apply them again after a crash.
    */
   apply(entries: readonly Entry[]): void {
     const hasNewerSnapshot = this.node.inspect().pendingSnapshot !== undefined;

@@ -20,7 +20,7 @@ export interface SimulatedRaftOptions extends Pick<RaftHome, 'mode' | 'tickMs' |
    * nodes are members of a new group.
    */
   readonly storage?: (node: number) => MemoryRaftStorage;
-  /** Invariants and coverage points besides the invariants of Raft. */
+  /** Checks to run besides the invariants of Raft: more invariants, and observers that report coverage. */
   readonly invariants: readonly RaftInvariant[];
 }
 

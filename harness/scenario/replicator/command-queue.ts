@@ -58,8 +58,9 @@ export class CommandQueue {
   }
 
   /**
-   * Resolves proposals when an entry is applied. A proposal is resolved if its index is at most the entry's, or its
-   * term is older: either it is this entry, or it has been overwritten for good.
+   * Resolves proposals when an entry is applied. A proposal is resolved if its index is at most the entry's index, or
+   * its term is older than the entry's term. Such a proposal is either this very entry, or has been overwritten
+   * permanently.
    * @returns the commands in this entry
    */
   decide({ index, term }: Entry, leader: number): readonly QueuedCommand[] {

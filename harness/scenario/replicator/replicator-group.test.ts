@@ -48,8 +48,8 @@ function run(Replicator: Parameters<typeof codeWith>[0]): Promise<RunResult> {
 }
 
 /**
- * The naive replicator with a modified host. Violations need not be caught here: the run is notified when one is
- * created.
+ * The naive replicator with a modified host. The test need not let violations propagate as exceptions, because the run
+ * learns of each violation when it is created.
  */
 function withHost(change: (host: ReplicatorHost) => Partial<ReplicatorHost>): Parameters<typeof codeWith>[0] {
   const quiet = (call: unknown) => (value: never) => {

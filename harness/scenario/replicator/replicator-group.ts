@@ -21,7 +21,7 @@ export interface ReplicatorOptions {
   readonly stores: number;
   readonly speed: StoreSpeed;
   readonly config: Omit<RaftConfig, 'id' | 'members' | 'random'>;
-  /** Coverage points besides the invariants of Raft. */
+  /** Observers that report coverage. They run besides the invariants of Raft. */
   readonly invariants: readonly RaftInvariant[];
 }
 

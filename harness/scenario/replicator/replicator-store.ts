@@ -257,9 +257,10 @@ export class ReplicatorStore {
   }
 
   /**
-   * The state that must be durable before a message is sent. A response may wait for a write that batches several
-   * readies, in which a later leader has overwritten the acknowledged entries. These entries never reach the disk. That
-   * is safe: a majority elected the later leader without them, so the earlier leader cannot commit them.
+   * The state that must be durable before a message is sent. A response may wait for one write that combines several
+   * readies. If a later leader has overwritten the acknowledged entries in one of these readies, the entries never
+   * reach the disk. That is safe: a majority elected the later leader without these entries, so the earlier leader
+   * cannot commit them.
    */
   private basisOf(message: Message): Basis {
     const present = basisOf(message, this.node.inspect());

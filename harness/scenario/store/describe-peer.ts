@@ -8,8 +8,8 @@ import type { StorePeer } from '#kit/store/store-peer';
 const SHOWN_MAX = 8;
 
 /**
- * The proposals that wait for an answer, and the peer's own records, as fields of a `state` event. Never throws: the
- * solution may have written them.
+ * Describes a peer's unanswered proposals, its Raft state and its apply state, as fields of a `state` event. Never
+ * throws, although the solution may have left invalid values there.
  */
 export function describeProposals({ proposals, raftState, applyState }: StorePeer): Record<string, TraceValue> {
   try {
@@ -29,12 +29,14 @@ export function describeProposals({ proposals, raftState, applyState }: StorePee
   }
 }
 
-/** The internal state of a peer: of its Raft node, its own records, and the proposals that wait for an answer. */
+/**
+ * Describes the internal state of a peer: its Raft node, its Raft state and apply state, and its unanswered proposals.
+ */
 export function describePeer(peer: Peer): Record<string, TraceValue> {
   return { ...describeState(peer.inspect(), (id) => actorName(storeOf(peer, id))), ...describeProposals(peer) };
 }
 
-/** The store of a peer of the same region; 0 if there is none. */
+/** The id of the store that hosts the peer `peerId` of the same region; 0 if the region has no such peer. */
 export function storeOf({ region }: Peer, peerId: number): number {
   return region.peers.find(({ id }) => id === peerId)?.storeId ?? 0;
 }

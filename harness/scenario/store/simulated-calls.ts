@@ -22,7 +22,10 @@ export function simulatedCalls(calls: Partial<StoreCalls>): SimulatedCalls {
   ) as unknown as SimulatedCalls;
 }
 
-/** The methods of a member of the replicated scheduler. The response is `unknown` if it is not the scheduler. */
+/**
+ * The methods of a member of the replicated scheduler. The response is `unknown` if the member is not the acting
+ * scheduler.
+ */
 export function simulatedSchedulerCalls(calls: SchedulerCalls): object {
   const call = (method: keyof SchedulerCalls) => (request: never) =>
     (calls[method](request) as Promise<unknown>).catch(ifUnknown('unknown'));

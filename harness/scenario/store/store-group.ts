@@ -34,8 +34,8 @@ const FIRST_ID = 100;
 const NOTICED = purpose('store: does it notice a closed connection');
 
 /**
- * The time for which a store of the production profile collects work before a round. In a process, this is one turn of
- * the event loop.
+ * How long a store of the production profile collects work before it handles the work as one batch. In a real process,
+ * this is one turn of the event loop.
  */
 const COLLECT_BATCH_MS = 0.5;
 
@@ -56,7 +56,7 @@ export interface StoreGroupOptions {
    * The initial regions. Default: one region with all keys and a peer on every store, whose id is that of the store.
    */
   readonly regions?: readonly Region[];
-  /** Invariants and coverage points in addition to those of Raft. */
+  /** Checks to run besides the invariants of Raft: more invariants, and observers that report coverage. */
   readonly invariants?: readonly RaftInvariant[];
   readonly onMessage?: MessageListener;
   /** The scheduler, which is needed only if regions can change. Default: none. */
@@ -65,7 +65,7 @@ export interface StoreGroupOptions {
   readonly replicatedScheduler?: ReplicatedSchedulerOptions;
   /** Whether the stores answer the requests of transactions (lab4). Default: false. */
   readonly transactions?: boolean;
-  /** Whether they also answer the requests of change feeds (lab6c). Default: false. */
+  /** Whether the stores also answer the requests of change feeds (lab6c). Default: false. */
   readonly changes?: boolean;
   readonly storage?: Pick<AssemblyOptions, 'readsLocally' | 'cachedKeys'>;
   /** Loads the coprocessor of an incarnation. Default: the stores have none. */

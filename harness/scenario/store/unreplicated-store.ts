@@ -12,9 +12,9 @@ interface Service extends SimulatedCalls {
 }
 
 /**
- * A store that answers the requests of transactions, and its scheduler. Nothing is replicated, and the data are in
- * memory: a run has a tenth of the events of one on a `StoreGroup`. So the store must not crash. Its regions can be
- * split.
+ * A single store that answers the requests of transactions, and its scheduler. Nothing is replicated, so a run has a
+ * tenth of the events of a run on a `StoreGroup`. The data is only in memory, so the store must not crash. Its regions
+ * can be split.
  */
 export class UnreplicatedStore {
   private constructor(

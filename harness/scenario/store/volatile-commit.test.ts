@@ -1,7 +1,8 @@
 /**
- * Goal: in the production profile, the invariants allow a leader to count an entry that it has not written yet, and
- * forbid it to tell others. Method: the leader has a slow disk and reaches one follower. It commits an entry in its
- * memory and crashes, and the other two stores write another entry at that index.
+ * Goal: in the production profile, the invariants allow a leader to count its own unwritten copy of an entry towards a
+ * commit, but forbid it to announce that commit. Method: give the leader a slow disk, and let it reach only one
+ * follower. The leader commits an entry in its memory and crashes, and the other two stores write another entry at that
+ * index.
  */
 import { productionConfig } from '#cluster/profiles';
 import { Store, type StoreEnvironment } from '#cluster/store/store';

@@ -40,9 +40,9 @@ export class WatchedRegion {
   }
 
   /**
-   * In the production profile, a leader can commit an entry before it has written it, and a crash can undo that. So the
-   * entry counts only when it is stable. The only voter of a region is an exception: it applies an entry in the round
-   * in which it writes it.
+   * The peer's log, with a commit index that a crash cannot undo. In the production profile, a leader can commit an
+   * entry before writing it, so an entry counts as committed only once it is stable (on disk). The exception is the
+   * only voter of a region, which applies an entry in the same round in which it writes the entry.
    */
   private safelyCommitted(state: Readonly<RaftState>): LogState {
     const { log } = state;
@@ -87,9 +87,9 @@ export class WatchedRegion {
   }
 
   /**
-   * The safety rule of messages that leave before the write (Raft thesis, section 10.2.1). A leader counts its own copy
-   * of an entry before it is durable. But a follower applies the entries up to the commit index of a message, so these
-   * must be on the disks of a majority.
+   * Checks the safety rule for messages that are sent before the leader's disk write (Raft thesis, section 10.2.1). A
+   * leader counts its own copy of an entry before the copy is durable. But a follower applies the entries up to the
+   * commit index of a message, so these entries must be on the disks of a majority.
    */
   checkCommitIndex(state: Readonly<RaftState>, { msgType, from, to, commit }: Message): void {
     if (commit <= this.announced || (msgType !== MessageType.MsgAppend && msgType !== MessageType.MsgHeartbeat)) return;
@@ -133,8 +133,8 @@ export class WatchedRegion {
       `store ${store} acknowledges a client's command, entry ${index} of term ${term}. Expected the entry on the ` +
       `disks of a majority, found it on ${replicas} of ${members.length}. ` +
       '(Ongaro & Ousterhout 2014, section 5.3.)';
-    // Find the cause. If Raft counts the entry as committed, the store reported it as persisted too early. If Raft
-    // committed another entry at that index, the wrong callback was answered.
+    // Find the cause. If Raft counts the entry as committed, the store told Raft too early that the entry was
+    // persisted. If Raft committed another entry at that index, the store answered the wrong proposal.
     const { committed, entries, snapshotIndex } = peer.inspect().log;
     const isCommitted = committed >= index && (entries[index - snapshotIndex - 1]?.term ?? term) === term;
     check(

@@ -116,7 +116,8 @@ export class WatchedRegions {
   }
 
   checkAcknowledged(store: number, peer: ObservedPeer, proposal: Proposal): void {
-    // A leader that removes itself can make its tombstone durable in the event in which it answers.
+    // A leader that removes itself may write its tombstone and answer the client in the same event, before the usual
+    // check has noticed the removal.
     const hasLeft = !hasPeer(peer.region, peer.self.id) && this.disks.get(store)!.hasDurableTombstone(peer.regionId);
     if (hasLeft) this.removed.add(peer.self.id);
     this.regionOf(peer.regionId).checkAcknowledged(store, peer, proposal);

@@ -6,7 +6,7 @@ import { microtasksDone } from '#harness/simulation/yield';
 let running: SteppedSimulation[] = [];
 
 afterEach(async () => {
-  // In reverse order, because the listeners of `RunFailed.onMade` form a stack.
+  // Stop the simulations in reverse order, because the listeners of `RunFailed.onMade` form a stack.
   const failures: unknown[] = [];
   for (const simulation of running.toReversed()) await simulation.stop().catch((error) => failures.push(error));
   if (failures.length > 0) throw failures[0];

@@ -13,7 +13,8 @@ const STEPS = 1_000_000;
 
 /**
  * Throws a violation if the transactions did not have snapshot isolation. If the checker exceeds its step budget, it
- * runs again with ten times as many steps. After that the verdict is `unknown`, which costs no points.
+ * runs again with ten times as many steps. If it exceeds that budget too, the verdict is `unknown`, which does not
+ * lower the grade.
  *
  * @param log default: the transactions that have ended
  */

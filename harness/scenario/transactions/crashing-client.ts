@@ -2,10 +2,10 @@ import type { StoreConnection } from '#cluster/client/store-connection';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 import type { Runtime } from '#kit/runtime';
 
-/** When a client crashes: at its n-th call of another node from now on. */
+/** When a client crashes: at its `atCall`-th request to a node, counted from now. */
 export interface CrashPoint {
   readonly atCall: number;
-  /** Only calls of this method of a store count. Default: all calls of any node. */
+  /** If set, only calls of this store method are counted. Default: all calls to any node. */
   readonly of?: string;
   /** Whether the call is still sent. The client never gets the answer. */
   readonly isSent: boolean;

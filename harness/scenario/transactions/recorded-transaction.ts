@@ -18,7 +18,8 @@ export class RecordedTransaction {
   /**
    * @param transaction the underlying transaction; direct calls of it are not recorded
    * @param checkIsolation checks the transactions so far, including this one. A scenario that reads impossible data
-   *   calls it first, because its failure names the transactions that caused the problem
+   *   calls `checkIsolation` before it reports the data, because an isolation failure names the transactions that
+   *   caused the problem
    */
   constructor(
     readonly transaction: ClientTransaction,

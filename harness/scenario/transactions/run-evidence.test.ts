@@ -1,6 +1,6 @@
 /**
- * Goal: the evidence about what a request found on a key comes from the store's data at that time. Method: a short
- * request log, with the data of each reader.
+ * Goal: the evidence about what a request found on a key comes from the store's data at that time. Method: log a few
+ * requests together with the data that the store had for each, and query the evidence.
  */
 import type { StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';
@@ -32,7 +32,9 @@ const ROLLED_BACK = MemTree.empty().apply([
   { type: 'put', cf: 'write', key: versionKey(KEY, 2n), value: rollbackRecord },
 ]);
 
-/** A run in which each request takes one microsecond, and finds the data that `meets` has at that time. */
+/**
+ * A fake run in which each request takes one microsecond, and the test decides which data the store has at that time.
+ */
 class Run {
   private readonly simulation = { now: 0, trace: { keepsEvents: true } };
   private readonly log = new RequestLog(this.simulation as unknown as Simulation);

@@ -67,8 +67,8 @@ export class RunEvidence implements TransactionEvidence {
   }
 
   /**
-   * Whether the leader has the committed write, or the lock that becomes one, or the record of the transaction's own
-   * rollback.
+   * Whether the leader's disk has any record of the transaction on the key: its committed write, its lock, or its own
+   * rollback record.
    */
   private isStored(writer: Transaction, key: string): boolean {
     const leader = this.group.leader(this.group.regionOf(lockKey(bytesOf(key))).id);

@@ -12,7 +12,7 @@ export interface BatchInFlight {
   readonly batch: WriteBatch;
 }
 
-/** How many batches a crash lost and kept. The trace and the coverage points use these numbers. */
+/** How many batches a crash lost and kept. The numbers go into the trace, and are used to report coverage. */
 export interface CrashOutcome {
   readonly lost: number;
   readonly survived: number;

@@ -146,8 +146,7 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Adds a message to a network message that has departed in this event. The latency and the faults of the network
-   * message apply to both.
+   * Adds a message to a batch that was sent in this event. The message shares the latency and the faults of the batch.
    */
   private join(flight: Flight, message: Message): void {
     flight.messages.push(message);

@@ -135,7 +135,8 @@ export class SimulatedTransport implements Transport {
     const pieces = this.arriving.get(key) ?? [];
     this.arriving.set(key, pieces);
     pieces[piece.number] = piece;
-    // Pieces may arrive out of order. While some are missing, the array has holes, but not at its end.
+    // Pieces may arrive out of order, which leaves holes in the array. Wait until the last piece is there and no hole
+    // is left.
     if (!pieces.at(-1)!.isLast || Object.keys(pieces).length < pieces.length) return;
     this.arriving.delete(key);
     this.messages.send(from, RECEIVED, { transfer: piece.transfer }, { summary: () => 'all pieces have arrived' });

@@ -12,8 +12,8 @@ const ASK_MS = 60;
 
 /**
  * A backup replica. It answers reads while it holds a lease, because the primary then commits no write that this backup
- * lacks. It exposes a state only when it knows that the state is committed, because another backup might still answer
- * with the previous one.
+ * lacks. It exposes a state only when it knows that the state is committed, because until then another backup might
+ * still answer with the previous state.
  */
 export class Backup extends Replica {
   protected readonly role = 'backup';

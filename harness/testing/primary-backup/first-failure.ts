@@ -5,7 +5,7 @@ import type { Protocol } from './protocol';
 import { type Checks, primaryBackup } from './scenario';
 
 export interface SeedSearch {
-  /** Tries the seeds from 1 to this one. */
+  /** The last seed to try. The seeds start at 1. */
   readonly seeds: number;
   /** The checks to run. Default: all. */
   readonly checks?: Partial<Checks>;

@@ -1,4 +1,4 @@
-/** How long the primary waits for a backup that it has granted a lease, in milliseconds on the primary's clock. */
+/** How long the primary waits for a backup after granting it a lease, in milliseconds on the primary's clock. */
 export const LEASE_MS = 300;
 
 /** The maximum drift of a clock, as a fraction. */

@@ -1,4 +1,7 @@
-/** Goal: a short version of `primary-backup.acceptance.test.ts` for every change, with few seeds and few mistakes. */
+/**
+ * A short version of `primary-backup.acceptance.test.ts`, with few seeds and few injected bugs, that is fast enough to
+ * run after every change.
+ */
 import { runScenario } from '#harness/scenario/run-scenario';
 
 import { codeOf } from './code-of';

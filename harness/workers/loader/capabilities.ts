@@ -31,8 +31,8 @@ export function makeCapabilities(watcher: CodeWatcher, more: Capabilities = {}):
     Date: seededDate(refuse),
     Math: seededMath(refuse),
     console: tracedConsole(watcher),
-    // Use the constructor that error instances refer to. The global `Error` would let a solution change how all stacks
-    // are printed.
+    // Pass the constructor that error instances refer to, not the global `Error`. With the global `Error`, a solution
+    // could change how all stacks are printed.
     Error: Error.prototype.constructor,
     queueMicrotask: Object.freeze((callback: () => void): void => queueMicrotask(callback)),
     structuredClone: Object.freeze((value: unknown): unknown => structuredClone(value)),
@@ -60,7 +60,7 @@ function makeGlobalThis(made: Readonly<Record<string, unknown>>, refuse: Refuse)
 
 /** The solution's `Date`. Deterministic uses such as `new Date(0)` work, but reading the clock is refused. */
 function seededDate(refuse: Refuse): unknown {
-  // The constructor that instances have, which `lockdown` has separated from the global one.
+  // The constructor that `Date` instances refer to. After `lockdown`, it is not the same function as the global `Date`.
   const shared = Date.prototype.constructor as DateConstructor;
   const now = Object.freeze((): never => refuse('Date.now()', USE_RUNTIME_NOW));
   return Object.freeze(

@@ -59,12 +59,13 @@ const functions = new Map<string, ModuleFunction>();
 
 /**
  * The maximum number of cached module functions; the oldest are evicted. One solution with the cluster has about 200
- * files, but the zoo has many solutions.
+ * files, but a process that grades the zoo (the collection of solutions with injected bugs) loads many solutions.
  */
 const MAX_FUNCTIONS = 1_000;
 
 /**
- * Loads the analysis lazily, only if a file has changed, because loading takes as long as starting a small simulation.
+ * Loads the analysis of global names lazily, only if a file has changed, because loading it takes as long as starting a
+ * small simulation.
  */
 function loadAnalysis(): typeof FreeIdentifiersFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports

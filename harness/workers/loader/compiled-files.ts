@@ -7,7 +7,10 @@ import { decodeText } from '#kit/decode-text';
 
 const FOLDER = join(__dirname, '..', '..', '..', '.cache', 'solution-code');
 
-/** The inputs of the cached values other than the sources: the compiler packages, and our code that calls them. */
+/**
+ * The files that the cached values depend on, apart from the sources: the compiler packages, and our code that calls
+ * them.
+ */
 const MAKERS = [
   ...['@swc/core', 'acorn', 'eslint-scope'].map((name) => require.resolve(`${name}/package.json`)),
   ...['javascript.ts', 'free-identifiers.ts'].map((name) => join(__dirname, name)),

@@ -34,7 +34,9 @@ export interface ModuleLoaderOptions {
 
 const PARAMETERS = ['exports', 'require', 'module'] as const;
 
-/** Folders with given code around the parts. It can have state, so each store gets its own instances. */
+/**
+ * The folders of given code that calls the lab parts. This code can have state, so each store gets its own instances.
+ */
 const OF_STORES = ['cluster', 'sql'];
 
 /**
@@ -89,8 +91,8 @@ export class ModuleLoader implements CodeSource {
   }
 
   /**
-   * Loads a shared module and caches it, because Node's module resolution would be most of the cost of a new instance.
-   * A part is loaded this way only if no folder was given for it.
+   * Loads a shared module and caches it, because Node's module resolution would otherwise be most of the cost of
+   * instantiating a store's code. A lab part is loaded this way only if no folder was given for it; see `absentPart`.
    */
   private requireShared(name: string, importer: string | undefined): unknown {
     if (!this.shared.has(name)) this.shared.set(name, this.findShared(currentImport(name), importer));
@@ -127,7 +129,7 @@ export class ModuleLoader implements CodeSource {
    */
   private loadError(file: string, error: unknown): unknown {
     if (RunFailed.is(error)) return error;
-    // Checked by its fields and not by its class: it may be an Error of another realm.
+    // Identify the error by its name and not with `instanceof`, because it may come from another JavaScript realm.
     const { name = '', stack } = (error ?? {}) as Partial<Error>;
     if (this.partOf(file) === undefined || ['SolutionError', 'ForbiddenCall', 'NotImplemented'].includes(name))
       return error;
@@ -262,8 +264,9 @@ function show(file: string | undefined): string {
 }
 
 /**
- * A module of a part that is neither graded nor needed by a graded part. Every use of it throws `NotImplemented`. The
- * given hosts import all parts. They get this module for later parts, so that unfinished later work costs no points.
+ * A placeholder for a module of a lab part that is neither graded nor needed by a graded part. Calling any of its
+ * exports throws `NotImplemented`. The given code imports all parts, and gets this placeholder for later parts, so that
+ * unfinished work in later parts does not lower the grade.
  *
  * @param name `#labs/lab2c/raft-snapshot`
  */

@@ -21,8 +21,8 @@ export function keepValuesIn(newStore: TextStore): void {
 const TEXTS_PER_FILE = 16;
 
 /**
- * Caches the result of `make` for a source text, so that a worker compiles only edited files. Solutions, such as the
- * mutants of the zoo, share most of their files.
+ * Caches the result of `make` for a source text, so that a worker compiles only edited files. Different solutions share
+ * most of their files, above all the variants of the reference solution with injected bugs.
  *
  * @param purpose one word that names the kind of value
  * @param file the path of the source. Files with the same name in different folders eventually evict each other.

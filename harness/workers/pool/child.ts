@@ -30,7 +30,7 @@ export function serveTasks<Task, Progress, Result>(
 
   const serve = async (task: Task, spinCpuSeconds: number): Promise<void> => {
     abandoned = false;
-    // A process that is being debugged may pause for any time.
+    // Disable the spin limit under a debugger, which may pause the process for any length of time.
     beats[1] = debuggerUrl() === undefined ? spinCpuSeconds : 0;
     try {
       const result = await run(task, {

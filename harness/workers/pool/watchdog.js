@@ -39,18 +39,21 @@ const BLOCKED_SAMPLES = (blockedSeconds * 1000) / SAMPLE_MS;
 /** The maximum number of frames of a stack, innermost first. It is enough to see the position in the code. */
 const MAX_FRAMES = 50;
 /**
- * The maximum number of debugger steps from Node's internals to user code. An endless chain of microtasks pauses
- * between two of them, inside Node.
+ * The maximum number of debugger steps to get from Node's internals to user code. Steps are needed because an endless
+ * chain of microtasks is paused between two microtasks, inside Node.
  */
 const MAX_STEPS = 20;
 /**
- * The CPU time to wait for the main thread to pause, capped by the task's limit. A built-in function, such as a search
- * through 2^53 elements, cannot be paused.
+ * How much CPU time the main thread may use before it must have paused; at most the task's spin limit. The wait needs a
+ * limit because a built-in function, such as a search through 2^53 elements, cannot be paused.
  */
 const PAUSE_WITHIN_MICROSECONDS = 5_000_000;
 /** After the spin limit has passed, a function that does not return within this CPU time counts as endless. */
 const RETURN_WITHIN_MICROSECONDS = 500_000;
-/** If more than this fraction of the heap is in use, the garbage collector is spinning, not the solution. */
+/**
+ * If more than this fraction of the heap is in use, the CPU time is blamed on the garbage collector, not on an endless
+ * loop in the solution.
+ */
 const FULL_HEAP = 0.8;
 
 const parent = workerData.parent ?? process.ppid;
@@ -86,7 +89,7 @@ const timer = setInterval(() => {
   if (spinCpuSeconds > 0 && cpu - cpuAtLastBeat >= spinCpuSeconds * 1e6) reportStack();
 }, SAMPLE_MS);
 
-// A process that grows reports it immediately: in a small container, the operating system may end it before the next
+// Report memory growth immediately: in a small container, the operating system may kill the process before the next
 // heartbeat is due.
 setInterval(() => {
   if (reported) return;
@@ -142,8 +145,8 @@ function reportStack() {
   const beat = counters[0];
   session.on('Debugger.paused', ({ params }) => {
     const stack = params.callFrames.slice(0, MAX_FRAMES).map((frame) => frameOf({ ...frame, ...frame.location }));
-    // The code was slow, not endless. Report it before it finishes its task, or the report would be blamed on the next
-    // task.
+    // An event has run, so the code was slow, not endless. Report the exceeded limit now, before the task finishes; a
+    // later report would be blamed on the next task.
     if (first !== undefined && counters[0] !== beat) return report({ kind: 'spinning', stack: first });
     if (stack.every(({ file }) => file.startsWith('node:')) && ++stepsInNode <= MAX_STEPS)
       return session.post('Debugger.stepInto');
@@ -171,9 +174,9 @@ function reportStack() {
   }
 
   /**
-   * Reports an endless loop that awaits. Such a loop leaves its function in every iteration, so stepping out never
-   * ends. The inspector knows only the calls since it was connected, so the outermost function that it knows has been
-   * running all the time.
+   * Reports an endless loop that contains an `await`. Such a loop leaves its function in every iteration, so stepping
+   * out never ends. Instead, the async stack is used. It has only the calls since the inspector was connected, so its
+   * outermost function has been running all that time, and contains the loop.
    */
   function reportAsyncLoop(stack, asyncStack) {
     const frames = [...stack];

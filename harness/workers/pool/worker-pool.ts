@@ -66,8 +66,8 @@ export class WorkerPool<Task, Progress, Result> {
   }
 
   /**
-   * Runs `task` in a process that never runs a task of `submit`, so that it shares nothing with the earlier runs of
-   * that task. Meanwhile one of the other processes waits.
+   * Runs `task` in a process that never runs tasks from `submit`, so that this run shares no state with earlier runs of
+   * the same task. The task counts against the pool's size, so one of the other processes stays idle meanwhile.
    */
   async runApart(task: Task, budget?: CpuBudget): Promise<TaskEnd<Result>> {
     // The task is never cancelled, so its end is never `undefined`.

@@ -92,8 +92,8 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     this.becomeReady = becomeReady;
     this.child.on('message', (message: unknown) => this.receive(message));
     this.child.on('error', (error) => (this.stderr += error.message));
-    // The last output of a child often explains its exit. `close` fires after that output, but is delayed while another
-    // process holds the pipe open.
+    // The last output of a child often explains its exit, so wait for `close`, which fires after that output. Another
+    // process may hold the pipe open and delay `close`, so `exit` starts a timeout.
     this.child.on('close', () => this.exited());
     this.child.on('exit', () => setTimeout(() => this.exited(), LAST_WORDS_MS).unref());
     // A process that could not be started has no streams.
