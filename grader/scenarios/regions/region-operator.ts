@@ -1,8 +1,10 @@
 import { type Purpose, chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { ifUnknown } from '#harness/scenario/store/simulated-calls';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import type { Region } from '#kit/wire/meta';
+import { ConfChangeType } from '#kit/wire/raft';
 
 import { type Order, OrderClient, additionOf, removalOf, splitOf, transferOf } from './region-orders';
 
@@ -56,7 +58,18 @@ export class RegionOperator {
     if (due !== undefined) await due;
     const regions = this.group.newestRegions();
     const region = regions[this.choose(REGION, number, regions.length)]!;
-    await this.orders.send(this.storeFor(region, number), region, this.draw(region, number));
+    const order = this.draw(region, number);
+    const added = order.request.changePeer?.changeType === ConfChangeType.AddNode && order.request.changePeer.peer;
+    if (added && this.group.replicated !== undefined) return this.addWithIdOfScheduler(region, added.storeId, number);
+    await this.orders.send(this.storeFor(region, number), region, order);
+  }
+
+  /** Stores rely on ascending peer ids. If a real scheduler adds peers too, all ids must therefore come from it. */
+  private async addWithIdOfScheduler(region: Region, storeId: number, number: number): Promise<void> {
+    const scheduler = this.group.replicated!.clientFor(this.orders.client);
+    const id = await scheduler.allocateId().catch(ifUnknown(undefined));
+    if (id === undefined) return;
+    await this.orders.send(this.storeFor(region, number), region, additionOf(region, { id, storeId }));
   }
 
   /** Chooses the store for a request: usually the leader's, sometimes another one, which must reject it. */

@@ -147,12 +147,12 @@ export class WatchedRegions {
   }
 
   /**
-   * Checks a message from a removed peer. Only heartbeats are allowed: a leader that removed itself sends some when it
-   * stops.
+   * Checks a message from a removed peer. Two types are allowed. A leader that removed itself sends heartbeats when it
+   * stops. And a snapshot that was requested before the removal leaves when the disk has opened it.
    */
   private checkRemoved(peerId: number, type: MessageType): void {
     check(
-      !this.removed.has(peerId) || type === MessageType.MsgHeartbeat,
+      !this.removed.has(peerId) || type === MessageType.MsgHeartbeat || type === MessageType.MsgSnapshot,
       'removed peer',
       () =>
         `Peer ${peerId} was removed, and its store has written that. ` +
