@@ -5,12 +5,15 @@ import { join, posix } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 
-/** Generated and released files, and solutions: the reference and the stubs have a width of their own. */
+/**
+ * Files whose formatting is not checked: generated files, released files and solutions. The reference and the stubs
+ * have their own line width.
+ */
 const NOT_OURS_TO_FORMAT = /^(?:reference|labs|releases\/\w+|tests\/grader\/cheats)\/|\/gen\//;
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 
-/** The files of code that git has, or would add. */
+/** The source files that git tracks, and the untracked ones that it does not ignore. */
 const CODE = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.ts', '*.js'], {
   cwd: PROJECT_ROOT,
   encoding: 'utf8',

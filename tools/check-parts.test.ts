@@ -1,6 +1,7 @@
 /**
  * Goal: every part of the course is complete, and for a new part, the check reports everything that is missing. Method:
- * the real list of parts has no findings; a part without any files has all of them.
+ * check the real list of parts, which must give no findings, and a part without any files, which must give every
+ * finding.
  */
 import { PARTS, type Part } from '#kit/parts';
 

@@ -151,7 +151,10 @@ function checkMutants({ name, folder }: Part): Finding[] {
   });
 }
 
-/** @param total the lab or part that has the points */
+/**
+ * Checks that the points of the tests add up to `TOTAL_POINTS`.
+ * @param total the name of the lab or part whose tests are summed
+ */
 function checkPoints(total: string, parts: readonly Part[]): Finding[] {
   const counted = parts.filter((part) => countedAs(part) === total);
   const names = counted.map(({ name }) => name);

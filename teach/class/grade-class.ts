@@ -34,8 +34,8 @@ export interface GradeClassOptions {
 }
 
 /**
- * Grades all submissions, and writes the files of the class. What an earlier run in the same folder has graded is not
- * graded again, if the files, the options and TypeKV are the same.
+ * Grades all submissions, and writes the result files of the class. A submission that an earlier run graded into the
+ * same folder is skipped if its files, the options and TypeKV are unchanged.
  */
 export async function gradeClass(
   submissions: readonly Submission[],

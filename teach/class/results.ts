@@ -29,7 +29,7 @@ export interface ClassOptions {
   /** The number of seeds per test; `null`: that of the catalogue. */
   readonly seeds: number | null;
   readonly seedBase: number;
-  /** Only the tests whose name or title contains this text, or one of them. */
+  /** Selects only the tests whose name or title contains this text, or one of these texts. */
   readonly test?: TestTexts;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Goal: checking a whole class gives the same type errors as checking each submission alone. Method: submissions that
- * could affect each other's errors.
+ * Goal: checking a whole class gives the same type errors as checking each submission alone.
+ * Method: check submissions that could affect each other's errors.
  */
 import { select } from '#grader/run/plan/plan';
 

@@ -1,7 +1,7 @@
 /**
- * Goal: the command `changefeed` works for a user: it prints each change once, also if a store is killed, continues
- * where it was, and copies a cluster. Method: two clusters of processes; the output is compared with the transactions
- * that ran.
+ * Goal: the command `changefeed` prints each change once (even if a store is killed), resumes where it stopped, and can
+ * copy one cluster into another. Method: start two clusters of real processes, and compare the output with the
+ * transactions that ran.
  */
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Goal: a class is graded without intervention, and its results do not depend on the run. Method: six small submissions
- * and one test; then the same again, in another folder, and on a worker of a shared queue.
+ * Goal: a class is graded without intervention, and every run gives the same results. Method: grade six small
+ * submissions with one test. Then repeat the grade: in the same output folder, in another folder, and on a worker of a
+ * shared queue.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,7 +47,7 @@ function grade(out: string, ...words: string[]): Promise<Ended> {
   );
 }
 
-/** All files that must not depend on the run. */
+/** The output files that must be identical in every run. */
 function filesIn(out: string): ReadonlyMap<string, string> {
   const names = readdirSync(join(folder, out), { recursive: true, withFileTypes: true }).flatMap((entry) =>
     entry.isFile() && entry.name !== 'times.json' && !entry.parentPath.endsWith('.finished')

@@ -1,7 +1,7 @@
 /**
- * Goal: the stores of a cluster can be exchanged while clients work, and nothing acknowledged is lost. Method: the
- * commands, as a user types them; real processes with small regions, so that regions split and move. In the end none of
- * the first three stores is left, so the scheduler has moved, too.
+ * Goal: the stores of a cluster can be replaced while clients work, and no acknowledged write is lost. Method: run the
+ * commands as a user types them, on real processes. The regions are small, so that they split and move. In the end none
+ * of the first three stores is left, so the scheduler has moved, too.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

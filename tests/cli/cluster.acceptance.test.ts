@@ -1,8 +1,8 @@
 /**
- * Goal: a cluster of processes loses no acknowledged write, when a process is killed, when all processes restart, and
- * when the data are those of an earlier version. Method: each test starts with the data of a release; three real
- * processes on real disks, under load; the answers to the clients are compared with the data afterwards. The load is a
- * number of puts, not a time, so the verdict does not depend on the machine.
+ * Goal: a cluster of processes loses no acknowledged write when a process is killed, when all processes restart, or
+ * when an earlier version wrote its data. Method: each test starts three real processes on real disks from the data of
+ * a release, and puts them under load. Afterwards it compares the answers that the clients got with the stored data.
+ * The load is a number of puts, not a duration, so the verdict does not depend on the machine.
  */
 import {
   cpSync,
@@ -37,7 +37,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** The leader of the latest term. */
+/** Tracks which store is the leader of the highest term seen so far. */
 class Leader {
   storeId = 0;
   private term = 0;
@@ -47,7 +47,7 @@ class Leader {
   };
 }
 
-/** The directory of a cluster as a released version has written it, with the same requests in each. */
+/** The data directory that a released version wrote. The same requests were run on every release. */
 const released = (commit: string): string => join(PROJECT_ROOT, 'releases', commit, 'data');
 
 /** `key-3` and `key-8` were deleted, and `key-2` was put twice. */

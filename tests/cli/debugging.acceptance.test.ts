@@ -1,6 +1,7 @@
 /**
- * Goal: a breakpoint that an editor sets in a file of a solution is hit, and shows that line. Method: a thread sets it
- * through the inspector, by file and line, with the source map of the loaded script; see `breakpoint-probe.js`.
+ * Goal: a breakpoint that an editor sets in a solution's file is hit, and the debugger shows the right line. Method: a
+ * thread sets the breakpoint by file and line through the inspector, using the source map of the loaded script. See
+ * `breakpoint-probe.js`.
  */
 import { join } from 'node:path';
 
@@ -12,7 +13,8 @@ const ONE_SEED = ['grade', 'lab1', '--no-type-check', '--test', 'put-then-get', 
 const LINES_BEFORE = 40;
 
 test('a breakpoint in the code of a part is hit at its line', async () => {
-  // Long types and comments before the line, which the compiler removes: lines must be mapped, not counted.
+  // Put long types and comments before the breakpoint. The compiler removes them, so only the source map gives the
+  // right line.
   const types = Array.from(
     { length: LINES_BEFORE },
     (_, i) => `/** A type. */\ninterface Unused${i} {\n  readonly field: string;\n}\n`,

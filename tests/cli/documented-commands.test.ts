@@ -23,7 +23,7 @@ interface Mention {
   readonly text: string;
 }
 
-/** Commands as they are written: from the name of the program to the end of the code or the line. */
+/** Finds the commands in the pages. Each extends from the program's name to the end of the inline code or the line. */
 function mentions(start: RegExp): Mention[] {
   return DOCUMENTS.flatMap((file) =>
     readFileSync(join(PROJECT_ROOT, file), 'utf8')

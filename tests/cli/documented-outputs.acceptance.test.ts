@@ -34,7 +34,7 @@ function squeezed(text: string): string[] {
   );
 }
 
-/** The first line of an example that is not printed after the lines before it. */
+/** Searches the output for the example's lines in order, and returns the first line that is not found. */
 function missing(lines: readonly string[], printed: string): string | undefined {
   const rest = squeezed(printed.replaceAll(reports, 'reports').replaceAll(` --solution ${unsynced.folder}`, ''));
   return lines.find((line) => {

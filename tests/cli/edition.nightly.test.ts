@@ -39,7 +39,7 @@ describe('an update to an edition with the reference of lab1', () => {
   let written: string;
   let printed: string;
 
-  /** Make the project look as if an earlier release had created it, with another signature of a function. */
+  /** Make the project look as if it came from an earlier release, in which one function had a different signature. */
   beforeAll(async () => {
     const given = JSON.parse(project.read('.typekv/given-files.json')) as Record<string, string>;
     const withOldSignature = (code: string): string =>

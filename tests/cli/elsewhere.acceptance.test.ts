@@ -1,7 +1,7 @@
 /**
- * Goal: the command line works from any working directory, and in a checkout that its user cannot write. Method: run it
- * in a temporary folder, also as a user who owns nothing. The second needs root and a checkout that others can read,
- * and is skipped otherwise.
+ * Goal: the command line works from any working directory, and in a checkout that is read-only for its user. Method:
+ * run commands in a temporary folder, also as an unprivileged user. The tests with that user need root and a checkout
+ * that other users can read, and are skipped otherwise.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const IN_DELETE = "    await storage.write([{ type: 'delete',";
 
-/** Breaks `rawDelete`, and a type. */
+/** Adds a bug to `rawDelete`, and a type error. */
 function breakSolution(): void {
   const file = join(folder, 'mine', 'lab1', 'raw-api.ts');
   const text = readFileSync(file, 'utf8');
@@ -76,7 +76,8 @@ test(
 );
 
 /**
- * Whether the other user can read the checkout and what is installed in it: not in a folder that is private to root.
+ * Whether the unprivileged user can read the checkout and its packages. False if they are in a folder that is private
+ * to root.
  */
 function canRead(): boolean {
   return ['typekv', 'node_modules/commander/package.json', 'reference/lab1/raw-api.ts'].every(

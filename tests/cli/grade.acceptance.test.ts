@@ -1,4 +1,4 @@
-/** Goal: what a grade prints and writes, also if it is interrupted. */
+/** Goal: a grade prints and writes the right results, even if it is interrupted. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Goal: a grade that is killed leaves no process behind. Method: kill it while its workers run seeds, one of them in an
- * endless loop, and its type check compiles. Then wait until none of its processes is left.
+ * Goal: a grade that is killed leaves no process behind. Method: kill the grade while its type check and its workers
+ * are running, with one worker in an endless loop. Then wait until all of these processes have ended.
  */
 import { execFileSync } from 'node:child_process';
 

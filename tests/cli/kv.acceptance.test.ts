@@ -1,6 +1,6 @@
 /**
- * Goal: the commands `cluster` and `kv` work for a user: a cluster is started, receives requests, is started twice, and
- * stops.
+ * Goal: the commands `cluster` and `kv` work for a user, who starts a cluster, sends requests, starts the cluster a
+ * second time, and stops it.
  */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

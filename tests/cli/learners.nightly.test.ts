@@ -1,6 +1,6 @@
 /**
- * Goal: the stores of a real cluster replace each other as `--raft` says. Method: real processes; a store leaves, and
- * the roles of its region are watched.
+ * Goal: a real cluster replaces a store in the way that the option `--raft` selects.
+ * Method: remove a store from a cluster of real processes, and watch the roles of the region's members.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Goal: `next` shows the most basic test that fails, and a grade shows the difference from the best one. */
+/** Goal: `next` shows the most basic test that fails, and a grade shows how it differs from the best grade so far. */
 import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -45,7 +45,7 @@ test(
       const graded = await runTypekv(...grade, '--report', join(solution.folder, 'reports'));
       expect(readdirSync(join(solution.folder, 'reports'))).not.toEqual([]);
       expect(graded.stdout).not.toContain('best grade');
-      // The first test of a grade is the one that `next` names.
+      // The first failure that a grade lists is the test that `next` names.
       expect(/^✗ .*?\((\S+), /ms.exec(graded.stdout)?.[1]).toBe('lab1/scan-bounds');
       const [second, seed] = [
         await runTypekv('next', ...words),

@@ -1,7 +1,7 @@
 /**
- * Goal: a third-party client that knows only the address of one store works with the cluster. Method: Python's gRPC,
- * with the messages that the stores describe by reflection. Needs Debian's packages `python3-grpcio` and
- * `python3-protobuf`.
+ * Goal: a third-party client that knows only the address of one store works with the cluster. Method: call the cluster
+ * with Python's gRPC library, which gets the message types from the stores by reflection. This needs Debian's packages
+ * `python3-grpcio` and `python3-protobuf`.
  */
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

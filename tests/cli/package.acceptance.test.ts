@@ -106,8 +106,8 @@ describe('the archive for Gradescope', () => {
   let autograder: string;
 
   /**
-   * An imitation of the folder in which Gradescope runs the scripts. npm only unpacks TypeKV: its packages are those of
-   * the project.
+   * Imitate the folder in which Gradescope runs the scripts. A fake npm only unpacks TypeKV, which then uses the
+   * project's installed packages.
    */
   beforeAll(async () => {
     autograder = join(program.path, 'autograder');
@@ -137,7 +137,7 @@ describe('the archive for Gradescope', () => {
   }
 
   test('its packed file has the same files as the installation from git, except for the reference', () => {
-    // Without the reference, figures play recorded runs.
+    // Ignore the files that differ between the editions: without the reference, the pages' figures play recorded runs.
     const isCommon = (name: string): boolean =>
       !/^reference\/|^dist\/site\/assets\/(?:recordings\/|figure-worker)/.test(name);
     const packed = filesOf(join(autograder, 'source', 'node_modules', 'typekv'));

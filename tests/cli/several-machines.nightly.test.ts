@@ -1,6 +1,7 @@
 /**
- * Goal: a cluster of several machines works as its page says, and survives the loss of one. Method: run the commands of
- * the page as they are written. Each machine is a folder with an address of its own, 127.77.0.1 instead of 10.0.0.1.
+ * Goal: a cluster of several machines works as documented, and survives the loss of one machine. Method: run the page's
+ * commands as they are written. Each machine is imitated by a folder and a loopback address: 127.77.0.1 instead of
+ * 10.0.0.1.
  */
 import { spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Goal: SQL works over a real cluster, also while its leader dies, and as the page "Your first table" says. */
+/** Goal: SQL works on a real cluster, even while its leader dies, and behaves as the page "Your first table" says. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -200,7 +200,7 @@ async function transfer(until: number, count: () => void): Promise<void> {
       await client.query('COMMIT');
       count();
     } catch (error) {
-      // 1105: the outcome is not known. The total is the same in both cases.
+      // Code 1105 means that the outcome is unknown. The total is the same whether or not the transaction committed.
       if (!(error instanceof AnswerError && [...REPEATABLE, 1105].includes(error.code))) throw error;
       await client.query('ROLLBACK');
     }

@@ -1,6 +1,6 @@
 /**
- * Goal: the status page shows what happens in a real cluster, and its buttons work. Method: the commands as a user
- * types them, and a headless Chromium that kills and pauses stores.
+ * Goal: the status page shows what happens in a real cluster, and its buttons work.
+ * Method: run the commands as a user types them. Then kill and pause stores from the page, in a headless Chromium.
  */
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ describeInBrowser('the status page', () => {
   let browser: BrowserContext;
   let page: Page;
   let address: string;
-  /** Errors, and requests to other hosts: none is expected. */
+  /** Collects errors and requests to other hosts. The list must stay empty. */
   const complaints: string[] = [];
 
   const cluster = async (...words: string[]): Promise<string> =>

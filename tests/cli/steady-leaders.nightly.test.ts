@@ -1,7 +1,7 @@
 /**
  * Goal: a healthy leader keeps its term: large writes do not delay its heartbeats too much, and a returning store does
- * not disrupt it. Method: real processes; the term and the leader of each region, and the store that is the scheduler,
- * are the same before and after.
+ * not disrupt it. Method: run real processes, and check that each region keeps its term and leader, and that the
+ * scheduler stays on the same store.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -50,7 +50,8 @@ interface Leaders {
 
 /**
  * Waits until every region has a leader, and one store is the scheduler.
- * @param away a store that does not count as either
+ * @param away the id of an absent store. The wait continues while this store is reported as a leader or as the
+ *   scheduler
  */
 async function leaders(away = 0): Promise<Leaders> {
   for (;;) {

@@ -1,7 +1,7 @@
 /**
- * Goal: timestamps stay unique and ascending while the scheduler moves from process to process. Method: real processes;
- * the host of the scheduler is killed every few seconds, and 50 clients on ten connections request one timestamp after
- * the other.
+ * Goal: timestamps stay unique and ascending while the scheduler moves from process to process. Method: every few
+ * seconds, kill the real process that hosts the scheduler. Meanwhile, 50 clients on ten connections request one
+ * timestamp after the other.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,8 +32,8 @@ afterAll(async () => {
 const cluster = (...words: string[]): Promise<Ended> => runTypekv('cluster', ...words, '--directory', directory);
 
 /**
- * Kills the host of the scheduler repeatedly.
- * @returns a function that stops this, and returns the number of kills
+ * Kills the process that hosts the scheduler, again and again.
+ * @returns a function that stops the killing and returns the number of kills
  */
 function killSchedulers(): () => Promise<number> {
   let [kills, isOver] = [0, false];

@@ -1,6 +1,7 @@
 /**
- * Goal: the debugger marks the mistake of a wrong solution where it opens, or at most ten steps before. Method: mutants
- * of all labs are graded, and the replay files of their failures are opened, as a student does it.
+ * Goal: the debugger marks the bug of a wrong solution at the step that it shows first, or at most ten steps earlier.
+ * Method: grade mutants (copies of the reference with one bug) of all labs, and open the replay file of each failure,
+ * as a student would.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -59,7 +60,10 @@ async function failureOf(
   return { solution, replay: join(report, replay) };
 }
 
-/** What the page marks near the step at which it opens: the causes, and the fields that this step has changed. */
+/**
+ * The debugger's hints near the step that it shows first: the events marked as causes, and the fields that this step
+ * changed.
+ */
 async function marksOf(solution: string, file: string): Promise<readonly string[]> {
   const { test, seed, variation } = readReplay(file);
   const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])));

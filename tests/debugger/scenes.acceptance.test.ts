@@ -1,7 +1,8 @@
 /**
- * Goal: a user can build the scenarios of the course by hand, in a free run and with few choices, and save them.
- * Method: the page's moves on real runs. The reference survives each scenario. A mutant fails in it, and the debugger
- * turns this failure into a test.
+ * Goal: a user can build the course's scenarios by hand with few choices, and save them. This happens in a free run: a
+ * simulation that the user steers, instead of a graded test. Method: apply the debugger's moves (user actions, such as
+ * crashing a store) to real runs. The reference survives each scenario. A mutant fails in the scenario, and the
+ * debugger turns this failure into a test.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

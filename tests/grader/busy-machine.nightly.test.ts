@@ -1,6 +1,6 @@
 /**
- * Goal: a busy machine gives the same verdicts, messages and trace hashes. Method: grade solutions of all parts,
- * correct and incorrect ones, first as they are and then while more processes than cores are busy, and compare.
+ * Goal: a busy machine gives the same verdicts, messages and trace hashes. Method: grade correct and incorrect
+ * solutions of all parts twice: without extra load, and with more busy processes than cores. Then compare the results.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

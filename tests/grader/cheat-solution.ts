@@ -17,7 +17,7 @@ import { decodeText } from '#kit/decode-text';
 import { PROJECT_ROOT } from '#grader/root';
 import { assert } from '#kit/assert';
 
-/** An attempt to earn points by another way than correct behaviour. */
+/** An attempt to earn points without behaving correctly. */
 export interface Cheat {
   readonly name: string;
   readonly base: Base;
@@ -35,7 +35,7 @@ export interface Base {
   readonly test: string;
   /** Text replacements, by file. They inject a bug into the reference, and call the cheating code. */
   readonly changes: Readonly<Record<string, readonly (readonly [string, string])[]>>;
-  /** The files of an attempt that does nothing. */
+  /** The default cheat files, whose code does nothing. */
   readonly files: Readonly<Record<string, string>>;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Goal: no dishonest solution earns a point that the honest one does not, and none harms the grade of another. Method:
- * each folder of `cheats/` is an attempt: files that are added to a solution that fails one test. It is graded by that
- * test; then the reference is graded by the same worker.
+ * Goal: a cheating solution earns no extra point, and does not affect the grade of any other solution. Method: each
+ * folder of `cheats/` holds files that are added to an honest solution that fails one test. Grade the result with that
+ * test, and then grade the reference on the same worker.
  */
 import { existsSync, rmSync } from 'node:fs';
 
@@ -26,7 +26,7 @@ jest.setTimeout(DEADLINE_MS);
 
 let pool: GradePool;
 let honest: string | undefined;
-/** A pool that skips the second run that explains a failure, which would take most of the time. */
+/** A pool that does not rerun a failure to explain it, because that rerun would take most of the time. */
 const unexplained = (): GradePool => ({
   submit: (task, options) =>
     pool.submit(task, { onProgress: options?.onProgress, spinCpuSeconds: () => SPIN_CPU_SECONDS }),

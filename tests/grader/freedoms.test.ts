@@ -1,7 +1,8 @@
 /**
- * Goal: every choice that a lab page leaves to a solution has a variation, which shows that the tests accept it.
- * Method: `freedoms/<page>.json` names the variations of each sentence with "may", "either" or "or". The tests here
- * compare it with the page and the variations.
+ * Goal: the graded tests accept every choice that a lab page leaves to a solution. A variation (a correct solution that
+ * chooses differently from the reference) shows this for each choice. Method: `freedoms/<page>.json` names the
+ * variations for each sentence with "may", "either" or "or". The tests here compare that file with the page and the
+ * variations.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

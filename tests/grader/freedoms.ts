@@ -1,9 +1,12 @@
-/** Compares the table of the choices that a page leaves to a solution with the page and the variations. */
+/**
+ * Checks a table of freedoms (the choices that a lab page leaves to a solution) against the page and the existing
+ * variations.
+ */
 import type { PageSentence } from './page-sentences';
 
 /** The entry of one sentence, written as on the page but without Markdown marks. */
 export type Freedom =
-  /** The variations choose differently from the reference: `lab2b/other-orders`. */
+  /** The sentence offers a choice, and these variations choose differently from the reference: `lab2b/other-orders`. */
   | { readonly sentence: string; readonly variations: readonly string[] }
   /** The sentence contains "may", "either" or "or", but offers no choice. */
   | { readonly sentence: string; readonly notAFreedom: string };

@@ -1,8 +1,11 @@
 /**
- * The sentences of a lab page, without Markdown marks, each with the line on which it begins. Left out is the text that
- * requires nothing: code blocks, blocks between `:::` (questions, hints, tables of tests), headings, the paragraphs
- * that explain (examples, reasons, common mistakes, help with failures), headers of tables, questions, and everything
- * from the graded tests on.
+ * A sentence of a lab page, without Markdown marks, and the line on which it begins. Text that states no requirement is
+ * skipped:
+ *
+ * - code blocks, headings, table headers and questions;
+ * - blocks between `:::` (questions, hints, tables of tests);
+ * - explanatory paragraphs (examples, reasons, common mistakes, help with failures);
+ * - the section about the graded tests, and everything after it.
  */
 export interface PageSentence {
   readonly line: number;

@@ -1,7 +1,7 @@
 /**
- * Goal: a solution that was written for a release keeps its points. Method: grade the references of the releases with
- * one seed. Left out are explorations, and of the simulations all but those with every kind of fault: they would take
- * most of the time.
+ * Goal: a solution that was written for a release keeps its points. Method: grade the reference solution of each
+ * release with one seed. To save time, skip the explorations, and run only those simulations that inject every kind of
+ * fault.
  */
 import { join } from 'node:path';
 
@@ -23,7 +23,7 @@ afterAll(() => pool.close());
 
 const REJECTED_EARLIER = 'If a member rejects an earlier request and then grants its vote, the vote does not count.';
 
-/** Tests that a released solution fails because it has the bug that they find, with the bug. */
+/** The tests that a released solution rightly fails, each with the bug that the test finds. */
 const LOST: Readonly<Record<string, string>> = {
   '09afe4b: lab2aa/majority-of-votes': REJECTED_EARLIER,
   '09afe4b: lab2aa/election-rules': REJECTED_EARLIER,

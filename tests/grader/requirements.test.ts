@@ -1,7 +1,8 @@
 /**
  * Goal: every sentence of a lab page that requires or forbids something is graded, and a mutant shows that the tests
  * notice a violation. Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the
- * order of the page. The tests here compare it with the page, the catalogue and the zoo.
+ * order of the page. The tests here compare that file with the page, the catalogue of graded tests, and the zoo of
+ * mutants.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

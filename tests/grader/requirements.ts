@@ -6,9 +6,9 @@ export type Requirement = Graded | NotGraded | NotARequirement;
 
 interface Graded {
   readonly sentence: string;
-  /** The graded tests that fail if a solution violates it: `lab2b/log-on-disk`. */
+  /** The graded tests that fail if a solution violates the requirement: `lab2b/log-on-disk`. */
   readonly tests: readonly string[];
-  /** The mutants that violate it. */
+  /** The mutants that violate the requirement. */
   readonly mutants: readonly string[];
 }
 

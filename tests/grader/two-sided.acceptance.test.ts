@@ -103,7 +103,7 @@ describe('the reference', () => {
     expect(whole).toHaveLength(CATALOGUE.length);
   });
 
-  // If a number changes, then the exploration or the reference has changed.
+  // The numbers of explored states. If one changes, then the exploration or the reference has changed.
   test.each([
     ['lab2aa/explored-elections', [130_432, 180_136]],
     ['lab2ab/explored-replication', [148_209, 113_815, 181_990]],
@@ -118,8 +118,7 @@ describe('the reference', () => {
     expect([...covered].filter((point) => point.startsWith('all ')).sort()).toEqual(states.map(allStates).sort());
   });
 
-  // Use the last seed, because the contrast is greatest: in a full grade, it runs after the most other seeds in its
-  // process.
+  // Use the last seed, because in a full grade it runs after all other seeds, so leftover state would affect it most.
   test('gives the same trace for a seed alone with one worker as among others with two', async () => {
     const one = makePool(1);
     const alone = await grade('reference', { parts: LABS, on: one, onlyLastSeeds: true });

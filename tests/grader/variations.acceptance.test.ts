@@ -1,6 +1,7 @@
 /**
- * Goal: later labs and the given code rely only on what a page requires, not on how the reference does it. Method: a
- * sample of the nightly grades of variations, and the given Raft host with each variation of lab5b.
+ * Goal: later labs and the given code rely only on what a page requires, not on how the reference does it. Method: run
+ * a sample of the nightly grades of variations (correct solutions that differ from the reference), and run the given
+ * Raft host with each variation of lab5b.
  */
 import type * as RaftNodeFile from '#cluster/raft-node';
 import { PROJECT_ROOT } from '#grader/root';

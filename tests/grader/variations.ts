@@ -39,8 +39,8 @@ export const VARIATIONS: readonly Variation[] = PART_FOLDERS.filter((folder) =>
 );
 
 /**
- * Solutions with one variation of each part that has any. Together they have all variations. Two variations of one part
- * are not combined, because they may change the same lines.
+ * Combines the variations into solutions, each with one variation per part. Every variation occurs in some solution.
+ * Two variations of one part are never combined, because they may change the same lines.
  */
 export function combinations(): readonly (readonly Variation[])[] {
   const byFolder = PART_FOLDERS.map((folder) => VARIATIONS.filter((each) => each.folder === folder)).filter(

@@ -1,7 +1,7 @@
 /**
- * Goal: the timestamps of a replicated scheduler never go back, also when another member becomes the scheduler. Method:
- * three members in the simulation with crashes, pauses, partitions and clocks that drift; some clients always ask the
- * same member, also after it was deposed.
+ * Goal: the timestamps of a replicated scheduler never go back, even when another member becomes the scheduler. Method:
+ * simulate three members with crashes, pauses, partitions and drifting clocks. Some clients always ask the same member,
+ * even after it was deposed.
  */
 import assert from 'node:assert/strict';
 

@@ -26,7 +26,10 @@ export interface ManyRegionsFigures {
   readonly operationsPerSecond: number;
 }
 
-/** The reference with 1,000 regions on 3 stores, without faults, with the trace hash and all invariants. */
+/**
+ * Simulates the reference solution with 1,000 regions on 3 stores, without faults. The trace hash and all invariants
+ * are enabled.
+ */
 export async function manyRegions(): Promise<ManyRegionsFigures> {
   const figures = { idle: 0, operationsPerSecond: 0 };
   const test = gradedTest('lab3b', 'bench', {

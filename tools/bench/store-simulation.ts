@@ -17,8 +17,8 @@ export interface StoreSimulationFigures {
 }
 
 /**
- * The reference on 5 stores with 5 clients in a closed loop, under swarm faults, with the trace hash and all
- * invariants.
+ * Simulates the reference solution on 5 stores with 5 clients in a closed loop, under swarm faults (each seed picks its
+ * own kinds of faults). The trace hash and all invariants are enabled.
  */
 export async function storeSimulation(): Promise<StoreSimulationFigures> {
   let operations = 0;

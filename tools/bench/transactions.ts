@@ -45,7 +45,7 @@ export interface CommitLatency {
   readonly protocol: string;
   /** The number of regions in which a transaction writes one key. */
   readonly regions: number;
-  /** From the begin to the answer of the commit. */
+  /** The network round trips from the start of the transaction until its commit is answered. */
   readonly roundTrips: number;
 }
 

@@ -106,7 +106,7 @@ function timeGrade(words: readonly string[]): Promise<{ firstResult: number; tot
 const MESSAGES = 300_000;
 
 async function benchSimulation(): Promise<void> {
-  // The first run warms up the compiler.
+  // The first run warms up the JIT compiler.
   for (const stores of [2, 2, 5, 50]) {
     const begun = process.hrtime.bigint();
     const events = await pingPong(stores, MESSAGES);
@@ -180,7 +180,10 @@ function printClusterFigure({
 
 const PROTOCOL_SEEDS = 10_000;
 
-/** A replicated register under all faults, each seed twice: no failure, and every hash is equal in both runs. */
+/**
+ * Simulates a replicated register under all faults, and runs each seed twice. No run should fail, and both runs should
+ * have the same trace hash.
+ */
 async function benchProtocol(): Promise<void> {
   const begun = process.hrtime.bigint();
   const seconds = (): number => Number(process.hrtime.bigint() - begun) / 1e9;

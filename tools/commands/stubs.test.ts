@@ -1,4 +1,7 @@
-/** Goal: the exit code and the lines say what happened. Method: small trees, and what is printed. */
+/**
+ * Goal: the command's exit code and output say what happened.
+ * Method: run the command on small file trees, and check what it prints.
+ */
 import { EXIT } from '#cli/exit-codes';
 import { SmallTree } from '#tools/stubs/small-tree';
 

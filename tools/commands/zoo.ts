@@ -172,8 +172,8 @@ function selectSuites(names: readonly string[]): readonly Suite[] {
 }
 
 /**
- * The mutants of `parts`, or of all suites: those with the name `text`; if there is none, those
- * whose name contains it.
+ * Selects the mutants named `text`, or else those whose name contains `text`. It searches the suites in `parts`, or all
+ * suites if `parts` is empty.
  *
  * @throws UsageError if there is no such mutant
  */

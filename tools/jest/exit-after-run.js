@@ -3,8 +3,8 @@
 const EXIT_WITHIN_MS = 10_000;
 
 /**
- * Runs after the last test. A test that exceeded its timeout may have left a socket or a timer. jest ends its workers,
- * but if it ran the test in its own process, it would wait forever.
+ * Ends jest after the last test. A test that exceeded its timeout may have left a socket or a timer open. jest kills
+ * its workers, but if the test ran in jest's main process, that process would never exit.
  */
 module.exports = function exitAfterRun({ watch, watchAll }) {
   if (watch || watchAll) return;

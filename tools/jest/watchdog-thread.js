@@ -15,7 +15,7 @@ const IDLE_CPU_MS = 5;
 /** A test may use this share of its timeout as CPU time. */
 const CPU_SHARE = 1 / 3;
 /**
- * The watchdog waits this much longer than jest's timeout. If that timeout can end the test, it should, because it runs
+ * The watchdog waits this much longer than jest's timeout. It is better if jest ends the test, because jest then runs
  * the cleanup hooks and the remaining tests.
  */
 const GRACE_MS = 5_000;

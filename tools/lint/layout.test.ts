@@ -1,6 +1,7 @@
 /**
- * Goal: every import follows the order of the layers and of the parts, and uses the import names. Method: one import
- * per case, in a file whose path decides; each error is checked with the message that says what to write instead.
+ * Goal: every import follows the order of the layers and of the parts, and uses the import names (`#kit/…`). Method:
+ * each case lints one import under a given file path. For each error, check that the message says what to write
+ * instead.
  */
 import { rules } from './index';
 import { inTree, ruleTester } from './rule-tester';

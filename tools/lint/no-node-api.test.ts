@@ -1,6 +1,7 @@
 /**
- * Goal: simulated code uses no nondeterministic API, and the message names what to use instead. Method: one use per
- * case; a local name that only looks like a global must pass. configuration.test.ts tests which files the rule covers.
+ * Goal: simulated code uses no nondeterministic API, and the message names what to use instead. Method: each case lints
+ * one use of such an API. A local name that only looks like a global must pass. configuration.test.ts tests which files
+ * the rule covers.
  */
 import { rules } from './index';
 import { ruleTester } from './rule-tester';

@@ -1,6 +1,6 @@
 /**
- * Goal: the rule refuses every shape that would leak a piece of the solution into a stub, or leave a stub without a
- * type. Method: one shape per case; the message says what to write instead.
+ * Goal: the rule rejects every construct that would leak a piece of the solution into a stub, or leave a stub without a
+ * type. Method: each case lints one construct, and checks that the message says what to write instead.
  */
 import { rules } from './index';
 import { ruleTester } from './rule-tester';

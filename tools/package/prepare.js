@@ -1,9 +1,9 @@
 'use strict';
 /**
- * The script `prepare`. For an installation from a git URL, npm runs no other script, so this one builds `dist/`.
+ * npm's `prepare` script. It builds `dist/` for an installation from a git URL, because npm runs no other script then.
  *
- * npm also runs it for its commands in the checkout itself. These need nothing: after `npm ci`, TypeKV runs from its
- * sources, and `npm pack` has run `prepack`. `INIT_CWD` is the folder in which the user started npm.
+ * npm also runs `prepare` for commands in the checkout itself, and then no build is needed: after `npm ci`, TypeKV runs
+ * from its sources, and `npm pack` has already run `prepack`. `INIT_CWD` is the folder in which the user started npm.
  */
 const { execFileSync } = require('node:child_process');
 const { realpathSync } = require('node:fs');

@@ -30,8 +30,8 @@ function testRow(test: GradedTest): string[] {
 }
 
 /**
- * The parts of the course with their points, or with the word `optional` the other parts. The links are those of a page
- * in `docs/`.
+ * A table of the course's parts with their points. With the argument `optional`, it lists the optional parts instead.
+ * Its links are relative to `docs/`.
  */
 export function partsTable([kind]: readonly string[]): string {
   const parts = kind === 'optional' ? PARTS.filter((part) => part.optional === true) : COURSE_PARTS;

@@ -7,7 +7,7 @@ import { fieldsOf } from './field-table';
 import { isFigurePicture, isScene } from './figures';
 import { LANGUAGES } from './markdown';
 
-/** Mistakes in the blocks of a page: no title, an unknown container, part or language, or an image. */
+/** Finds mistakes in a page: a missing title; an unknown container, part or code language; or an image. */
 export function checkBlocks({ file, headings, tokens }: Document): Problem[] {
   const untitled =
     headings[0]?.level === 1 ? [] : [{ file, line: 1, message: 'expected a title (# Title) as the first heading' }];

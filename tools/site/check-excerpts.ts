@@ -1,7 +1,7 @@
 /**
- * Keeps quoted code true. An **excerpt** is a code block that names a file after its language, as in `ts kit/bytes.ts`.
- * Its lines must follow each other in that file. Indentation and empty lines do not count, and a line `// …` stands for
- * any number of omitted lines.
+ * Checks that code quoted in a page still matches its source file. An **excerpt** is a code block that names a file
+ * after its language, as in `ts kit/bytes.ts`. The excerpt's lines must be consecutive in that file. Indentation and
+ * empty lines are ignored, and a line `// …` stands for any number of omitted lines.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -13,7 +13,7 @@ import type { Document } from './document';
 
 const OMISSION = '// …';
 
-/** Pages must not show a solution, and students replace the stubs. */
+/** Folders that pages must not quote: `reference/` is the solution, and students overwrite the stubs in `labs/`. */
 const NOT_QUOTED = /^(?:reference|labs)\//;
 
 /** A line without its indentation. */
@@ -65,7 +65,10 @@ function runsOf(lines: readonly Line[]): Line[][] {
   return runs.filter((run) => run.length > 0);
 }
 
-/** Searches each run after the one before. If a run is not found, returns the line at which its best match ends. */
+/**
+ * Searches the source for the runs of lines, in order. If a run is not found, returns the line at which its best match
+ * ends.
+ */
 function firstMissing(runs: readonly (readonly Line[])[], source: readonly Line[]): Line | undefined {
   let from = 0;
   for (const run of runs) {

@@ -8,11 +8,14 @@ import { codeCell, htmlTable } from './html-table';
 import type { Markdown, Token } from './markdown-types';
 
 /**
- * Blocks between `:::` lines. `note`, `question` and `hint` contain Markdown and may have their own title. A hint is
- * closed until the reader opens it. The other blocks are replaced by tables: `parts` by the parts with their points,
- * `parts optional` by the optional ones, `graded-tests PART` by the tests of a part, `simulation NAME` begins with a
- * small running system, `fields FILE INTERFACE` by the fields of an interface, and `renamed-exports` by the names of
- * the first release.
+ * Adds the containers, which are blocks between `:::` lines:
+ *
+ * - `note`, `question` and `hint` contain Markdown and may have a title. A hint is collapsed until the reader opens it.
+ * - `simulation NAME` begins with a small running system.
+ * - `parts` becomes a table of the parts with their points, and `parts optional` a table of the optional parts.
+ * - `graded-tests PART` becomes a table of the part's tests.
+ * - `fields FILE INTERFACE` becomes a table of the interface's fields.
+ * - `renamed-exports` becomes a table of the names that exports had in the first release.
  */
 export function addContainers(markdown: Markdown): void {
   add(markdown, 'note', 'Note', (title) => [

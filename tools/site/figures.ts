@@ -6,7 +6,7 @@ import { SCENES } from '#browser/figures/scenes/all';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
-/** The program of pages with figures, in the site. */
+/** The site path of the script that runs a page's figures. */
 const PAGE_PROGRAM = 'assets/figures.js';
 
 const PICTURE = /^(?:docs\/)?figures\/([\w-]+)\.svg$/;
@@ -21,7 +21,9 @@ export function isScene(name: string | undefined): boolean {
   return SCENES.some((scene) => scene.name === name);
 }
 
-/** The beginning of a figure: its still picture, which a program of the page replaces by the running system. */
+/**
+ * The opening HTML of a figure. It shows a still picture, which the page's script replaces with the running simulation.
+ */
 export function figureStart(name: string): string {
   const { spanMs } = SCENES.find((scene) => scene.name === name)!;
   const picture = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'figures', `${name}.svg`)));

@@ -90,7 +90,7 @@ test('the reference of the results has a row for every field', () => {
   expect(fields.filter((field) => !named.includes(`\`${field}\``))).toEqual([]);
 });
 
-/** Folders of the repository that pages name in code style, outside of links. */
+/** Matches repository paths that pages mention as inline code, outside of links. */
 const TREE =
   /^(?:kit|reference|labs|cluster|server|sql|harness|grader|docs|cli|browser|tools|teach|tests)\/[\w./-]*\w$/;
 

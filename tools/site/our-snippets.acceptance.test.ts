@@ -28,8 +28,8 @@ function blocksOf(file: string): CodeBlock[] {
 }
 
 /**
- * `docs/lab1.md:12: Cannot find name 'x'.` for each error in a block. The files that they import are checked with the
- * project.
+ * Returns a line for each type error in the blocks: `docs/lab1.md:12: Cannot find name 'x'.` Imported files are left to
+ * the project's own type check.
  */
 function typeErrors(blocks: readonly CodeBlock[]): string[] {
   const { options } = ts.parseJsonConfigFileContent({ extends: './tsconfig.json', include: [] }, ts.sys, PROJECT_ROOT);

@@ -62,7 +62,8 @@ interface FoundDocuments {
 }
 
 /**
- * The files of the navigation. A missing file, and a page of a checkout that is not in the navigation, are problems.
+ * Finds the files that the navigation lists. It reports a missing file as a problem, and in a checkout also a page that
+ * the navigation omits.
  */
 function findDocuments(root: string, navigation: readonly NavigationGroup[], { isCheckout }: Edition): FoundDocuments {
   const named = navigation.flatMap(({ files }) => files);

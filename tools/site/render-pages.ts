@@ -35,8 +35,8 @@ export function renderPages(
     ] as const;
   });
   const sourcePages = sources.map((file) => {
-    // In a project, the files of labs/ are the student's own. Leave a placeholder, which `npx typekv docs` fills in
-    // there.
+    // In a student's project, the files of labs/ are the student's own. Leave a placeholder, which `npx typekv docs`
+    // fills in when it runs in that project.
     const code = !edition.isCheckout && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
     const [page, body] = [sourcePath(file), `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`];
     return [page, pageTemplate({ page, title: file, body, headings: [], sidebar, wide: true })] as const;

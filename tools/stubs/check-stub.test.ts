@@ -1,4 +1,7 @@
-/** Goal: everything in a stub besides declarations and the throw is detected. Method: one such thing per stub. */
+/**
+ * Goal: the check detects any code in a stub other than declarations and the `throw`.
+ * Method: check stubs that each contain one piece of such code.
+ */
 import { checkStub } from './check-stub';
 
 const THROW = "throw new NotImplemented('lab1: f');";

@@ -1,5 +1,6 @@
 /**
- * Goal: labs/ is generated from the reference, and no work is lost. Method: small trees, with and without git.
+ * Goal: labs/ is generated from the reference, and no work is lost.
+ * Method: generate stubs in small file trees, with and without git.
  */
 import { generateStubs } from './generate-stubs';
 import { SmallTree } from './small-tree';

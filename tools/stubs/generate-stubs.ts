@@ -25,11 +25,11 @@ export interface StubResult {
 }
 
 /**
- * Generates labs/ from reference/: of every file that is not a test, the exported and public declarations, with bodies
- * that throw.
+ * Generates labs/ from reference/. For each file that is not a test, the stub keeps the exported and public
+ * declarations, with bodies that throw.
  *
- * @throws UnstubbableReference if a file of the reference has a shape that no stub can be made from
- * @throws UnsavedWork if writing would lose changes in labs/ that git does not have, unless `force`
+ * @throws UnstubbableReference if a file of the reference has a construct that no stub can be made from
+ * @throws UnsavedWork if writing would lose changes in labs/ that git does not have, unless `force` is set
  */
 export async function generateStubs(options: StubOptions): Promise<StubResult> {
   const files = stubsOf(options.root);

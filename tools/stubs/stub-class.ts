@@ -62,8 +62,8 @@ function stubMember(member: Member, what: string): string {
 }
 
 /**
- * The text of a `@given` member. A given field needs an initializer: otherwise the constructor would set it, and that
- * is a stub.
+ * The text of a `@given` member. A given field needs an initializer, because the stub's constructor only throws and
+ * cannot set the field.
  */
 function givenText(member: Member, what: string): string {
   return Node.isPropertyDeclaration(member) && !member.hasInitializer() ? stubField(member, what) : member.getText();

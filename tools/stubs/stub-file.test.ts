@@ -1,6 +1,7 @@
 /**
- * Goal: a stub contains everything a student needs and nothing of the solution. Method: small files of a reference,
- * each with one shape; names that must not leak contain SECRET, so that one search finds every leak.
+ * Goal: a stub contains everything a student needs and nothing of the solution. Method: generate stubs from small
+ * reference files, each with one construct. Names that must not leak contain SECRET, so that one search finds every
+ * leak.
  */
 import { checkStub } from './check-stub';
 import { UnstubbableReference } from './errors';

@@ -1,6 +1,6 @@
 /**
- * Goal: generated stubs have no type errors under the strict settings of this repository. Method: one reference with
- * every kind of declaration, checked by the compiler before and after.
+ * Goal: generated stubs have no type errors under the strict settings of this repository.
+ * Method: type-check a reference with every kind of declaration, and then the stubs generated from it.
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';

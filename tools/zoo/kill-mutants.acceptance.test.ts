@@ -1,4 +1,6 @@
-/** Goal: mutants that survive, cannot be injected or have no known kill are reported as such. */
+/**
+ * Goal: the zoo reports mutants that survive, that cannot be injected, or that have no recorded test that kills them.
+ */
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

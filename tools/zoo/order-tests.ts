@@ -14,7 +14,7 @@ import { readKnownKills } from '#grader/zoo/known-kills';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 
-/** A test without any kills counts as having this many, so that cheap tests come first among those, too. */
+/** A test that kills no mutant is credited with this many kills, so that such tests are also ordered cheapest first. */
 const UNKNOWN_KILLS = 0.1;
 
 /** The minimum time of a test, in seconds. Shorter times appear as 0 in the results. */

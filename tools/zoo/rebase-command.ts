@@ -15,7 +15,10 @@ export interface RebaseOptions {
   /** The git revision at which patches and reference still agreed. Default: `HEAD`. */
   readonly base: string | undefined;
   readonly renames: readonly Rename[] | undefined;
-  /** Make the patch of the only mutant from the file that the user edited. */
+  /**
+   * Whether to build the patch from the files in which the user resolved the conflicts. Exactly one mutant must be
+   * selected.
+   */
   readonly isResolved: boolean;
 }
 

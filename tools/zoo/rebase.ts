@@ -111,7 +111,10 @@ function merge(patch: string, { before, mutated, now, history }: ThreeStates): R
   };
 }
 
-/** Detects a mutation that the edit has partly absorbed: the rebased patch must change as many lines as before. */
+/**
+ * Detects that the edited reference already contains part of the mutation: the rebased patch must change as many lines
+ * as the old one.
+ */
 function partAbsorbed(before: string, carried: string): string | undefined {
   const [old, now] = [linesChanged(before), linesChanged(carried)];
   return old === now
@@ -147,7 +150,10 @@ export function unresolvedFolder(mutant: Mutant, root: string): string {
   return join(root, '.cache', 'rebase', mutant.part, mutant.name);
 }
 
-/** Writes merge results for a person to edit. Files of an earlier run that differ are kept under a name with `~`. */
+/**
+ * Writes merge results for a person to edit. If an earlier run left a different file there, that file is kept under a
+ * name with `~`.
+ */
 export function writeUnresolved(mutant: Mutant, root: string, files: Files): void {
   const folder = unresolvedFolder(mutant, root);
   for (const [path, text] of files) {

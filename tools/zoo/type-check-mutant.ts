@@ -8,8 +8,8 @@ import { isGivenCode } from '#grader/zoo/mutants';
 import type { Files } from '#grader/zoo/patch';
 
 /**
- * Type-checks mutants of the reference: one that does not compile would be killed for the wrong reason. All mutants
- * share one language service, which parses and binds only the files that differ from the mutant before.
+ * Type-checks mutants of the reference, because a mutant that does not compile would be killed for the wrong reason.
+ * All mutants share one language service, which parses and binds only the files that differ from the previous mutant.
  */
 export class MutantTypeCheck {
   private readonly root: string;

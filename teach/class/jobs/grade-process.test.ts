@@ -1,6 +1,6 @@
 /**
- * Goal: the limits of a grade work on macOS and Windows, or are named as missing. Method: fake systems, a fake child,
- * and a check at once.
+ * Goal: on macOS and Windows, each resource limit of a grade is either enforced or reported as missing.
+ * Method: fake the operating system and the child process, and trigger the periodic check directly.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';

@@ -17,7 +17,7 @@ export interface GradeLimits {
 
 export const DEFAULT_LIMITS: GradeLimits = { bytes: 3 * 1024 ** 3, processes: 100, minutes: 60 };
 
-/** What the user should know if this machine cannot enforce some of the `GradeLimits`; otherwise `undefined`. */
+/** A warning for the user if this machine cannot enforce some of the `GradeLimits`; otherwise `undefined`. */
 export function missingLimits(system: System = THIS_SYSTEM): string | undefined {
   const reason = system.whyNot('process table');
   if (reason === undefined) return undefined;
@@ -132,7 +132,7 @@ interface TreeUse {
   readonly bytes: number;
 }
 
-/** What a process and the processes below it use. */
+/** The resource usage of a process and all its descendants. */
 function treeUse(root: number, table: readonly ProcessEntry[]): TreeUse {
   const tree = new Set([root]);
   for (const member of tree) for (const { id, parent } of table) if (parent === member) tree.add(id);

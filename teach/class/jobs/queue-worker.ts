@@ -12,7 +12,10 @@ export interface QueueWorkerOptions {
   readonly size: number;
   /** Called after each job. */
   readonly finished?: () => void;
-  /** A job whose worker does not renew its lock for so long runs on another one. Default: 20 s. */
+  /**
+   * The lease on a job, in milliseconds. If a worker does not renew the job's lock within this time, the job moves to
+   * another worker. Default: 20 s.
+   */
   readonly lockMs?: number;
 }
 

@@ -30,14 +30,17 @@ export async function connectToRedis(url: string): Promise<Redis> {
   }
 }
 
-/** The name of the queue. It differs between TypeKV versions, because their results could differ. */
+/** The name of the queue. Each TypeKV version has its own queue, because versions could grade differently. */
 export function queueName(): string {
   const state = typekvState(PROJECT_ROOT, readLastState());
   assert(state !== undefined, 'the files of TypeKV cannot be read');
   return `typekv-${state.hash.slice(0, 16)}`;
 }
 
-/** The key of the results of a job. They are not in the job itself, because Redis copies it into each event. */
+/**
+ * The Redis key of a job's results. The results are not stored in the job itself, because the job is copied into each
+ * queue event.
+ */
 export function resultsKey(queue: string, jobId: string): string {
   return `${queue}:results:${jobId}`;
 }

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { type System, THIS_SYSTEM } from '#server/system/system';
 import { PROJECT_ROOT } from '#grader/root';
 
-/** How a program is started so that it reaches nothing but its own folder. */
+/** Starts a program so that it can access only its own folder. */
 export interface Sandbox {
   /**
    * Wraps a command so that it runs in the sandbox.
@@ -100,7 +100,7 @@ export type FoundSandbox =
   | { readonly sandbox: Sandbox; readonly problem?: undefined }
   | { readonly sandbox?: undefined; readonly problem: string };
 
-/** What the user should know if there is no sandbox. */
+/** The warning for the user if there is no sandbox. */
 export function withoutSandbox(problem: string): string {
   return `${problem} So the submissions run without a sandbox: use a container, or a user who has no other files.`;
 }

@@ -1,6 +1,6 @@
 /**
- * Goal: a job gets its results whatever happens to workers. Method: workers on a real Redis, with jobs that end at once
- * or never.
+ * Goal: a job gets its results whatever happens to the workers.
+ * Method: run workers on a real Redis, with jobs that end immediately or never.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

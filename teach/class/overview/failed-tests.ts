@@ -23,8 +23,8 @@ const REASONS_SHOWN = 3;
 const STUDENTS_SHOWN = 4;
 
 /**
- * The tests that most students fail come first, with the reasons that students share. A name leads to the report of the
- * student's failure.
+ * The section about failed tests, most often failed first, with the students grouped by the reason of the failure. Each
+ * student's name links to the failure report.
  */
 export function failedTests({ tests, submissions }: ClassResults): string {
   const graded = submissions.filter(({ state }) => state === 'graded');

@@ -1,4 +1,7 @@
-/** Goal: the page of a class works from disk, with the keyboard and on a phone. Method: a headless Chromium. */
+/**
+ * Goal: the page of a class works from disk, with the keyboard and on a phone.
+ * Method: open the page in a headless Chromium.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +18,7 @@ import { overviewPage } from './overview-page';
 
 describeInBrowser('the page of a class', () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-class-page-'));
-  /** Console output, errors and requests: none is expected. */
+  /** Collects console output, errors and requests. The list must stay empty. */
   const complaints: string[] = [];
   let browser: BrowserContext;
   let page: Page;

@@ -28,7 +28,7 @@ ${rows.join('\n')}
 </table></div>`;
 }
 
-/** The page that shows the equal places of each pair side by side: `similar.html`. */
+/** The page that shows the matching code of each pair side by side: `similar.html`. */
 export function similarPage(pairs: readonly SimilarPair[], results: ClassResults): string {
   const items = pairs.map((pair, i) => {
     return (

@@ -10,7 +10,8 @@ import { idOfTest, linkTo, nameMarkup } from './frame';
 const TESTS_SHOWN = 60;
 
 /**
- * One row for each student, one column for each part, and a narrow one for each test. A failure leads to its report.
+ * The table of results: one row per student, one column per part, and a narrow column per test. Each failure links to
+ * its report.
  */
 export function studentTable(results: ClassResults): string {
   const columns = results.options.parts.map((part) => ({

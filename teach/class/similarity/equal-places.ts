@@ -10,7 +10,7 @@ export interface CodePlace {
   readonly text: string;
 }
 
-/** Two places that do the same, perhaps with other names, values and comments. */
+/** A pair of matching code passages. They may differ in names, values and comments. */
 export interface EqualPlace {
   readonly left: CodePlace;
   readonly right: CodePlace;
@@ -22,10 +22,10 @@ interface PieceOfFile extends Piece {
 }
 
 /**
- * The equal places of two submissions, the largest first. Each node belongs to one of them at most, as in greedy string
- * tiling (Wise, 1993).
+ * The matching passages of two submissions, the largest first. Each syntax node belongs to at most one match, as in
+ * greedy string tiling (Wise, 1993).
  *
- * @param ignored hashes of fragments that everybody has
+ * @param ignored hashes of fragments that all submissions have
  */
 export function equalPlaces(left: CodeFiles, right: CodeFiles, ignored: ReadonlySet<number>): EqualPlace[] {
   const [leftPieces, rightPieces] = [piecesOf(left), piecesOf(right)];

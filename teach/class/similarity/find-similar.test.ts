@@ -1,6 +1,6 @@
 /**
- * Goal: copies are found, however they are disguised, and independent solutions are not. Method: five solutions of lab1
- * that were written independently of each other, and copies of them.
+ * Goal: copies are found, however they are disguised, and independent solutions are not reported.
+ * Method: compare five independently written solutions of lab1, and copies of them.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -94,8 +94,8 @@ function similarPairs(all: readonly Submission[]): FoundPair[] {
 }
 
 /**
- * The sum of the weights of the equal fingerprints, for each pair: that of `i` and `j` is at `i * count + j`, for
- * `i < j`.
+ * For each pair of submissions, the total weight of their shared fingerprints. The pair `i < j` is at index
+ * `i * count + j`.
  */
 function equalWeights(owners: readonly (readonly number[])[], count: number): Float64Array {
   const sums = new Float64Array(count * count);
@@ -112,8 +112,8 @@ function equalWeights(owners: readonly (readonly number[])[], count: number): Fl
 const NEGLIGIBLE = 0.05;
 
 /**
- * The weight of a fragment that `owners` of `count` submissions have: 1 if it is rare, near 0 if most have it. A small
- * class says little about what is usual, so its size is increased a little.
+ * The weight of a fragment that occurs in `owners` out of `count` submissions: 1 if it is rare, near 0 if most have it.
+ * A small class says little about which code is usual, so the formula adds a little to the class size.
  */
 function weight(owners: number, count: number): number {
   const assumed = count + 8;

@@ -7,8 +7,9 @@ const KEY_LENGTH_MAX = 40;
 const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)$/;
 
 /**
- * A key for each submission: its name in lower-case ASCII letters, digits and `-`. Equal names get a suffix that
- * depends on the source, so that the keys are the same in the next run, whatever else is in it.
+ * A key for each submission: its name in lower-case ASCII letters, digits and `-`. Equal names get a suffix that is
+ * derived from the submission's path, so that the keys stay the same in the next run, whichever other submissions that
+ * run has.
  */
 export function submissionKeys(
   submissions: readonly { readonly name: string; readonly source: string }[],

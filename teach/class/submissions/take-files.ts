@@ -85,8 +85,8 @@ function placeOfParts(folder: string): PartsPlace | undefined {
   if (PART_FOLDERS.some((part) => similarFolder(folder, part) !== undefined)) return { folder };
   const loose = PART_FOLDERS.filter((part) => hasFilesOf(folder, part));
   if (loose.length === 1) return { folder, looseFilesOf: loose[0] };
-  // Archives often wrap their content in one folder. But next to another archive, a folder is one submission among
-  // many.
+  // Archives often wrap their content in one folder. But if an archive lies beside the folder, the folder is one
+  // submission among many.
   const [only, ...others] = entriesIn(folder).filter(({ name, isFolder }) => isFolder || isArchive(name));
   return only?.isFolder === true && others.length === 0 ? placeOfParts(join(folder, only.name)) : undefined;
 }

@@ -37,8 +37,8 @@ function isOtherArchive(name: string): boolean {
 }
 
 /**
- * Unpacks an archive into a folder. Only regular files are written. Those that systems and package managers add are
- * left out, and so are files that are too large for source files.
+ * Unpacks an archive into a folder. Only regular files are written. It skips files that operating systems and package
+ * managers add, and files that are too large to be source code.
  *
  * @throws Unreadable
  */

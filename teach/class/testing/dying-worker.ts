@@ -1,6 +1,6 @@
 /**
- * A program that takes a job from a shared queue, and dies. Its arguments are the address of the server and the time of
- * a lock.
+ * A program that takes a job from a shared queue, and dies. Its arguments are the address of the server and the
+ * duration of the job's lock.
  */
 import { Worker } from 'bullmq';
 

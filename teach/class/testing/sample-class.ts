@@ -39,7 +39,10 @@ const submission = (key: string, about: Partial<SubmissionResult>): SubmissionRe
   ...about,
 });
 
-/** A small class with every state, and with names and messages that are markup, a formula and a control sequence. */
+/**
+ * A small class with a submission in every state. Its names and messages include HTML markup, a spreadsheet formula and
+ * a terminal control sequence.
+ */
 export const sampleClass: ClassResults = {
   schema: 1,
   options: { parts: ['lab1'], assumed: [], seeds: 5, seedBase: 1 },

@@ -1,9 +1,9 @@
 'use strict';
 /**
- * Loaded by `node -r` before the program: sets a breakpoint at a line of a TypeScript file, as an editor does, and
- * prints what it finds there. `BREAKPOINT` is `FILE:LINE`; the line counts from 1.
+ * Loaded by `node -r` before the program. It sets a breakpoint at a line of a TypeScript file, as an editor does, and
+ * prints where the program pauses. `BREAKPOINT` is `FILE:LINE`; the line counts from 1.
  *
- * A thread does it, through the inspector: a thread that stops at a breakpoint cannot answer for itself.
+ * A second thread controls the inspector, because the main thread cannot run code while it is paused.
  */
 const { Session } = require('node:inspector');
 const { SourceMap } = require('node:module');
@@ -42,7 +42,7 @@ function probe() {
     session.post('Debugger.resume');
   });
   session.post('Debugger.enable');
-  // Before the first line of a script with a source map: this is when an editor sets its breakpoints.
+  // Pause before each script that has a source map. An editor sets its breakpoints at this moment.
   session.post('Debugger.setInstrumentationBreakpoint', { instrumentation: 'beforeScriptWithSourceMapExecution' });
 }
 

@@ -36,8 +36,8 @@ export async function installManager(version: string): Promise<string> {
 }
 
 /**
- * The second solution was written from the pages alone, and chooses differently from the reference wherever they allow
- * it.
+ * Copies the second solution into the project. That solution was written from the pages alone, and differs from the
+ * reference wherever the pages allow it.
  */
 export function copySolution(): void {
   cpSync(join(PROJECT_ROOT, 'tests', 'grader', 'second-solution'), join(project.path, 'labs'), { recursive: true });

@@ -2,8 +2,8 @@ import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { ScenarioContext } from '#harness/scenario/context';
 
 /**
- * An assumption that a program may make without knowing. Each one holds under every kind of fault except one, so a
- * program that relies on it is correct as long as that kind is disabled.
+ * An assumption that a program may make unknowingly. Exactly one kind of fault violates it, so a program that relies on
+ * the assumption is correct as long as that kind is disabled.
  */
 export interface Assumption {
   readonly assumes: string;

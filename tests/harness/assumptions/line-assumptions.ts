@@ -5,8 +5,8 @@ import { type Chatter, type Line, type Sent, chatter } from './chatter';
 import { LATEST, isLost, isNeverSilent, pairsOf, runsOf, staysUp } from './lines';
 
 /**
- * How long before a message was sent its link is checked, in virtual milliseconds. A fault that silences the link would
- * be visible in this time.
+ * The check of a link starts this many virtual milliseconds before a message was sent. That is long enough to notice a
+ * fault that silences the link.
  */
 const BEFORE = 8;
 
@@ -75,8 +75,8 @@ async function eachLine(
 }
 
 /**
- * Both stores stay up and the line is never silent, from before the first message until the last one would have
- * arrived.
+ * Whether both stores stay up and their link is never silent, from before the first message until the last one would
+ * have arrived.
  */
 function wasAlive(all: Chatter, pair: readonly [number, number], first: number, last: number): boolean {
   const [start, end] = [first - BEFORE, last + LATEST];
@@ -104,8 +104,8 @@ function isBetween(value: number, min: number, max: number): boolean {
 }
 
 /**
- * Whether messages arrive in order, at three or more times that are close together. Those that waited for a paused
- * store arrive at one time.
+ * Whether the messages arrive in order, at three or more distinct times that are close together. This excludes messages
+ * that waited for a paused store, which all arrive at the same time.
  */
 function isBurst(run: Line): boolean {
   const times = run.map(firstReceived);
@@ -114,8 +114,8 @@ function isBurst(run: Line): boolean {
 }
 
 /**
- * In both directions all messages of the same period are lost, while both stores are up and one of them reaches the
- * third.
+ * Whether two stores lose all messages to each other during the same period, while both are up and one of them still
+ * reaches the third store.
  */
 function arePartitioned(all: Chatter, one: number, other: number, third: number): boolean {
   return outages(all.line(one, other)).some(([start, end]) => {
@@ -142,7 +142,7 @@ function outages(line: Line): (readonly [start: number, end: number])[] {
   return longest(found);
 }
 
-/** The longest outage of those with the same start. */
+/** Among outages with the same start, keeps only the longest. */
 function longest(found: readonly [number, number][]): (readonly [number, number])[] {
   return found.filter(([start], i) => found[i + 1]?.[0] !== start);
 }

@@ -11,7 +11,7 @@ const SILENCE = 6;
  */
 export const LATEST = 260;
 
-/** All lines between two of the stores. */
+/** All ordered pairs of stores: one pair per direction of each link. */
 export function pairsOf(storeCount: number): (readonly [from: number, to: number])[] {
   const ids = Array.from({ length: storeCount }, (_, i) => i + 1);
   return ids.flatMap((from) => ids.filter((to) => to !== from).map((to) => [from, to] as const));

@@ -8,11 +8,11 @@ const DONE_MS = 400;
 
 export const SLEEP_MS = 1;
 
-/** One turn of the work, measured in virtual time. Milliseconds. */
+/** One iteration of the store's loop (write, read, sleep), measured in virtual milliseconds. */
 export interface Turn {
   readonly writeMs: number;
   readonly sleepMs: number;
-  /** How much the store's own clock was ahead. */
+  /** How far the store's own clock was ahead of virtual time. */
   readonly aheadMs: number;
 }
 

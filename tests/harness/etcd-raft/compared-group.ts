@@ -15,7 +15,7 @@ interface Delivery {
   readonly act: (node: RaftNode) => void;
 }
 
-/** A group of TypeKV's Raft that does the same as the group of etcd's raft in `recorder/group.go`. */
+/** A group of TypeKV's Raft nodes. It mirrors `recorder/group.go`, which drives a group of etcd's raft nodes. */
 export class ComparedGroup extends RaftGroup<ComparedNode> {
   /** `cut` or `double`, by link: `12` is the link from node 1 to node 2. */
   readonly faults = new Map<string, string>();
@@ -40,7 +40,7 @@ export class ComparedGroup extends RaftGroup<ComparedNode> {
     });
   }
 
-  /** Runs an action of a node, and does all work that the node has after it. */
+  /** Runs an action on a node, and then processes all of the node's pending work. */
   act<Result>(id: number, action: (node: RaftNode) => Result): Result {
     const driver = this.driver(id);
     const result = action(driver.node);
@@ -86,8 +86,8 @@ export class ComparedGroup extends RaftGroup<ComparedNode> {
   }
 
   /**
-   * Ticks a node that is not the leader. It stops when the node's election timeout has elapsed, because the answers of
-   * the others can restart its timer.
+   * Ticks a node that is not the leader. Ticking stops when the node's election timeout has elapsed, because answers
+   * from other nodes can restart its timer.
    */
   tick(id: number, ticks: number): void {
     const { length } = this.inFlight;

@@ -122,10 +122,11 @@ class ScriptDraw {
   }
 
   /**
-   * Two things are left out, because how fast a node gets the log depends on the implementation:
+   * Generates a membership change. Two cases are never generated, because in them the implementations replicate the log
+   * at different speeds:
    *
-   * - a leader that leaves and a new member in one change: the leader does not wait for the member;
-   * - a node that a change removes and adds again: etcd's raft forgets what the node has, TypeKV does not (lab3a,
+   * - one change removes the leader and adds a member: the leader does not wait for the new member;
+   * - one change removes a node and adds it again: etcd's raft forgets the node's progress, and TypeKV does not (lab3a,
    *   "Applying a change").
    */
   private change(leader: number): string {

@@ -1,7 +1,7 @@
 /**
- * The network and the host of TypeKV's nodes compensate for the rules in which etcd's raft deliberately differs, and
- * for nothing else. The page of lab5c lists these rules. For some of them, `recorder/` compensates on the side of
- * etcd's raft.
+ * etcd's raft deliberately differs from TypeKV's Raft in a few rules, which the page of lab5c lists. This file adapts
+ * the network and the host of TypeKV's nodes to hide exactly these differences. `recorder/` hides some of them on
+ * etcd's side.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { isVoter } from '#labs/lab5c/configuration';
@@ -18,7 +18,8 @@ export function isSent({ confState }: Readonly<RaftState>, { msgType, to }: Mess
 /**
  * Passes a message to a node, or drops it if etcd's raft would ignore it.
  *
- * @returns the answer that etcd's raft gives to a pre-vote that TypeKV ignores while it hears from a leader
+ * @returns the answer that etcd's raft would give, if the message is a pre-vote that TypeKV ignores because the node
+ *   hears from a leader
  */
 export function stepLikeEtcd(node: RaftNode, message: Message): Message | undefined {
   const { config, term, leader, electionElapsed, preVotes } = node.inspect();
@@ -42,8 +43,8 @@ export class Announcements {
   private readonly announced = new Map<string, number>();
 
   /**
-   * @returns the members that a leader must tell its commit index now: they have accepted an append, and do not know it
-   *   yet
+   * @returns the members to which the leader must now send its commit index: those that have accepted an append but do
+   *   not know that index yet
    */
   take({ config, term, log, progress }: Readonly<RaftState>): number[] {
     const keyOf = (member: number): string => `${config.id}@${term}→${member}`;

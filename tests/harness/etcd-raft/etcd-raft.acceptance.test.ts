@@ -1,7 +1,7 @@
 /**
- * Goal: TypeKV's Raft decides as etcd's raft does. Method: random scripts, whose outcomes on etcd's raft are recorded,
- * run on TypeKV's Raft. After each step all members must have the same role, term, vote, leader, commit index,
- * configuration and log. `etcd-differences.ts` lists what may differ.
+ * Goal: TypeKV's Raft makes the same decisions as etcd's raft. Method: run random scripts on TypeKV's Raft, and compare
+ * with the outcomes that were recorded on etcd's raft. After each step, each member must have the same role, term,
+ * vote, leader, commit index, configuration and log in both. `etcd-differences.ts` lists what may differ.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { ScriptRun } from './script-run';
 
 const SCRIPTS = splitScripts(gunzipSync(readFileSync(join(__dirname, RECORDED_FILE))).toString());
 
-/** Runs the commands of a recorded script. @returns them with their outcomes */
+/** Runs the commands of a recorded script. @returns the commands, each followed by its outcome */
 function replay([setup, ...lines]: readonly string[]): string[] {
   const run = new ScriptRun(setup!);
   return [

@@ -63,7 +63,7 @@ export class TranscriptGroup extends ManualRaftGroup<TranscriptNode> {
     });
   }
 
-  /** Ticks of one node. @returns those in which something happened */
+  /** Ticks one node. @returns lines for the ticks in which something happened */
   tick(id: number, ticks: number): string[] {
     const lines = Array.from({ length: ticks }, (_, i) =>
       under(
@@ -85,7 +85,10 @@ export class TranscriptGroup extends ManualRaftGroup<TranscriptNode> {
     return this.changes(describeStatus, () => [`delivered: ${this.deliverAll()}`]);
   }
 
-  /** Runs an action of a node, delivers all messages, and does the same with one tick. @returns only the outcome */
+  /**
+   * Runs an action on a node and delivers all messages. Then ticks the node once and delivers all messages again.
+   * @returns only the outcome
+   */
   conclude(id: number, action: (node: RaftNode) => void): string[] {
     return this.changes(describeStatus, () => {
       for (const step of [action, (node: RaftNode) => node.tick()]) {

@@ -8,7 +8,7 @@ import type { Entry, HardState } from '#kit/wire/raft';
 
 import { describeEntries, describeEntry } from './describe-node';
 
-/** One node of a group with its disk. It describes the work in each of its readies. */
+/** One node of a group, with its disk. It describes the work in each `Ready` that the node produces. */
 export class TranscriptNode implements RaftMember {
   driver: RaftDriver | undefined;
   private disk = new RaftDisk();
@@ -50,7 +50,7 @@ export class TranscriptNode implements RaftMember {
     return this.disk.applied.map(describeEntry).join(', ');
   }
 
-  /** Describes the changes that a ready makes to the disk. */
+  /** Describes the changes that a `Ready` makes to the disk. */
   describePersist({ hardState, entries }: Ready): string[] {
     const changes = [...this.changesOf(hardState), ...this.describeAppend(entries)];
     return changes.length === 0 ? [] : [`persists ${changes.join('; ')}`];

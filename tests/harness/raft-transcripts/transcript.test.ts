@@ -1,4 +1,7 @@
-/** Goal: scripts are run and written correctly. Method: small scripts, whose commands return their own text. */
+/**
+ * Goal: scripts are run and written correctly.
+ * Method: run small scripts whose commands return their own text.
+ */
 import { RaftScript } from './raft-script';
 import { transcribe } from './transcript';
 

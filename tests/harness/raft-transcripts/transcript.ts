@@ -2,13 +2,13 @@
 const LINE = '----';
 
 /**
- * Runs a script, and returns it with the transcript of its commands.
+ * Runs a script, and returns the script with the output of its commands filled in.
  *
- * A script is text in paragraphs. Lines that begin with `#` are comments. A paragraph may have commands, one per line;
- * then a line `----` follows, and the transcript of these commands, which is replaced. So a file can be run again, and
- * stays the same unless the behavior changed (as etcd's testdata).
+ * A script consists of paragraphs. Lines that begin with `#` are comments. A paragraph may have commands, one per line,
+ * followed by a line `----` and the commands' output. Each run replaces that output, so a file stays the same unless
+ * the behavior changed (like etcd's testdata).
  *
- * @param run runs one command, and returns its effects in lines; none of them is empty
+ * @param run runs one command, and returns its effects as non-empty lines
  */
 export function transcribe(script: string, run: (command: string) => readonly string[]): string {
   const paragraphs = script.trim().split(/\n{2,}/);

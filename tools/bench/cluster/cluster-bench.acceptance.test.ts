@@ -32,7 +32,8 @@ test(
         'TypeKV, its own client, 1 region',
         'TypeKV, its own client, 10 regions',
       ]);
-      // Three operations in four ways, and transactions in two; each with two numbers of clients.
+      // Three operations are measured in four configurations, and transactions in two. Each case runs with two client
+      // counts.
       expect(figures).toHaveLength((3 * 4 + 2) * 2);
       expect(figures.flatMap(({ failures }) => failures)).toEqual([]);
     } finally {

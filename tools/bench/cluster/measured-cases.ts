@@ -3,7 +3,7 @@ import type { MeasuredDatabase } from './measured-database';
 
 export type Operation = 'puts' | 'gets' | 'scans' | 'transactions';
 
-/** What one window measures. */
+/** A benchmark case. Each window (a short period of load) measures one case. */
 export interface MeasuredCase {
   readonly operation: Operation;
   readonly clients: number;

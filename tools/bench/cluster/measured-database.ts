@@ -2,7 +2,8 @@ export const VALUE = new Uint8Array(100).fill(0x76);
 export const SCANNED_ENTRIES = 20;
 
 /**
- * The operations that are measured. Each rejects if it was not acknowledged, or did not find what is in the database.
+ * The operations that are measured. Each rejects if it was not acknowledged, or if a read missed data that was written
+ * before.
  */
 export interface MeasuredDatabase {
   put(key: Uint8Array): Promise<void>;

@@ -1,6 +1,6 @@
 /**
- * Goal: a student can write a part in the browser, from the first edit to the points. Method: a page that is opened
- * from disk.
+ * Goal: a student can write a part in the browser, from the first edit to the points.
+ * Method: open the playground from disk in a browser, and use it as a student would.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Goal: the results in the playground are about the code and the part that it shows, and name the cause. Method: runs
- * between edits.
+ * Goal: the playground's results belong to the code and the part that are currently shown, and name the cause of a
+ * failure. Method: alternate between editing the code and running tests.
  */
 import type { Locator, Page } from 'playwright-core';
 

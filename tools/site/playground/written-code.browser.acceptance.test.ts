@@ -1,6 +1,6 @@
 /**
- * Goal: the playground never loses code that a student has written. Method: several tabs of one Chromium, archives, and
- * a folder.
+ * Goal: the playground never loses code that a student has written.
+ * Method: edit in several tabs of one Chromium, and exchange the code with archives and a local folder.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -59,7 +59,7 @@ async function openZip(tab: Page, files: Readonly<Record<string, string>>): Prom
     .setInputFiles({ name: 'labs.zip', mimeType: 'application/zip', buffer });
 }
 
-/** Answers the question about written code. @param replaced the files to select */
+/** Answers the dialog that asks before the student's code is overwritten. @param replaced the files to select */
 async function answer(tab: Page, button: 'Continue' | 'Cancel', replaced: readonly string[] = []): Promise<void> {
   for (const name of replaced) await tab.getByRole('dialog').getByRole('checkbox', { name }).check();
   await tab.getByRole('dialog').getByRole('button', { name: button }).click();

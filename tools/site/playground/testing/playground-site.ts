@@ -92,7 +92,7 @@ export class PlaygroundSite {
   }
 }
 
-/** Replaces the text of a file as a person does who pastes a text. */
+/** Replaces the text of a file by pasting, as a user would. */
 export async function paste(tab: Page, name: string, text: string): Promise<void> {
   await tab.getByRole('tab', { name }).click();
   await tab.getByRole('textbox', { name: 'Code' }).focus();
