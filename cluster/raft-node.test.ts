@@ -144,23 +144,18 @@ test('the slowest member is the one that is known to have the least', () => {
   expect(node.minMatch()).toBe(1);
 });
 
-test(
-  'a new leader tells everybody so at once, by the entry that begins its term; ' + 'without a log, by a heartbeat',
-  () => {
-    for (const [replicates, msgType] of [
-      [true, MessageType.MsgAppend],
-      [false, MessageType.MsgHeartbeat],
-    ] as const) {
-      const node = makeNode({ replicates });
-      node.campaign();
-      node.takeMessages();
-      node.step(from(2, MessageType.MsgRequestVoteResponse));
-      expect(node.takeMessages()).toEqual(
-        [2, 3].map((to) => expect.objectContaining({ msgType, from: 1, to, term: 1 })),
-      );
-    }
-  },
-);
+test('a new leader announces itself at once, by the entry that begins its term; without a log, by a heartbeat', () => {
+  for (const [replicates, msgType] of [
+    [true, MessageType.MsgAppend],
+    [false, MessageType.MsgHeartbeat],
+  ] as const) {
+    const node = makeNode({ replicates });
+    node.campaign();
+    node.takeMessages();
+    node.step(from(2, MessageType.MsgRequestVoteResponse));
+    expect(node.takeMessages()).toEqual([2, 3].map((to) => expect.objectContaining({ msgType, from: 1, to, term: 1 })));
+  }
+});
 
 test('a leader takes no append and no heartbeat of its own term, and a follower no answer to one', () => {
   const leader = makeLeader();
@@ -175,22 +170,18 @@ test('a leader takes no append and no heartbeat of its own term, and a follower 
   expect(follower.hasReady()).toBe(false);
 });
 
-test(
-  'a follower commits up to an entry that another node knows to be committed, if it has that entry; ' +
-    'a leader does not',
-  () => {
-    const [follower, leader] = [makeNode(), makeLeader()];
-    const entries = [1, 1, 2].map((term, i) => makeEntry(term, i + 1, bytesOf('x')));
-    follower.step(from(2, MessageType.MsgAppend, { term: 2, entries }));
-    const learn = (index: number, term: number): number => {
-      follower.learnCommitted({ index, term });
-      return follower.status().commit;
-    };
-    expect([learn(3, 3), learn(4, 2), learn(2, 1), learn(1, 1), learn(3, 2)]).toEqual([0, 0, 2, 2, 3]);
-    leader.learnCommitted({ index: 1, term: 1 });
-    expect(leader.status().commit).toBe(0);
-  },
-);
+test('a follower commits up to an entry that another node knows is committed, if it has it; a leader does not', () => {
+  const [follower, leader] = [makeNode(), makeLeader()];
+  const entries = [1, 1, 2].map((term, i) => makeEntry(term, i + 1, bytesOf('x')));
+  follower.step(from(2, MessageType.MsgAppend, { term: 2, entries }));
+  const learn = (index: number, term: number): number => {
+    follower.learnCommitted({ index, term });
+    return follower.status().commit;
+  };
+  expect([learn(3, 3), learn(4, 2), learn(2, 1), learn(1, 1), learn(3, 2)]).toEqual([0, 0, 2, 2, 3]);
+  leader.learnCommitted({ index: 1, term: 1 });
+  expect(leader.status().commit).toBe(0);
+});
 
 test('without replication, append responses and appends reach no function of part 2ab', () => {
   const leader = makeLeader({ replicates: false });
@@ -308,19 +299,15 @@ describe('pre-vote', () => {
     expect(node.status()).toMatchObject({ role: 'candidate', term: 1 });
   });
 
-  test(
-    'the target of a transfer gets a vote also from a node that does not know it yet; ' +
-      'any other node that is no member is ignored',
-    () => {
-      const node = makeNode({ preVote: 'asks', checkQuorum: true, changesMembers: true });
-      node.step(from(2, MessageType.MsgHeartbeat));
-      node.takeMessages();
-      node.step(from(4, MessageType.MsgRequestVote, { term: 2 }));
-      expect(node.takeMessages()).toEqual([]);
-      node.step(from(4, MessageType.MsgRequestVote, { term: 2, context: TRANSFER_CONTEXT }));
-      expect(node.status()).toMatchObject({ term: 2, vote: 4 });
-    },
-  );
+  test('a transfer target gets a vote even from a node that does not know it; other non-members are ignored', () => {
+    const node = makeNode({ preVote: 'asks', checkQuorum: true, changesMembers: true });
+    node.step(from(2, MessageType.MsgHeartbeat));
+    node.takeMessages();
+    node.step(from(4, MessageType.MsgRequestVote, { term: 2 }));
+    expect(node.takeMessages()).toEqual([]);
+    node.step(from(4, MessageType.MsgRequestVote, { term: 2, context: TRANSFER_CONTEXT }));
+    expect(node.status()).toMatchObject({ term: 2, vote: 4 });
+  });
 
   test('needs the quorum check', () => {
     expect(() => makeNode({ preVote: 'answers' })).toThrow(/preVote 'answers' needs checkQuorum/);

@@ -69,25 +69,22 @@ test('a transaction ends without an effect when its connection ends', async () =
   expect(await other.query('INSERT INTO t VALUES (1)')).toMatchObject({ affectedRows: 1 });
 });
 
-test(
-  'with a password, only clients that know it can log in, and only with TLS if the server has ' + 'a certificate',
-  async () => {
-    const authority = new TestAuthority();
-    try {
-      const port = await startServer({ password: 'secret', identity: authority.security('IP:127.0.0.1').identity! });
-      await expect(login(port, { password: 'secret' })).rejects.toMatchObject({ code: 3159 });
-      await expect(login(port, { password: 'wrong', isEncrypted: true })).rejects.toMatchObject({
-        code: 1045,
-        sqlState: '28000',
-      });
-      await expect(login(port, { isEncrypted: true })).rejects.toMatchObject({ code: 1045 });
-      const client = await login(port, { password: 'secret', isEncrypted: true });
-      expect((await client.query('SELECT 1')).rows).toEqual([['1']]);
-    } finally {
-      authority.remove();
-    }
-  },
-);
+test('with a password, only clients with it log in, and only with TLS if the server has a certificate', async () => {
+  const authority = new TestAuthority();
+  try {
+    const port = await startServer({ password: 'secret', identity: authority.security('IP:127.0.0.1').identity! });
+    await expect(login(port, { password: 'secret' })).rejects.toMatchObject({ code: 3159 });
+    await expect(login(port, { password: 'wrong', isEncrypted: true })).rejects.toMatchObject({
+      code: 1045,
+      sqlState: '28000',
+    });
+    await expect(login(port, { isEncrypted: true })).rejects.toMatchObject({ code: 1045 });
+    const client = await login(port, { password: 'secret', isEncrypted: true });
+    expect((await client.query('SELECT 1')).rows).toEqual([['1']]);
+  } finally {
+    authority.remove();
+  }
+});
 
 test('before the login, a long packet ends the connection', async () => {
   const socket = connect(await startServer(), '127.0.0.1');

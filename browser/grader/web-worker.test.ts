@@ -51,18 +51,15 @@ function startTask(spinSeconds?: number): SilentTask {
   return { worker, threads, wait, end: worker.run({} as GradeTask, () => undefined, undefined, spinSeconds) };
 }
 
-test(
-  'code that does not pause is ended after 10 s, and after 6 s if the grade has already ' + 'found such code',
-  async () => {
-    for (const [spinSeconds, seconds] of [[undefined, 10] as const, [1, 6] as const]) {
-      const { worker, wait, end } = startTask(spinSeconds);
-      wait(seconds);
-      expect(worker.gone).toBe(false);
-      wait(1);
-      expect(await end).toEqual({ kind: 'died', death: { kind: 'silent', seconds } });
-    }
-  },
-);
+test('code that does not pause is ended after 10 s, and after 6 s if the grade has found such code', async () => {
+  for (const [spinSeconds, seconds] of [[undefined, 10] as const, [1, 6] as const]) {
+    const { worker, wait, end } = startTask(spinSeconds);
+    wait(seconds);
+    expect(worker.gone).toBe(false);
+    wait(1);
+    expect(await end).toEqual({ kind: 'died', death: { kind: 'silent', seconds } });
+  }
+});
 
 test('a probe says early where the code does not pause, and the task still has its 10 s', async () => {
   const { worker, threads, wait, end } = startTask();

@@ -21,8 +21,8 @@ export function evaluate(file: string, expression: string): unknown {
   // An indirect call, so that the code sees only global names.
   const evaluateGlobally = eval;
   if (round !== undefined) {
-    const code =
-      `(function (typekvRound) { return ${withRounds(expression, 'typekvRound()')}\n})\n` + `//# sourceURL=${file}`;
+    const counted = withRounds(expression, 'typekvRound()');
+    const code = `(function (typekvRound) { return ${counted}\n})\n//# sourceURL=${file}`;
     return (evaluateGlobally(code) as (called: () => void) => unknown)(round);
   }
   return evaluateGlobally(`${expression}\n//# sourceURL=${file}`) as unknown;

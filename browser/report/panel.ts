@@ -42,8 +42,8 @@ export class Panel {
     this.panel.replaceChildren(this.stepper(index), this.now(index), ...this.states(index), ...this.around(index));
     if (this.view.selected === undefined) return;
     const { actor } = this.view.events[index]!;
-    this.live.textContent =
-      `${actorLabel(actor)} at ${this.view.placeOf(index)}: ` + `${describeEvent(this.view.run, index)}`;
+    const description = describeEvent(this.view.run, index);
+    this.live.textContent = `${actorLabel(actor)} at ${this.view.placeOf(index)}: ${description}`;
   }
 
   private stepper(index: number): HTMLElement {

@@ -128,21 +128,17 @@ test('a feed that begins before the safe point of garbage collection says that c
   await expect(cluster.clock.run(reader.next())).rejects.toThrow('may be missing');
 });
 
-test(
-  'a feed ends if garbage collection has deleted versions since its last call, and does not take them for ' +
-    'deleted keys',
-  async () => {
-    const cluster = await MemoryCluster.started();
-    const client = cluster.client();
-    let safePoint = 0n;
-    const reader = readerOf(cluster, { safePoint: async () => safePoint });
-    await cluster.clock.run(reader.next());
-    await write({ cluster, client }, 'a', '1');
-    await write({ cluster, client }, 'a', '2');
-    const collector = new GarbageCollector(cluster.options({ lifetimeMs: 1_000 }), {
-      updateGcSafePoint: async (next) => (safePoint = next),
-    });
-    await cluster.clock.run(collector.collect());
-    await expect(cluster.clock.run(reader.next())).rejects.toThrow('may be missing');
-  },
-);
+test('a feed ends if versions were collected since its last call, and does not report them as deletes', async () => {
+  const cluster = await MemoryCluster.started();
+  const client = cluster.client();
+  let safePoint = 0n;
+  const reader = readerOf(cluster, { safePoint: async () => safePoint });
+  await cluster.clock.run(reader.next());
+  await write({ cluster, client }, 'a', '1');
+  await write({ cluster, client }, 'a', '2');
+  const collector = new GarbageCollector(cluster.options({ lifetimeMs: 1_000 }), {
+    updateGcSafePoint: async (next) => (safePoint = next),
+  });
+  await cluster.clock.run(collector.collect());
+  await expect(cluster.clock.run(reader.next())).rejects.toThrow('may be missing');
+});

@@ -67,20 +67,17 @@ test('between two tries it waits longer each time', async () => {
   expect(cluster.now).toBe(4 * cluster.callMs + 5 + 10 + 20);
 });
 
-test(
-  'a write that was refused until the deadline has changed nothing, and says so; ' + 'of a read nothing is known',
-  async () => {
-    for (const [what, kind] of [
-      ['put', 'refused'],
-      ['get', 'unknown'],
-    ] as const) {
-      const cluster = new ScriptedCluster([NO_LEADER], { timeoutMs: 2_000 });
-      expect(await cluster.client[what](KEY)).toEqual({ kind });
-      expect(cluster.now).toBeGreaterThanOrEqual(2_000);
-      expect(cluster.now).toBeLessThan(2_000 + 500);
-    }
-  },
-);
+test('a write refused until the deadline has changed nothing, and says so; of a read nothing is known', async () => {
+  for (const [what, kind] of [
+    ['put', 'refused'],
+    ['get', 'unknown'],
+  ] as const) {
+    const cluster = new ScriptedCluster([NO_LEADER], { timeoutMs: 2_000 });
+    expect(await cluster.client[what](KEY)).toEqual({ kind });
+    expect(cluster.now).toBeGreaterThanOrEqual(2_000);
+    expect(cluster.now).toBeLessThan(2_000 + 500);
+  }
+});
 
 test('no try takes longer than a try may, nor than is left of the call', async () => {
   const cluster = new ScriptedCluster(['unknown'], { timeoutMs: 700, tryTimeoutMs: 300 });

@@ -95,24 +95,21 @@ test('the scheduler has little work while a region has no leader, however many r
   expect(cluster.lookups).toBeLessThanOrEqual(1 + 3);
 });
 
-test(
-  'the old peers are still asked while the scheduler does not answer, or has not heard of the ' + 'newest change',
-  async () => {
-    for (const region of [
-      new Unavailable('the scheduler is down'),
-      { ...OLD, regionEpoch: { confVer: 0, version: 1 }, peers: MOVED.peers },
-    ]) {
-      const cluster = new MovingRegion('refused');
-      await cluster.calls('get');
-      Object.assign(cluster, { leader: 0, region });
-      const call = cluster.calls('get');
-      await cluster.clock.run(cluster.clock.sleep(8_000));
-      cluster.leader = 3;
-      expect(await call).toEqual(['answered']);
-      expect(cluster.lookups).toBeGreaterThan(1);
-    }
-  },
-);
+test('the old peers are still asked while the scheduler does not answer, or lacks the newest change', async () => {
+  for (const region of [
+    new Unavailable('the scheduler is down'),
+    { ...OLD, regionEpoch: { confVer: 0, version: 1 }, peers: MOVED.peers },
+  ]) {
+    const cluster = new MovingRegion('refused');
+    await cluster.calls('get');
+    Object.assign(cluster, { leader: 0, region });
+    const call = cluster.calls('get');
+    await cluster.clock.run(cluster.clock.sleep(8_000));
+    cluster.leader = 3;
+    expect(await call).toEqual(['answered']);
+    expect(cluster.lookups).toBeGreaterThan(1);
+  }
+});
 
 test('an error of the scheduler itself reaches a caller', async () => {
   const cluster = new MovingRegion('refused');

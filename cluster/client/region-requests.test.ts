@@ -34,30 +34,24 @@ test('a response after an attempt without an answer says so: the first attempt m
   }
 });
 
-test(
-  'a request that a store finds invalid is an error, but not if an earlier attempt may have ' + 'taken effect',
-  async () => {
-    const invalid: ScriptedAnswer = new RequestRefused('InvalidArgument: no');
-    await expect(new ScriptedCluster([NO_LEADER, invalid]).requests.send('kvCommit', KEY, commit)).rejects.toThrow(
-      RequestRefused,
-    );
-    const cluster = new ScriptedCluster(['unknown', invalid]);
-    expect(await cluster.requests.send('kvCommit', KEY, commit)).toEqual({ kind: 'unknown' });
-    expect(cluster.calls).toHaveLength(2);
-  },
-);
+test('a request found invalid is an error, but not if an earlier attempt may be applied', async () => {
+  const invalid: ScriptedAnswer = new RequestRefused('InvalidArgument: no');
+  await expect(new ScriptedCluster([NO_LEADER, invalid]).requests.send('kvCommit', KEY, commit)).rejects.toThrow(
+    RequestRefused,
+  );
+  const cluster = new ScriptedCluster(['unknown', invalid]);
+  expect(await cluster.requests.send('kvCommit', KEY, commit)).toEqual({ kind: 'unknown' });
+  expect(cluster.calls).toHaveLength(2);
+});
 
-test(
-  'the sender can end a request whose region has changed, and learns whether an attempt may have ' + 'taken effect',
-  async () => {
-    const once = () => {
-      let attempts = 0;
-      return (context: Context) => (++attempts > 1 ? undefined : commit(context));
-    };
-    expect(await new ScriptedCluster([NO_LEADER]).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'refused' });
-    expect(await new ScriptedCluster(['unknown']).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'unknown' });
-  },
-);
+test('the sender can end a request after a region change, and learns if an attempt may have taken effect', async () => {
+  const once = () => {
+    let attempts = 0;
+    return (context: Context) => (++attempts > 1 ? undefined : commit(context));
+  };
+  expect(await new ScriptedCluster([NO_LEADER]).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'refused' });
+  expect(await new ScriptedCluster(['unknown']).requests.send('kvCommit', KEY, once())).toEqual({ kind: 'unknown' });
+});
 
 test.each<['refused' | 'unknown', string, ScriptedAnswer[]]>([
   ['refused', 'all attempts were refused', [NO_LEADER]],

@@ -11,14 +11,10 @@ test('answers that become slower are waited for', () => {
   expect(timeout.next(0)).toBe(1_000);
 });
 
-test(
-  'if the cluster is slow at once, the attempts of a request become longer, but not the second one: ' +
-    'the first store may be paused',
-  () => {
-    const timeout = new TryTimeout(1_000, 5_000);
-    expect([0, 1, 2, 3, 4, 5].map((lost) => timeout.next(lost))).toEqual([1_000, 1_000, 2_000, 4_000, 5_000, 5_000]);
-  },
-);
+test('if the cluster is slow at once, attempts get longer, but not the second: the first store may be paused', () => {
+  const timeout = new TryTimeout(1_000, 5_000);
+  expect([0, 1, 2, 3, 4, 5].map((lost) => timeout.next(lost))).toEqual([1_000, 1_000, 2_000, 4_000, 5_000, 5_000]);
+});
 
 test('the time is fixed if the minimum is the maximum', () => {
   const timeout = new TryTimeout(1_000, 1_000);

@@ -24,41 +24,37 @@ async function withRawData(): Promise<MemoryCluster> {
   return cluster;
 }
 
-test(
-  'among raw data, transactions read and write their own keys, end those of crashed clients, and old ' +
-    'versions are deleted',
-  async () => {
-    const cluster = await withRawData();
-    const client = cluster.client(OPTIONS);
-    const run = async (): Promise<void> => {
-      for (const value of ['1', '2']) {
-        const writer = await client.begin();
-        put(writer, 'abc', value);
-        expect(await writer.commit()).toMatchObject({ kind: 'committed' });
-      }
-      cluster.fault = ({ method }) => (method === 'kvPrewrite' ? undefined : 'request lost');
-      const crashed = await client.begin();
-      put(crashed, 'bd', 'never committed');
-      void crashed.commit();
-      await cluster.clock.sleep(30_000);
-      cluster.fault = () => undefined;
+test('among raw data, transactions use their own keys, end crashed ones, and old versions are deleted', async () => {
+  const cluster = await withRawData();
+  const client = cluster.client(OPTIONS);
+  const run = async (): Promise<void> => {
+    for (const value of ['1', '2']) {
+      const writer = await client.begin();
+      put(writer, 'abc', value);
+      expect(await writer.commit()).toMatchObject({ kind: 'committed' });
+    }
+    cluster.fault = ({ method }) => (method === 'kvPrewrite' ? undefined : 'request lost');
+    const crashed = await client.begin();
+    put(crashed, 'bd', 'never committed');
+    void crashed.commit();
+    await cluster.clock.sleep(30_000);
+    cluster.fault = () => undefined;
 
-      const reader = await client.begin();
-      put(reader, 'e');
-      reader.delete(bytesOf('a'));
-      expect(textOf(await reader.scan({ limit: 99 }))).toBe('b=2 c=2 e=new');
-      expect(textOf(await reader.scan({ start: bytesOf('b'), end: bytesOf('c'), limit: 99 }))).toBe('b=2');
-      expect([await get(reader, 'a'), await get(reader, 'b'), await get(reader, 'e')]).toEqual([undefined, '2', 'new']);
-      reader.rollback();
+    const reader = await client.begin();
+    put(reader, 'e');
+    reader.delete(bytesOf('a'));
+    expect(textOf(await reader.scan({ limit: 99 }))).toBe('b=2 c=2 e=new');
+    expect(textOf(await reader.scan({ start: bytesOf('b'), end: bytesOf('c'), limit: 99 }))).toBe('b=2');
+    expect([await get(reader, 'a'), await get(reader, 'b'), await get(reader, 'e')]).toEqual([undefined, '2', 'new']);
+    reader.rollback();
 
-      await new GarbageCollector(cluster.options(OPTIONS), { updateGcSafePoint: async (next) => next }).collect();
-      expect((await cluster.store.records('write')).filter((record) => record !== 'other data')).toHaveLength(3);
-      expect((await cluster.store.records('lock')).filter((record) => record !== 'other data')).toEqual([]);
-    };
-    await cluster.clock.run(run());
-    expect((await cluster.store.records()).filter((record) => record === 'other data')).toHaveLength(12);
-  },
-);
+    await new GarbageCollector(cluster.options(OPTIONS), { updateGcSafePoint: async (next) => next }).collect();
+    expect((await cluster.store.records('write')).filter((record) => record !== 'other data')).toHaveLength(3);
+    expect((await cluster.store.records('lock')).filter((record) => record !== 'other data')).toEqual([]);
+  };
+  await cluster.clock.run(run());
+  expect((await cluster.store.records()).filter((record) => record === 'other data')).toHaveLength(12);
+});
 
 test('all keys with the prefix are stored after the raw keys', () => {
   const keys = new KeySpace(TRANSACTION_PREFIX);

@@ -54,23 +54,20 @@ test('a store that restarts and does not hear the leader yet does not end its te
   expect(leads(cluster, 1)).toBe(true);
 });
 
-test(
-  'without its leader, a region has another one after one election timeout, whichever ' + 'store asks first',
-  async () => {
-    for (const isBehind of [2, 3]) {
-      const cluster = await started();
-      await cluster.elect(1);
-      await ticks(cluster, 5);
-      cluster.passes = without(isBehind);
-      await cluster.put(REGION, 'a', '1');
-      cluster.passes = without(1);
-      const term = termOf(cluster, 1);
-      const ahead = 5 - isBehind;
-      await cluster.until(() => leads(cluster, ahead), 22);
-      expect(termOf(cluster, ahead)).toBe(term + 1);
-    }
-  },
-);
+test('without its leader, a region has a new one after one election timeout, whichever store asks first', async () => {
+  for (const isBehind of [2, 3]) {
+    const cluster = await started();
+    await cluster.elect(1);
+    await ticks(cluster, 5);
+    cluster.passes = without(isBehind);
+    await cluster.put(REGION, 'a', '1');
+    cluster.passes = without(1);
+    const term = termOf(cluster, 1);
+    const ahead = 5 - isBehind;
+    await cluster.until(() => leads(cluster, ahead), 22);
+    expect(termOf(cluster, ahead)).toBe(term + 1);
+  }
+});
 
 test('a region that hibernates has a new leader sooner than after two election timeouts', async () => {
   const cluster = await started({ hibernateTicks: 6 });

@@ -37,12 +37,9 @@ async function progressOf(maxBytes: number, ...sizes: readonly number[]): Promis
   return seen;
 }
 
-test(
-  'large commands begin in their order, as far as there is room; ' + 'one that is too large for it is alone',
-  async () => {
-    expect(await progressOf(10, 4, 6, 1, 20, 3)).toEqual([[0, 1], [1, 2], [2], [3], [4]]);
-  },
-);
+test('large commands begin in their order, while there is room; one that is too large for it is alone', async () => {
+  expect(await progressOf(10, 4, 6, 1, 20, 3)).toEqual([[0, 1], [1, 2], [2], [3], [4]]);
+});
 
 test('a command that fails makes room', async () => {
   const commands = new LargeCommands(10, runtime);

@@ -77,48 +77,41 @@ test.each([
   expect(header?.error?.message).toContain(message);
 });
 
-test(
-  'ScatterRegion moves a peer to a store that has none of the region, and GetOperator tells ' + 'how far that is',
-  async () => {
-    const { scheduler } = await startedCluster(4);
-    const before = sampleInfo({ id: 11, range: ['', ''] });
-    await report(scheduler, before);
-    const operator = () => scheduler.getOperator({ header: HEADER, regionId: 11 });
-    expect((await operator()).header?.error?.type).toBe(SchedulerErrorType.REGION_NOT_FOUND);
-    const scatter = { header: HEADER, regionId: 11, region: undefined, leader: undefined };
-    expect(await scheduler.scatterRegion(scatter)).toEqual({ header: HEADER });
-    expect(await operator()).toMatchObject({
-      desc: bytesOf('scatter-region'),
-      kind: bytesOf('region'),
-      status: OperatorStatus.RUNNING,
-    });
-    expect((await report(scheduler, before)).changePeer?.peer?.storeId).toBe(4);
-    const { confVer, version } = before.region.regionEpoch!;
-    await report(scheduler, {
-      ...before,
-      region: { ...before.region, regionEpoch: { confVer: confVer + 5, version } },
-    });
-    expect((await operator()).status).toBe(OperatorStatus.CANCEL);
-    expect((await scheduler.scatterRegion({ ...scatter, regionId: 99 })).header?.error?.type).toBe(
-      SchedulerErrorType.REGION_NOT_FOUND,
-    );
-  },
-);
+test('ScatterRegion moves a peer to a store without the region, and GetOperator tells the progress', async () => {
+  const { scheduler } = await startedCluster(4);
+  const before = sampleInfo({ id: 11, range: ['', ''] });
+  await report(scheduler, before);
+  const operator = () => scheduler.getOperator({ header: HEADER, regionId: 11 });
+  expect((await operator()).header?.error?.type).toBe(SchedulerErrorType.REGION_NOT_FOUND);
+  const scatter = { header: HEADER, regionId: 11, region: undefined, leader: undefined };
+  expect(await scheduler.scatterRegion(scatter)).toEqual({ header: HEADER });
+  expect(await operator()).toMatchObject({
+    desc: bytesOf('scatter-region'),
+    kind: bytesOf('region'),
+    status: OperatorStatus.RUNNING,
+  });
+  expect((await report(scheduler, before)).changePeer?.peer?.storeId).toBe(4);
+  const { confVer, version } = before.region.regionEpoch!;
+  await report(scheduler, {
+    ...before,
+    region: { ...before.region, regionEpoch: { confVer: confVer + 5, version } },
+  });
+  expect((await operator()).status).toBe(OperatorStatus.CANCEL);
+  expect((await scheduler.scatterRegion({ ...scatter, regionId: 99 })).header?.error?.type).toBe(
+    SchedulerErrorType.REGION_NOT_FOUND,
+  );
+});
 
-test(
-  'a region neither moves nor splits as long as one of its stores has not registered: ' +
-    'it may run an earlier release, which cannot do that',
-  async () => {
-    const { scheduler } = await startedCluster(2);
-    const info = sampleInfo({ stores: [1, 2, 3, 4] });
-    const split = () => scheduler.askSplit({ header: HEADER, region: info.region });
-    const join = (id: number) =>
-      scheduler.putStore({ header: HEADER, store: { id, address: `store-${id}`, state: StoreState.Up } });
-    await join(4);
-    expect(await report(scheduler, info)).toEqual(expect.not.objectContaining({ changePeer: expect.anything() }));
-    expect((await split()).header?.error?.message).toContain('store 3 has not registered');
-    await join(3);
-    expect(await report(scheduler, info)).toMatchObject({ transferLeader: expect.anything() });
-    expect((await split()).newPeerIds).toHaveLength(4);
-  },
-);
+test('a region neither moves nor splits while a store of it, maybe of an older release, is unregistered', async () => {
+  const { scheduler } = await startedCluster(2);
+  const info = sampleInfo({ stores: [1, 2, 3, 4] });
+  const split = () => scheduler.askSplit({ header: HEADER, region: info.region });
+  const join = (id: number) =>
+    scheduler.putStore({ header: HEADER, store: { id, address: `store-${id}`, state: StoreState.Up } });
+  await join(4);
+  expect(await report(scheduler, info)).toEqual(expect.not.objectContaining({ changePeer: expect.anything() }));
+  expect((await split()).header?.error?.message).toContain('store 3 has not registered');
+  await join(3);
+  expect(await report(scheduler, info)).toMatchObject({ transferLeader: expect.anything() });
+  expect((await split()).newPeerIds).toHaveLength(4);
+});

@@ -52,22 +52,19 @@ function report(cluster: ModelCluster, reports: readonly number[]): void {
 }
 
 describe.each([false, true])('with learners: %s', (hasLearners) => {
-  test(
-    'from a random placement the cluster becomes balanced within a bounded number of orders, and ' + 'then stays still',
-    () => {
-      fc.assert(
-        fc.property(anyRegions, anyReports, (regions, reports) => {
-          const cluster = new ModelCluster(STORES, regions, { minRegionSize: 1 }, hasLearners);
-          report(cluster, reports);
-          settle(cluster);
-          const settled = cluster.orders.length;
-          report(cluster, reports);
-          expect(cluster.orders.length).toBe(settled);
-        }),
-        { seed: 18, numRuns: 15 },
-      );
-    },
-  );
+  test('from a random placement the cluster is balanced in a bounded number of orders, and then stays still', () => {
+    fc.assert(
+      fc.property(anyRegions, anyReports, (regions, reports) => {
+        const cluster = new ModelCluster(STORES, regions, { minRegionSize: 1 }, hasLearners);
+        report(cluster, reports);
+        settle(cluster);
+        const settled = cluster.orders.length;
+        report(cluster, reports);
+        expect(cluster.orders.length).toBe(settled);
+      }),
+      { seed: 18, numRuns: 15 },
+    );
+  });
 
   test('a store that is added empty gets its share of the regions, one move per region', () => {
     const regions: ModelRegion[] = Array.from({ length: 12 }, () => ({ size: 10, stores: [1, 2, 3] }));

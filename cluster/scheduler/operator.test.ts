@@ -28,25 +28,21 @@ const TRANSFER: Operator = {
 };
 const everyone = () => true;
 
-test(
-  'a move adds the new peer, waits until it has caught up, transfers the leadership to it, and removes ' +
-    'the old peer',
-  () => {
-    const orders = [
-      START,
-      sampleInfo({ stores: [1, 2, 3, 4], confVer: 2, pending: [4] }),
-      sampleInfo({ stores: [1, 2, 3, 4], confVer: 2 }),
-      sampleInfo({ stores: [4, 1, 2, 3], confVer: 2 }),
-    ].map((info) => nextOrder(MOVE, info, everyone));
-    expect(orders).toEqual([
-      { changePeer: { peer: NEW, changeType: ConfChangeType.AddNode } },
-      {},
-      { transferLeader: { peer: NEW } },
-      { changePeer: { peer: OLD, changeType: ConfChangeType.RemoveNode } },
-    ]);
-    expect(isDone(MOVE, sampleInfo({ stores: [4, 2, 3], confVer: 3 }))).toBe(true);
-  },
-);
+test('a move adds the new peer, waits until it catches up, transfers leadership to it, and drops the old one', () => {
+  const orders = [
+    START,
+    sampleInfo({ stores: [1, 2, 3, 4], confVer: 2, pending: [4] }),
+    sampleInfo({ stores: [1, 2, 3, 4], confVer: 2 }),
+    sampleInfo({ stores: [4, 1, 2, 3], confVer: 2 }),
+  ].map((info) => nextOrder(MOVE, info, everyone));
+  expect(orders).toEqual([
+    { changePeer: { peer: NEW, changeType: ConfChangeType.AddNode } },
+    {},
+    { transferLeader: { peer: NEW } },
+    { changePeer: { peer: OLD, changeType: ConfChangeType.RemoveNode } },
+  ]);
+  expect(isDone(MOVE, sampleInfo({ stores: [4, 2, 3], confVer: 3 }))).toBe(true);
+});
 
 describe('with learners', () => {
   const withLearners: Operator = { ...MOVE, usesLearners: true };

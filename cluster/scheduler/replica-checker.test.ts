@@ -44,19 +44,15 @@ test('a region with too few peers gets one on the emptiest store that is up and 
   expect(planOf({ stores: [1, 5] }, { down: [4] })).toEqual({ regionId: 1, purpose: 'add replica', addOn: 3 });
 });
 
-test(
-  'of too many peers, one on a store that is down is removed first, then a pending one, then one on a leaving ' +
-    'store, then the fullest',
-  () => {
-    const removedStores = [
-      planOf({ stores: [1, 2, 3, 4], pending: [3] }, { down: [4], leaving: [2] }),
-      planOf({ stores: [1, 2, 3, 4], pending: [3] }, { leaving: [2] }),
-      planOf({ stores: [1, 2, 3, 4] }, { leaving: [2] }),
-      planOf({ stores: [2, 1, 3, 4] }),
-    ].map((plan) => plan?.remove?.storeId);
-    expect(removedStores).toEqual([4, 3, 2, 1]);
-  },
-);
+test('surplus peers are removed in this order: on a down store, pending, on a leaving store, on the fullest', () => {
+  const removedStores = [
+    planOf({ stores: [1, 2, 3, 4], pending: [3] }, { down: [4], leaving: [2] }),
+    planOf({ stores: [1, 2, 3, 4], pending: [3] }, { leaving: [2] }),
+    planOf({ stores: [1, 2, 3, 4] }, { leaving: [2] }),
+    planOf({ stores: [2, 1, 3, 4] }),
+  ].map((plan) => plan?.remove?.storeId);
+  expect(removedStores).toEqual([4, 3, 2, 1]);
+});
 
 test('a peer on a store that is down is removed, if another store can take one and the others have a majority', () => {
   const region = { stores: [1, 2, 3] };

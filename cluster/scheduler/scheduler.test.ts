@@ -70,24 +70,20 @@ test('a store changes its address, and is not listed any more as a tombstone, wh
   expect(await client.getStore(9)).toBeUndefined();
 });
 
-test(
-  'a store that was told to leave still leaves after it has restarted, however often it registers, and also with ' +
-    'another scheduler',
-  async () => {
-    const engine = await CrashingEngine.opened();
-    const client = await clientOn(engine);
-    for (const id of [1, 2]) if (!(await client.bootstrap(store(id)))) await client.putStore(store(id));
-    await client.putStore(store(2, { state: StoreState.Offline }));
-    const restarted = store(2, { address: 'elsewhere' });
-    expect(await client.bootstrap(restarted)).toBe(false);
-    const successor = await clientOn(engine);
-    // An answer was lost, so the store registers again.
-    for (const scheduler of [client, client, successor]) {
-      await scheduler.putStore(restarted);
-      expect(await scheduler.getStore(2)).toEqual({ ...restarted, state: StoreState.Offline });
-    }
-  },
-);
+test('a store told to leave still leaves after a restart, repeated registrations, or a new scheduler', async () => {
+  const engine = await CrashingEngine.opened();
+  const client = await clientOn(engine);
+  for (const id of [1, 2]) if (!(await client.bootstrap(store(id)))) await client.putStore(store(id));
+  await client.putStore(store(2, { state: StoreState.Offline }));
+  const restarted = store(2, { address: 'elsewhere' });
+  expect(await client.bootstrap(restarted)).toBe(false);
+  const successor = await clientOn(engine);
+  // An answer was lost, so the store registers again.
+  for (const scheduler of [client, client, successor]) {
+    await scheduler.putStore(restarted);
+    expect(await scheduler.getStore(2)).toEqual({ ...restarted, state: StoreState.Offline });
+  }
+});
 
 test('a region is as large as before until its new leader has measured it', async () => {
   const client = await startedCluster();
@@ -117,22 +113,19 @@ test('a region is found by key, by id and in a scan after its heartbeat', async 
   expect(await client.scanRegions({ startKey: bytesOf('m'), endKey: EMPTY_BYTES, limit: 9 })).toEqual([expected[1]]);
 });
 
-test(
-  'a region with too few peers is ordered to add one, with the same id in every heartbeat ' + 'until it has it',
-  async () => {
-    const client = await startedCluster();
-    const info = sampleInfo({ stores: [1, 2] });
-    const order = await orderAfter(client, info);
-    expect(order).toMatchObject({ regionId: 1, regionEpoch: info.region.regionEpoch, targetPeer: info.leader });
-    expect(order?.changePeer).toEqual({
-      peer: { id: expect.any(Number) as number, storeId: 3 },
-      changeType: ConfChangeType.AddNode,
-    });
-    expect((await orderAfter(client, info))?.changePeer).toEqual(order?.changePeer);
-    const added = sampleInfo({ stores: [1, 2, 3], confVer: 2 });
-    expect(await orderAfter(client, added)).toMatchObject({ changePeer: undefined, transferLeader: undefined });
-  },
-);
+test('a region with too few peers is told to add one, with the same id in each heartbeat until it has it', async () => {
+  const client = await startedCluster();
+  const info = sampleInfo({ stores: [1, 2] });
+  const order = await orderAfter(client, info);
+  expect(order).toMatchObject({ regionId: 1, regionEpoch: info.region.regionEpoch, targetPeer: info.leader });
+  expect(order?.changePeer).toEqual({
+    peer: { id: expect.any(Number) as number, storeId: 3 },
+    changeType: ConfChangeType.AddNode,
+  });
+  expect((await orderAfter(client, info))?.changePeer).toEqual(order?.changePeer);
+  const added = sampleInfo({ stores: [1, 2, 3], confVer: 2 });
+  expect(await orderAfter(client, added)).toMatchObject({ changePeer: undefined, transferLeader: undefined });
+});
 
 test('heartbeats that arrive together get the same order', async () => {
   const client = await startedCluster();
@@ -152,19 +145,15 @@ test('a stale or invalid heartbeat gets no order', async () => {
   expect((await client.getRegionById(1))?.region.regionEpoch?.version).toBe(2);
 });
 
-test(
-  'a split gets an id for the new region and one for each peer, but not with an old epoch or for an ' +
-    'unknown region',
-  async () => {
-    const client = await startedCluster();
-    const { region } = sampleInfo({ version: 2 });
-    await expect(client.askSplit(region)).rejects.toMatchObject({ code: 'InvalidArgument' });
-    await orderAfter(client, sampleInfo({ version: 2 }));
-    const { newRegionId, newPeerIds } = await client.askSplit(region);
-    expect(new Set([newRegionId, ...newPeerIds]).size).toBe(4);
-    await expect(client.askSplit(sampleInfo({ version: 1 }).region)).rejects.toMatchObject({ code: 'InvalidArgument' });
-  },
-);
+test('a split gets ids for the new region and its peers, but not with an old epoch or an unknown region', async () => {
+  const client = await startedCluster();
+  const { region } = sampleInfo({ version: 2 });
+  await expect(client.askSplit(region)).rejects.toMatchObject({ code: 'InvalidArgument' });
+  await orderAfter(client, sampleInfo({ version: 2 }));
+  const { newRegionId, newPeerIds } = await client.askSplit(region);
+  expect(new Set([newRegionId, ...newPeerIds]).size).toBe(4);
+  await expect(client.askSplit(sampleInfo({ version: 1 }).region)).rejects.toMatchObject({ code: 'InvalidArgument' });
+});
 
 test('a store that has not registered cannot send heartbeats', async () => {
   const client = await startedCluster();

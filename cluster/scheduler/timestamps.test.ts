@@ -35,42 +35,36 @@ test('a timestamp of today is greater than 2^53, and arrives exactly', async () 
   expect(decomposeTimestamp(first)).toEqual({ physicalMs: TODAY_MS, logical: 0 });
 });
 
-test(
-  'timestamps ascend if the clock jumps in both directions, and never stand still for longer ' + 'than the clock',
-  async () => {
-    const client = await clientOn(await CrashingEngine.opened());
-    const found: bigint[] = [];
-    for (const jumpMs of [3, -3_600_000, 7, 86_400_000, -86_400_000, 0, -1, 5]) {
-      clockMs += jumpMs;
-      found.push(await client.timestamp());
-      clockMs += 20;
-      found.push(await client.timestamp());
-      const [before, after] = found.slice(-2).map((timestamp) => decomposeTimestamp(timestamp).physicalMs);
-      // Timestamps must advance with the clock. Otherwise the locks of crashed clients would not expire.
-      expect(after! - before!).toBe(20);
-    }
-    expectAscending(found);
-  },
-);
+test('timestamps ascend if the clock jumps both ways, and never stand still for longer than the clock', async () => {
+  const client = await clientOn(await CrashingEngine.opened());
+  const found: bigint[] = [];
+  for (const jumpMs of [3, -3_600_000, 7, 86_400_000, -86_400_000, 0, -1, 5]) {
+    clockMs += jumpMs;
+    found.push(await client.timestamp());
+    clockMs += 20;
+    found.push(await client.timestamp());
+    const [before, after] = found.slice(-2).map((timestamp) => decomposeTimestamp(timestamp).physicalMs);
+    // Timestamps must advance with the clock. Otherwise the locks of crashed clients would not expire.
+    expect(after! - before!).toBe(20);
+  }
+  expectAscending(found);
+});
 
-test(
-  'timestamps ascend over several restarts with a clock that begins at 0 each time, and pass ' + 'with this clock',
-  async () => {
-    let engine = await CrashingEngine.opened();
-    const found: bigint[] = [];
-    for (let restart = 0; restart < 5; restart++) {
-      const client = await clientOn(engine);
-      for (let i = 0; i < 30; i++) {
-        found.push(await client.timestamp());
-        clockMs += 1;
-      }
-      engine = engine.restarted();
-      clockMs = 0;
+test('timestamps ascend over restarts with a clock that starts at 0 each time, and pass with that clock', async () => {
+  let engine = await CrashingEngine.opened();
+  const found: bigint[] = [];
+  for (let restart = 0; restart < 5; restart++) {
+    const client = await clientOn(engine);
+    for (let i = 0; i < 30; i++) {
+      found.push(await client.timestamp());
+      clockMs += 1;
     }
-    expectAscending(found);
-    expect(decomposeTimestamp(found.at(-1)!).physicalMs).toBeGreaterThanOrEqual(TODAY_MS + 5 * 29);
-  },
-);
+    engine = engine.restarted();
+    clockMs = 0;
+  }
+  expectAscending(found);
+  expect(decomposeTimestamp(found.at(-1)!).physicalMs).toBeGreaterThanOrEqual(TODAY_MS + 5 * 29);
+});
 
 test.each([1, 2, 3, 4].flatMap((atWrite) => [true, false].map((isWritten) => ({ atWrite, isWritten }))))(
   'no timestamp is repeated if the scheduler crashes between the write to its disk and the answer: %j',

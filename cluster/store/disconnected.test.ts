@@ -6,19 +6,16 @@ import { productionConfig } from '#cluster/profiles';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 import { without } from './testing/driven-cluster';
 
-test(
-  'if the connections to the leader have ended, the others elect a new one before the ' + 'election timeout',
-  async () => {
-    const cluster = await SteppedStores.started(3, productionConfig());
-    await cluster.elect(1);
-    await cluster.put(7, 'a', '1');
-    for (let i = 0; i < 25; i++) await cluster.tick();
-    cluster.passes = without(1);
-    for (const storeId of [2, 3]) cluster.store(storeId).disconnected(1);
-    await cluster.until(() => [2, 3].includes(cluster.leader(7)!.self.storeId), 5);
-    expect((await cluster.put(7, 'b', '1')).header?.error).toBeUndefined();
-  },
-);
+test('if the connections to the leader end, the others elect a new one before the election timeout', async () => {
+  const cluster = await SteppedStores.started(3, productionConfig());
+  await cluster.elect(1);
+  await cluster.put(7, 'a', '1');
+  for (let i = 0; i < 25; i++) await cluster.tick();
+  cluster.passes = without(1);
+  for (const storeId of [2, 3]) cluster.store(storeId).disconnected(1);
+  await cluster.until(() => [2, 3].includes(cluster.leader(7)!.self.storeId), 5);
+  expect((await cluster.put(7, 'b', '1')).header?.error).toBeUndefined();
+});
 
 test('if only one store has lost its connection, or the process still works, the leader stays', async () => {
   const cluster = await SteppedStores.started(3, productionConfig());

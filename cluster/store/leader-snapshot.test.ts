@@ -17,25 +17,21 @@ async function valueOn(
   return value;
 }
 
-test(
-  'a new leader gives no snapshot until it has applied an entry of its term, and with it all writes of ' +
-    'earlier leaders',
-  async () => {
-    const cluster = await SteppedStores.started(3, { profile: 'production' });
-    await cluster.elect(1);
-    await cluster.put(REGION, 'a', '1');
-    expect(await Promise.all([1, 2].map((storeId) => valueOn(cluster, storeId, 'a')))).toEqual([
-      bytesOf('1'),
-      'no snapshot',
-    ]);
+test('a new leader gives no snapshot until it applies an entry of its term, and so all earlier writes', async () => {
+  const cluster = await SteppedStores.started(3, { profile: 'production' });
+  await cluster.elect(1);
+  await cluster.put(REGION, 'a', '1');
+  expect(await Promise.all([1, 2].map((storeId) => valueOn(cluster, storeId, 'a')))).toEqual([
+    bytesOf('1'),
+    'no snapshot',
+  ]);
 
-    cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgAppendResponse;
-    await cluster.elect(2);
-    expect(cluster.peer(2, REGION)!.status().role).toBe('leader');
-    expect(await valueOn(cluster, 2, 'a')).toBe('no snapshot');
+  cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgAppendResponse;
+  await cluster.elect(2);
+  expect(cluster.peer(2, REGION)!.status().role).toBe('leader');
+  expect(await valueOn(cluster, 2, 'a')).toBe('no snapshot');
 
-    cluster.passes = ALL;
-    for (let i = 0; i < 5; i++) await cluster.tick();
-    expect(await valueOn(cluster, 2, 'a')).toEqual(bytesOf('1'));
-  },
-);
+  cluster.passes = ALL;
+  for (let i = 0; i < 5; i++) await cluster.tick();
+  expect(await valueOn(cluster, 2, 'a')).toEqual(bytesOf('1'));
+});

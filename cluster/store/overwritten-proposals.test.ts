@@ -106,30 +106,24 @@ async function overwrittenOnTheLeader(): Promise<Cluster> {
   return cluster;
 }
 
-test(
-  'a command that was overwritten here, but not by what is committed, is not refused: ' + 'it may yet take effect',
-  async () => {
-    const cluster = await overwrittenOnTheLeader();
-    expect(cluster.answers).toEqual([]);
-    while (cluster.peer(3).status().role !== 'leader') {
-      cluster.peer(3).raft.campaign();
-      await cluster.settle(between(3, 4, 5));
-    }
-    expect(await Promise.all(['a', 'b', 'c', 'd'].map((key) => cluster.has(3, key)))).toEqual([true, true, true, true]);
-    cluster.peer(3).raft.tick();
-    cluster.peer(3).raft.tick();
-    await cluster.settle(() => true);
-    expect(cluster.answers).toEqual(['a: done', 'b: done', 'c: done', 'e: stale', 'd: done']);
-  },
-);
+test('a command overwritten here, but not by what is committed, is not refused: it may yet take effect', async () => {
+  const cluster = await overwrittenOnTheLeader();
+  expect(cluster.answers).toEqual([]);
+  while (cluster.peer(3).status().role !== 'leader') {
+    cluster.peer(3).raft.campaign();
+    await cluster.settle(between(3, 4, 5));
+  }
+  expect(await Promise.all(['a', 'b', 'c', 'd'].map((key) => cluster.has(3, key)))).toEqual([true, true, true, true]);
+  cluster.peer(3).raft.tick();
+  cluster.peer(3).raft.tick();
+  await cluster.settle(() => true);
+  expect(cluster.answers).toEqual(['a: done', 'b: done', 'c: done', 'e: stale', 'd: done']);
+});
 
-test(
-  'a command whose place is not reached yet is refused as soon as an entry of a later term is ' + 'applied before it',
-  async () => {
-    const cluster = await overwrittenOnTheLeader();
-    cluster.peer(1).raft.tick();
-    cluster.peer(1).raft.tick();
-    await cluster.settle(between(1, 2, 4, 5));
-    expect(cluster.answers).toEqual(['a: stale', 'b: stale', 'c: stale', 'd: stale', 'e: done']);
-  },
-);
+test('a command whose place is not reached is refused once an entry of a later term is applied before it', async () => {
+  const cluster = await overwrittenOnTheLeader();
+  cluster.peer(1).raft.tick();
+  cluster.peer(1).raft.tick();
+  await cluster.settle(between(1, 2, 4, 5));
+  expect(cluster.answers).toEqual(['a: stale', 'b: stale', 'c: stale', 'd: stale', 'e: done']);
+});

@@ -34,26 +34,22 @@ test('for a put, each store syncs once', async () => {
   expect(await cluster.data(3)).toEqual(['default/a=1', 'default/b=2']);
 });
 
-test(
-  'followers write an entry while the leader does, and the client gets its answer when the leader has ' +
-    'written it, too',
-  async () => {
-    const cluster = await started();
-    const last = (storeId: number): number => cluster.peer(storeId, REGION)!.raftState.lastIndex;
-    const before = last(2);
-    let finish = (): void => undefined;
-    const finished = new Promise<void>((resolve) => (finish = resolve));
-    watch(cluster, 1, () => finished);
-    let isAnswered = false;
-    const answer = cluster.store(1).execute(putOf(cluster.peer(1, REGION)!.region, 'b', '2'));
-    void answer.then(() => (isAnswered = true));
-    await cluster.settle();
-    expect([last(2), last(3), isAnswered]).toEqual([before + 1, before + 1, false]);
-    finish();
-    await cluster.settle();
-    expect(isAnswered).toBe(true);
-  },
-);
+test('followers write an entry while the leader does, and the answer waits for the write of the leader', async () => {
+  const cluster = await started();
+  const last = (storeId: number): number => cluster.peer(storeId, REGION)!.raftState.lastIndex;
+  const before = last(2);
+  let finish = (): void => undefined;
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  watch(cluster, 1, () => finished);
+  let isAnswered = false;
+  const answer = cluster.store(1).execute(putOf(cluster.peer(1, REGION)!.region, 'b', '2'));
+  void answer.then(() => (isAnswered = true));
+  await cluster.settle();
+  expect([last(2), last(3), isAnswered]).toEqual([before + 1, before + 1, false]);
+  finish();
+  await cluster.settle();
+  expect(isAnswered).toBe(true);
+});
 
 test('proposals that arrive together are written in one round, and leave in one append per follower', async () => {
   const cluster = await started();

@@ -39,37 +39,30 @@ test('the commit timestamp 0 resolves locks by rolling back', async () => {
   expect(await store.records()).toEqual([expect.stringContaining('rollback')]);
 });
 
-test(
-  'no request is for a transaction that starts at the greatest timestamp: ' +
-    'its rollback would end all later writes of the key',
-  async () => {
-    const { store, calls } = await locked();
-    const before = await store.records();
-    const some = { startVersion: MAX_TIMESTAMP, keys: [KEY] };
-    const refused = {
-      code: 'InvalidArgument',
-      message: expect.stringContaining('get the start timestamp from the scheduler'),
-    };
-    await expect(
-      calls.kvPrewrite(wire.PrewriteRequest.create({ ...some, mutations: MUTATIONS, primaryLock: KEY })),
-    ).rejects.toMatchObject(refused);
-    await expect(calls.kvBatchRollback(some)).rejects.toMatchObject(refused);
-    await expect(calls.kvCheckSecondaryLocks(some)).rejects.toMatchObject(refused);
-    await expect(
-      calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: MAX_TIMESTAMP, currentTs: 9n }),
-    ).rejects.toMatchObject(refused);
-    expect(await store.records()).toEqual(before);
-  },
-);
+test('no transaction may start at the greatest timestamp: its rollback would block all later writes', async () => {
+  const { store, calls } = await locked();
+  const before = await store.records();
+  const some = { startVersion: MAX_TIMESTAMP, keys: [KEY] };
+  const refused = {
+    code: 'InvalidArgument',
+    message: expect.stringContaining('get the start timestamp from the scheduler'),
+  };
+  await expect(
+    calls.kvPrewrite(wire.PrewriteRequest.create({ ...some, mutations: MUTATIONS, primaryLock: KEY })),
+  ).rejects.toMatchObject(refused);
+  await expect(calls.kvBatchRollback(some)).rejects.toMatchObject(refused);
+  await expect(calls.kvCheckSecondaryLocks(some)).rejects.toMatchObject(refused);
+  await expect(calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: MAX_TIMESTAMP, currentTs: 9n })).rejects.toMatchObject(
+    refused,
+  );
+  expect(await store.records()).toEqual(before);
+});
 
-test(
-  'a lock with the TTL 0 is a lock, and not a rollback, for a client that asks for the status of ' + 'its transaction',
-  async () => {
-    const { calls } = await locked(0);
-    const { lockTtl } = await calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: 5n, currentTs: 6n });
-    expect(lockTtl).toBeGreaterThan(0);
-  },
-);
+test('a lock with TTL 0 is a lock, not a rollback, for a client that asks for the transaction status', async () => {
+  const { calls } = await locked(0);
+  const { lockTtl } = await calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: 5n, currentTs: 6n });
+  expect(lockTtl).toBeGreaterThan(0);
+});
 
 test('a secondary key that is too long is refused: nobody could ask for its lock', async () => {
   const { calls } = await locked();

@@ -96,23 +96,20 @@ function timestampOf(record: string): bigint {
   return BigInt(/ at (\d+):/.exec(record)![1]!);
 }
 
-test(
-  'many versions of a key are deleted in several requests, and readers see the same after ' + 'each of them',
-  async () => {
-    const versions = Array.from({ length: 1_500 }, () => WriteKind.Put);
-    const { memory, readAt, collect, writes } = await storeWith([
-      [...versions, WriteKind.Delete],
-      versions,
-      [WriteKind.Put],
-    ]);
-    const before = await readAt(20_000n);
-    expect(before).toHaveLength(2);
-    const requests = await collect(20_000n, async () => expect(await readAt(20_000n)).toEqual(before));
-    expect(requests).toBeGreaterThan(3);
-    expect(Math.max(...writes)).toBeLessThanOrEqual(2_000);
-    expect(await memory.records('write')).toHaveLength(2);
-  },
-);
+test('many versions of a key are deleted in several requests, and readers see the same after each one', async () => {
+  const versions = Array.from({ length: 1_500 }, () => WriteKind.Put);
+  const { memory, readAt, collect, writes } = await storeWith([
+    [...versions, WriteKind.Delete],
+    versions,
+    [WriteKind.Put],
+  ]);
+  const before = await readAt(20_000n);
+  expect(before).toHaveLength(2);
+  const requests = await collect(20_000n, async () => expect(await readAt(20_000n)).toEqual(before));
+  expect(requests).toBeGreaterThan(3);
+  expect(Math.max(...writes)).toBeLessThanOrEqual(2_000);
+  expect(await memory.records('write')).toHaveLength(2);
+});
 
 test('a region with many keys is done in several requests, also if there is nothing to delete', async () => {
   const { collect, writes } = await storeWith(Array.from({ length: 12_000 }, () => [WriteKind.Put]));

@@ -28,17 +28,14 @@ async function addRecord({ reader, batch, startTimestamp }: MvccTransaction, key
   return found;
 }
 
-test(
-  'a request sees what the one before it has written, because its snapshot is opened after it ' + 'has the latches',
-  async () => {
-    const { store, engine } = await started();
-    const updates = Array.from({ length: 5 }, (_, i) =>
-      store.update(BigInt(i), [a], (transaction) => addRecord(transaction, a)),
-    );
-    expect(await Promise.all(updates)).toEqual([0, 1, 2, 3, 4]);
-    expect(engine.openSnapshots).toBe(0);
-  },
-);
+test('a request sees the writes of the one before it: its snapshot is opened after it has the latches', async () => {
+  const { store, engine } = await started();
+  const updates = Array.from({ length: 5 }, (_, i) =>
+    store.update(BigInt(i), [a], (transaction) => addRecord(transaction, a)),
+  );
+  expect(await Promise.all(updates)).toEqual([0, 1, 2, 3, 4]);
+  expect(engine.openSnapshots).toBe(0);
+});
 
 test('after an exception nothing is written, and the latches and the snapshot are released', async () => {
   const { store, engine } = await started();

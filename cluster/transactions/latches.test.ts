@@ -64,26 +64,23 @@ test('a key that a request names twice is one latch', async () => {
   expect([...requests.holding.keys()]).toEqual(['second']);
 });
 
-test(
-  'no requests block each other forever, and no two hold the same key, in whatever order they ' + 'name their keys',
-  async () => {
-    const latches = new Latches();
-    const held = new Set<string>();
-    let random = 1;
-    const draw = (bound: number): number => (random = (random * 48_271) % 2_147_483_647) % bound;
-    const request = async (): Promise<void> => {
-      const keys = Array.from({ length: 1 + draw(4) }, () => 'abcdef'[draw(6)]!);
-      const release = await latches.acquire(keys.map(bytesOf));
-      for (const key of new Set(keys)) {
-        if (held.has(key)) throw new Error(`two requests hold ${key}`);
-        held.add(key);
-      }
-      for (let turns = draw(5); turns > 0; turns--) await Promise.resolve();
-      for (const key of keys) held.delete(key);
-      release();
-    };
-    await Promise.all(Array.from({ length: 1_000 }, request));
-    expect(held.size).toBe(0);
-    expect((latches as unknown as { queues: Map<string, unknown> }).queues.size).toBe(0);
-  },
-);
+test('requests never deadlock, and no two hold the same key, in whatever order they name their keys', async () => {
+  const latches = new Latches();
+  const held = new Set<string>();
+  let random = 1;
+  const draw = (bound: number): number => (random = (random * 48_271) % 2_147_483_647) % bound;
+  const request = async (): Promise<void> => {
+    const keys = Array.from({ length: 1 + draw(4) }, () => 'abcdef'[draw(6)]!);
+    const release = await latches.acquire(keys.map(bytesOf));
+    for (const key of new Set(keys)) {
+      if (held.has(key)) throw new Error(`two requests hold ${key}`);
+      held.add(key);
+    }
+    for (let turns = draw(5); turns > 0; turns--) await Promise.resolve();
+    for (const key of keys) held.delete(key);
+    release();
+  };
+  await Promise.all(Array.from({ length: 1_000 }, request));
+  expect(held.size).toBe(0);
+  expect((latches as unknown as { queues: Map<string, unknown> }).queues.size).toBe(0);
+});

@@ -69,15 +69,12 @@ test('a scan ends before its end key', async () => {
   expect([await found(), await found(bytesOf('c')), await found(bytesOf('a'))]).toEqual(['abc', 'ab', '']);
 });
 
-test(
-  'if another store has led the region between snapshot and write, the request is refused and ' + 'writes nothing',
-  async () => {
-    const { store, calls } = await started();
-    store.before = (command) => void (isWrite(command) && store.term++);
-    expect((await calls.kvPrewrite(prewriteOf(['a']))).regionError?.staleCommand).toBeDefined();
-    expect(await store.records()).toEqual([]);
-  },
-);
+test('if another store led the region between snapshot and write, the request is refused unwritten', async () => {
+  const { store, calls } = await started();
+  store.before = (command) => void (isWrite(command) && store.term++);
+  expect((await calls.kvPrewrite(prewriteOf(['a']))).regionError?.staleCommand).toBeDefined();
+  expect(await store.records()).toEqual([]);
+});
 
 describe('with local reads', () => {
   const local = () => started([], { profile: 'production' });
@@ -123,71 +120,59 @@ test('if the region was split between snapshot and write, the request is refused
   expect(await store.records()).toEqual([]);
 });
 
-test(
-  'an error of the region is a response of every method, and a later request for the same ' + 'keys is served',
-  async () => {
-    const { store, calls } = await started();
-    const request = {
-      ...{
-        context: { ...CONTEXT, regionId: 9 },
-        key: bytesOf('a'),
-        keys: [bytesOf('a')],
-        startKey: bytesOf('a'),
-        endKey: bytesOf(''),
-      },
-      ...{
-        primaryKey: bytesOf('a'),
-        primaryLock: bytesOf('a'),
-        mutations: prewriteOf(['a']).mutations,
-        secondaries: [],
-        limit: 9,
-        lockTtl: 1,
-        adviseLockTtl: 1,
-      },
-      ...{ version: 5n, startVersion: 5n, commitVersion: 6n, lockTs: 5n, currentTs: 5n, maxVersion: 5n, safePoint: 5n },
-    };
-    for (const call of Object.values(calls) as ((request: object) => Promise<object>)[])
-      expect(await call(request)).toMatchObject({ regionError: { regionNotFound: { regionId: 9 } } });
-    expect(await store.records()).toEqual([]);
-    expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
-  },
-);
+test('a region error is a response of every method, and a later request for the same keys is served', async () => {
+  const { store, calls } = await started();
+  const request = {
+    ...{
+      context: { ...CONTEXT, regionId: 9 },
+      key: bytesOf('a'),
+      keys: [bytesOf('a')],
+      startKey: bytesOf('a'),
+      endKey: bytesOf(''),
+    },
+    ...{
+      primaryKey: bytesOf('a'),
+      primaryLock: bytesOf('a'),
+      mutations: prewriteOf(['a']).mutations,
+      secondaries: [],
+      limit: 9,
+      lockTtl: 1,
+      adviseLockTtl: 1,
+    },
+    ...{ version: 5n, startVersion: 5n, commitVersion: 6n, lockTs: 5n, currentTs: 5n, maxVersion: 5n, safePoint: 5n },
+  };
+  for (const call of Object.values(calls) as ((request: object) => Promise<object>)[])
+    expect(await call(request)).toMatchObject({ regionError: { regionNotFound: { regionId: 9 } } });
+  expect(await store.records()).toEqual([]);
+  expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
+});
 
-test(
-  'if it is not known whether a write took effect, the request does not answer, and ' + 'releases its latches',
-  async () => {
-    const { store, calls } = await started();
-    store.before = (command) => {
-      if (isWrite(command)) throw new Unavailable('a snapshot came instead');
-    };
-    await expect(calls.kvPrewrite(prewriteOf(['a']))).rejects.toThrow(Unavailable);
-    store.before = () => undefined;
-    expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
-  },
-);
+test('if the outcome of a write is unknown, the request does not answer, and releases its latches', async () => {
+  const { store, calls } = await started();
+  store.before = (command) => {
+    if (isWrite(command)) throw new Unavailable('a snapshot came instead');
+  };
+  await expect(calls.kvPrewrite(prewriteOf(['a']))).rejects.toThrow(Unavailable);
+  store.before = () => undefined;
+  expect((await calls.kvPrewrite(prewriteOf(['a']))).errors).toEqual([]);
+});
 
-test(
-  'a key or a primary key that is too long is refused before anything is read; ' +
-    'the longest one can be written, read and scanned',
-  async () => {
-    const { store, calls } = await started();
-    const longest = new Uint8Array(MAX_TRANSACTION_KEY_BYTES).fill(255);
-    const tooLong = new Uint8Array(MAX_TRANSACTION_KEY_BYTES + 1);
-    const refused = { code: 'KeyTooLarge', message: 'a key has 3632 bytes; the most in a transaction is 3631' };
-    await expect(calls.kvPrewrite(prewriteOf(['a', tooLong]))).rejects.toMatchObject(refused);
-    // The status of a transaction with such a primary key could never be checked, so its locks would stay forever.
-    await expect(calls.kvPrewrite(prewriteOf(['a'], { primaryLock: tooLong }))).rejects.toMatchObject(refused);
-    await expect(calls.kvGet(GetRequest.create({ key: tooLong }))).rejects.toMatchObject(refused);
-    expect(store.commands).toEqual([]);
-    await calls.kvPrewrite(prewriteOf([longest]));
-    await calls.kvCommit(CommitRequest.create({ startVersion: 5n, commitVersion: 6n, keys: [longest] }));
-    expect((await calls.kvScan(ScanRequest.create({ startKey: longest, limit: 9, version: 7n }))).pairs).toHaveLength(
-      1,
-    );
-    const next = Uint8Array.of(...longest, 0);
-    expect((await calls.kvScan(ScanRequest.create({ startKey: next, limit: 9, version: 7n }))).pairs).toEqual([]);
-  },
-);
+test('an overlong key or primary key is refused before any read; the longest can be put, read, scanned', async () => {
+  const { store, calls } = await started();
+  const longest = new Uint8Array(MAX_TRANSACTION_KEY_BYTES).fill(255);
+  const tooLong = new Uint8Array(MAX_TRANSACTION_KEY_BYTES + 1);
+  const refused = { code: 'KeyTooLarge', message: 'a key has 3632 bytes; the most in a transaction is 3631' };
+  await expect(calls.kvPrewrite(prewriteOf(['a', tooLong]))).rejects.toMatchObject(refused);
+  // The status of a transaction with such a primary key could never be checked, so its locks would stay forever.
+  await expect(calls.kvPrewrite(prewriteOf(['a'], { primaryLock: tooLong }))).rejects.toMatchObject(refused);
+  await expect(calls.kvGet(GetRequest.create({ key: tooLong }))).rejects.toMatchObject(refused);
+  expect(store.commands).toEqual([]);
+  await calls.kvPrewrite(prewriteOf([longest]));
+  await calls.kvCommit(CommitRequest.create({ startVersion: 5n, commitVersion: 6n, keys: [longest] }));
+  expect((await calls.kvScan(ScanRequest.create({ startKey: longest, limit: 9, version: 7n }))).pairs).toHaveLength(1);
+  const next = Uint8Array.of(...longest, 0);
+  expect((await calls.kvScan(ScanRequest.create({ startKey: next, limit: 9, version: 7n }))).pairs).toEqual([]);
+});
 
 test('a request without a context goes to the region of its first key', async () => {
   const { store, calls } = await started(['m']);

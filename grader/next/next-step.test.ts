@@ -14,23 +14,19 @@ function hintsFor(name: string): readonly string[] {
   return nextStep({ verdict: 'crash', failure } as TestResult, [join(PROJECT_ROOT, 'labs', 'lab1')]).hints;
 }
 
-test(
-  'the hints for a function that is not written begin with its comment and its task, and the property of the ' +
-    'test comes last',
-  () => {
-    expect(hintsFor('StandaloneStorage.constructor')).toEqual([
-      expect.stringMatching(/^The comment above StandaloneStorage\.constructor says:\n@param engine not open yet\./),
-      expect.stringMatching(
-        /^Read "Task 1: the storage", docs\/lab1\.md:\d+\. It says:\nThe constructor takes an engine/,
-      ),
-      expect.stringMatching(
-        /^For later, when StandaloneStorage\.constructor is written:\nIn how many ways can a request/,
-      ),
-      expect.stringMatching(/^For later, /),
-      expect.stringMatching(/^For later, /),
-    ]);
-  },
-);
+test('hints for an unwritten function begin with its comment and task, and end with the property of the test', () => {
+  expect(hintsFor('StandaloneStorage.constructor')).toEqual([
+    expect.stringMatching(/^The comment above StandaloneStorage\.constructor says:\n@param engine not open yet\./),
+    expect.stringMatching(
+      /^Read "Task 1: the storage", docs\/lab1\.md:\d+\. It says:\nThe constructor takes an engine/,
+    ),
+    expect.stringMatching(
+      /^For later, when StandaloneStorage\.constructor is written:\nIn how many ways can a request/,
+    ),
+    expect.stringMatching(/^For later, /),
+    expect.stringMatching(/^For later, /),
+  ]);
+});
 
 test('they contain the section of the page that explains the function', () => {
   expect(hintsFor('StandaloneStorage.write').slice(0, 3)).toEqual([

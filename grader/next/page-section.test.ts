@@ -61,14 +61,11 @@ Write \`start\`.
 \`stop\` ends what \`start\` began.
 `;
 
-test(
-  'a function is explained by the section of its test if that names it, or else by the first ' + 'section that does',
-  () => {
-    expect(anchorAbout(PROPERTIES, 'stopping', 'start')).toBe('stopping');
-    expect(anchorAbout(PROPERTIES, 'starting', 'Storage.stop')).toBe('stopping');
-    expect(anchorAbout(PROPERTIES, 'starting', 'restart')).toBe('starting');
-  },
-);
+test('a function is explained by the section of its test if that names it, else by the first one that does', () => {
+  expect(anchorAbout(PROPERTIES, 'stopping', 'start')).toBe('stopping');
+  expect(anchorAbout(PROPERTIES, 'starting', 'Storage.stop')).toBe('stopping');
+  expect(anchorAbout(PROPERTIES, 'starting', 'restart')).toBe('starting');
+});
 
 test('the section of every graded test is found, and most have a hint', () => {
   const sections = CATALOGUE.map((test) => {

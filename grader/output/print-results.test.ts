@@ -112,23 +112,19 @@ test('text of a solution sends no commands to the terminal', () => {
   expect(text).not.toMatch(/[^\P{Cc}\n]/u);
 });
 
-test(
-  'failures fit on one screen: the most basic reason is shown in full, the others in a line or two, and passing ' +
-    'tests are counted',
-  () => {
-    const ids = CATALOGUE.slice(0, 20).map(({ id }) => id);
-    const long = 'found another value than the one that was expected there, and the one before it. '.repeat(30);
-    const tests = ids.map((id) => failed(id, { rule: id, message: `get "${id}": ${long}\n    at get (${id}.ts:1:1)` }));
-    for (const count of [2, 3, 6, 20]) {
-      const lines = print([...tests.slice(0, count), passed('lab1/real-grpc')]).split('\n');
-      expect(lines.length).toBeLessThanOrEqual(33);
-      expect(lines.filter((line) => line.startsWith('✗'))).toEqual([lines[0]]);
-      expect(lines.join(' ')).toMatch(new RegExp(`Correct the reason above first\\. ${count - 1} more tests? fails?:`));
-      expect(lines.at(-3)).toBe(`passed: 1 of ${count + 1} tests`);
-      expect(lines).toContain('To see one in full: npx typekv grade lab1 --test x --solution ../mine');
-    }
-  },
-);
+test('failures fit on one screen: the most basic in full, others in a line or two, passing tests as a count', () => {
+  const ids = CATALOGUE.slice(0, 20).map(({ id }) => id);
+  const long = 'found another value than the one that was expected there, and the one before it. '.repeat(30);
+  const tests = ids.map((id) => failed(id, { rule: id, message: `get "${id}": ${long}\n    at get (${id}.ts:1:1)` }));
+  for (const count of [2, 3, 6, 20]) {
+    const lines = print([...tests.slice(0, count), passed('lab1/real-grpc')]).split('\n');
+    expect(lines.length).toBeLessThanOrEqual(33);
+    expect(lines.filter((line) => line.startsWith('✗'))).toEqual([lines[0]]);
+    expect(lines.join(' ')).toMatch(new RegExp(`Correct the reason above first\\. ${count - 1} more tests? fails?:`));
+    expect(lines.at(-3)).toBe(`passed: 1 of ${count + 1} tests`);
+    expect(lines).toContain('To see one in full: npx typekv grade lab1 --test x --solution ../mine');
+  }
+});
 
 test('a reason is shown by a test whose title is about the violated property', () => {
   const answers = {

@@ -45,13 +45,9 @@ test('a terminal shows a failure once, as soon as one seed fails, with the begin
   expect(linesOf(true)).toEqual({ beforeEnd: lines, atEnd: lines });
 });
 
-test(
-  'if the results are for others, or there is no terminal, a line names each failed test when it ' + 'has finished',
-  () => {
-    for (const lines of [linesOf(false), linesOf(true, false)])
-      expect(lines).toEqual({ beforeEnd: [], atEnd: failures });
-  },
-);
+test('if the results are for others, or there is no terminal, a line names each failed test when it ends', () => {
+  for (const lines of [linesOf(false), linesOf(true, false)]) expect(lines).toEqual({ beforeEnd: [], atEnd: failures });
+});
 
 test('of many failures, only the first two have lines that stay: the results name all of them', () => {
   for (const isTTY of [true, false]) {

@@ -66,23 +66,19 @@ const DEPTHS = Array.from({ length: 10 }, (_, i) => {
 });
 const STACK_DEPTHS = `    ${DEPTHS.join(' ')} return { error: '' };`;
 
-test(
-  'a failing seed that gives another trace when it runs again is reported as nondeterminism, with the first event ' +
-    'that differs',
-  async () => {
-    const solution = inDelete(STACK_DEPTHS);
-    const run = await runTest(poolOf(1), solution.folder, 'lab1/delete');
-    solution.discard();
-    const { seed, failure } = run.smallestFailure!;
-    expect([seed, failure.verdict, failure.property]).toEqual([1, 'crash', 'determinism']);
-    const [cause, difference, first] = failure.message.split('\n');
-    expect(cause).toMatch(
-      /^Seed 1 gave different runs in two processes: trace hashes [0-9a-f]{16} and [0-9a-f]{16}\. Something in/,
-    );
-    expect(difference).toMatch(
-      /^The first event that differs is number \d+: store 1 output line=[\d ]+ at .* ms; in the other run: /,
-    );
-    expect(first).toMatch(/^The first run failed with: get "a" after delete "a": expected nothing/);
-    expect(cause).toContain(run.runOf(1)!.traceHash);
-  },
-);
+test('a failing seed with another trace on a rerun is nondeterminism, with the first differing event', async () => {
+  const solution = inDelete(STACK_DEPTHS);
+  const run = await runTest(poolOf(1), solution.folder, 'lab1/delete');
+  solution.discard();
+  const { seed, failure } = run.smallestFailure!;
+  expect([seed, failure.verdict, failure.property]).toEqual([1, 'crash', 'determinism']);
+  const [cause, difference, first] = failure.message.split('\n');
+  expect(cause).toMatch(
+    /^Seed 1 gave different runs in two processes: trace hashes [0-9a-f]{16} and [0-9a-f]{16}\. Something in/,
+  );
+  expect(difference).toMatch(
+    /^The first event that differs is number \d+: store 1 output line=[\d ]+ at .* ms; in the other run: /,
+  );
+  expect(first).toMatch(/^The first run failed with: get "a" after delete "a": expected nothing/);
+  expect(cause).toContain(run.runOf(1)!.traceHash);
+});

@@ -20,20 +20,16 @@ test('of a stack, only the frames of the solution are shown', () => {
   expect(studentView(message, { root, solution })).toBe(`TypeError: x\n${own}`);
 });
 
-test(
-  'an error of the engine that reaches the test as text, or without the stack of its caller, names the call of ' +
-    'the solution',
-  () => {
-    const stack = [frame('harness/simulation/disk/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
-    const refused = [{ error: 'UnknownColumnFamily: there is no column family ""', stack, isHidden: false }];
-    const answer = `put "a": found the error ${JSON.stringify(refused[0]!.error)}.`;
-    expect(studentView(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);
-    const thrown = 'TypeKVError: there is no column family ""';
-    expect(studentView(`${thrown}\n${frame('kit/engine.ts')}`, { root, solution, refused })).toBe(
-      `${thrown}\nThe call that failed:\n${own}`,
-    );
-  },
-);
+test('an engine error that arrives as text, or without the stack of its caller, names the call of the solution', () => {
+  const stack = [frame('harness/simulation/disk/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
+  const refused = [{ error: 'UnknownColumnFamily: there is no column family ""', stack, isHidden: false }];
+  const answer = `put "a": found the error ${JSON.stringify(refused[0]!.error)}.`;
+  expect(studentView(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);
+  const thrown = 'TypeKVError: there is no column family ""';
+  expect(studentView(`${thrown}\n${frame('kit/engine.ts')}`, { root, solution, refused })).toBe(
+    `${thrown}\nThe call that failed:\n${own}`,
+  );
+});
 
 test('a wrong result directly after a failed call names this call, if the solution hid its error', () => {
   const refused = [{ error: 'ReaderClosed: open a new one', stack: frame('labs/lab1/raw-api.ts'), isHidden: true }];

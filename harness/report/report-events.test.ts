@@ -10,33 +10,29 @@ test('events become plain JSON: bytes as text, and no undefined values', () => {
   expect(JSON.parse(JSON.stringify(events))).toEqual(events);
 });
 
-test(
-  'the lanes are clients, files whose functions a test calls, its other objects, stores and the scheduler, in the ' +
-    'order of their numbers',
-  () => {
-    const actors = [
-      'store 10',
-      'world',
-      'client 2',
-      'scheduler',
-      'store 2',
-      'log.ts',
-      'client 1',
-      'the cluster',
-      'store 2',
-    ];
-    const events = actors.map((actor) => ({ at: 0, actor, kind: 'log', data: {} }));
-    expect(actorsOf(events)).toEqual([
-      'client 1',
-      'client 2',
-      'log.ts',
-      'the cluster',
-      'store 2',
-      'store 10',
-      'scheduler',
-    ]);
-  },
-);
+test('the lanes are clients, called files, other objects of the test, stores and the scheduler, by number', () => {
+  const actors = [
+    'store 10',
+    'world',
+    'client 2',
+    'scheduler',
+    'store 2',
+    'log.ts',
+    'client 1',
+    'the cluster',
+    'store 2',
+  ];
+  const events = actors.map((actor) => ({ at: 0, actor, kind: 'log', data: {} }));
+  expect(actorsOf(events)).toEqual([
+    'client 1',
+    'client 2',
+    'log.ts',
+    'the cluster',
+    'store 2',
+    'store 10',
+    'scheduler',
+  ]);
+});
 
 test('a fault becomes a band, in microseconds', () => {
   expect(reportFault({ kind: 'slow disk', store: 2, fromMs: 3, toMs: Infinity, factor: 4 })).toEqual({

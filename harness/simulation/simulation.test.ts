@@ -24,32 +24,29 @@ test('an invariant is checked after every event, and the first violation ends th
   expect(counted).toBe(3);
 });
 
-test(
-  'a run without further events is stuck; the message names what waits and the last events ' + 'of the store',
-  async () => {
-    const { failure } = await runStores(async (context) => {
-      const store = context.store(async ({ runtime }) => ({
-        answer: () => {
-          runtime.log('I will think about it');
-          return new Promise<never>(() => undefined);
-        },
-      }));
-      await store.start();
-      await context.client().call(store, 'get x', 'answer', undefined);
-    });
-    expect(failure?.verdict).toBe('stuck');
-    expect(failure?.message.split('\n')).toEqual([
-      'No event is left.',
-      '  still waiting: client 1: get x on store 1',
-      expect.stringMatching(
-        new RegExp(
-          /^ {2}store 1 last did: start incarnation=1 at 0 ms; got #1 from client 1 at [\d.]+ ms; /.source +
-            /log message=I will think about it at [\d.]+ ms$/.source,
-        ),
+test("a run without further events is stuck; the message names what waits and the store's last events", async () => {
+  const { failure } = await runStores(async (context) => {
+    const store = context.store(async ({ runtime }) => ({
+      answer: () => {
+        runtime.log('I will think about it');
+        return new Promise<never>(() => undefined);
+      },
+    }));
+    await store.start();
+    await context.client().call(store, 'get x', 'answer', undefined);
+  });
+  expect(failure?.verdict).toBe('stuck');
+  expect(failure?.message.split('\n')).toEqual([
+    'No event is left.',
+    '  still waiting: client 1: get x on store 1',
+    expect.stringMatching(
+      new RegExp(
+        /^ {2}store 1 last did: start incarnation=1 at 0 ms; got #1 from client 1 at [\d.]+ ms; /.source +
+          /log message=I will think about it at [\d.]+ ms$/.source,
       ),
-    ]);
-  },
-);
+    ),
+  ]);
+});
 
 test('an exception in a timer, in a message handler or in a request ends the run as a crash', async () => {
   const oops = (): never => {

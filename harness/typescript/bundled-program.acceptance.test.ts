@@ -19,16 +19,12 @@ const START = `
 const setValue = (value: number) => writeFileSync(join(root, 'value.ts'), `export const value: number = ${value};\n`);
 const run = () => spawnSync(process.execPath, ['-e', START], { cwd: root, encoding: 'utf8' }).stdout;
 
-test(
-  'an edit of an imported file counts at once, also if the length stays the same; ' +
-    'without an edit, no compiler is loaded',
-  () => {
-    setValue(1);
-    expect([run(), run()]).toEqual(['1\ncompiled\n', '1\ncached\n']);
-    setValue(2);
-    expect([run(), run()]).toEqual(['2\ncompiled\n', '2\ncached\n']);
-  },
-);
+test('an edit of an imported file counts at once, even at the same length; without an edit, no compiler loads', () => {
+  setValue(1);
+  expect([run(), run()]).toEqual(['1\ncompiled\n', '1\ncached\n']);
+  setValue(2);
+  expect([run(), run()]).toEqual(['2\ncompiled\n', '2\ncached\n']);
+});
 
 test('damaged code and damaged bytecode are made again', () => {
   setValue(1);

@@ -47,20 +47,16 @@ test('a directory that cannot be created is a DiskError that names it', async ()
   );
 });
 
-test(
-  'a directory that another engine has open is a DiskError that says so, and can be opened when that ' +
-    'one is closed',
-  async () => {
-    const first = await opened();
-    await first.write([put('a', '1')], NO_SYNC);
-    const second = new LevelEngine({ directory });
-    await expect(second.open()).rejects.toEqual(diskError('has it open'));
-    await first.close();
-    await second.open();
-    expect(await contents(second)).toEqual(['"a"="1"']);
-    await second.close();
-  },
-);
+test('a directory that another engine has open is a DiskError that says so, and opens once it is closed', async () => {
+  const first = await opened();
+  await first.write([put('a', '1')], NO_SYNC);
+  const second = new LevelEngine({ directory });
+  await expect(second.open()).rejects.toEqual(diskError('has it open'));
+  await first.close();
+  await second.open();
+  expect(await contents(second)).toEqual(['"a"="1"']);
+  await second.close();
+});
 
 test('a directory that another process has open is a DiskError that says so', async () => {
   const holder = await holdOpen();
@@ -175,38 +171,29 @@ test('closing waits for a fetch that is in flight', async () => {
   await (await opened()).close();
 });
 
-test(
-  'after a failed write, all later writes are refused until the database is opened again, and none that was ' +
-    'acknowledged is lost',
-  async () => {
-    const engine = await opened();
-    await engine.write([put('a', '1')], SYNC);
-    const write = jest
-      .spyOn(await batchPrototype(), 'write')
-      .mockRejectedValueOnce(new Error('No space left on device'));
-    // The second write waits for the first, so it has not reached LevelDB when the first one fails.
-    const results = await Promise.allSettled([
-      engine.write([put('b', '1')], SYNC),
-      engine.write([put('c', '1')], SYNC),
-    ]);
-    const refused = diskError(
-      'no write is accepted since one has failed (cannot write: No space left on device): ' +
-        'correct the cause, then restart',
-    );
-    expect(results.map((result) => result.status === 'rejected' && result.reason)).toEqual([
-      diskError('No space left'),
-      refused,
-    ]);
-    await expect(engine.write([put('d', '1')], NO_SYNC)).rejects.toEqual(refused);
-    expect(write).toHaveBeenCalledTimes(1);
-    expect(await contents(engine)).toEqual(['"a"="1"']);
-    await engine.close();
-    const again = await opened();
-    await again.write([put('e', '1')], SYNC);
-    expect(await contents(again)).toEqual(['"a"="1"', '"e"="1"']);
-    await again.close();
-  },
-);
+test('after a failed write, writes are refused until a reopen, and no acknowledged write is lost', async () => {
+  const engine = await opened();
+  await engine.write([put('a', '1')], SYNC);
+  const write = jest.spyOn(await batchPrototype(), 'write').mockRejectedValueOnce(new Error('No space left on device'));
+  // The second write waits for the first, so it has not reached LevelDB when the first one fails.
+  const results = await Promise.allSettled([engine.write([put('b', '1')], SYNC), engine.write([put('c', '1')], SYNC)]);
+  const refused = diskError(
+    'no write is accepted since one has failed (cannot write: No space left on device): ' +
+      'correct the cause, then restart',
+  );
+  expect(results.map((result) => result.status === 'rejected' && result.reason)).toEqual([
+    diskError('No space left'),
+    refused,
+  ]);
+  await expect(engine.write([put('d', '1')], NO_SYNC)).rejects.toEqual(refused);
+  expect(write).toHaveBeenCalledTimes(1);
+  expect(await contents(engine)).toEqual(['"a"="1"']);
+  await engine.close();
+  const again = await opened();
+  await again.write([put('e', '1')], SYNC);
+  expect(await contents(again)).toEqual(['"a"="1"', '"e"="1"']);
+  await again.close();
+});
 
 test('writes that arrive while another one is synced are written together', async () => {
   const engine = await opened();
@@ -218,22 +205,18 @@ test('writes that arrive while another one is synced are written together', asyn
   await engine.close();
 });
 
-test(
-  'readers that are opened between two writes share a snapshot of LevelDB, and closing one of them ' +
-    'closes no other',
-  async () => {
-    const engine = await opened();
-    const snapshot = jest.spyOn(ClassicLevel.prototype, 'snapshot');
-    await engine.write([put('a', '1')], SYNC);
-    const [one, two] = [engine.snapshot(), engine.snapshot()];
-    one.close();
-    await engine.write([put('a', '2')], SYNC);
-    const later = engine.snapshot();
-    expect(await Promise.all([scan(two), scan(later)])).toEqual([['"a"="1"'], ['"a"="2"']]);
-    expect(snapshot).toHaveBeenCalledTimes(2);
-    await engine.close();
-  },
-);
+test('readers opened between two writes share a LevelDB snapshot, and closing one closes no other', async () => {
+  const engine = await opened();
+  const snapshot = jest.spyOn(ClassicLevel.prototype, 'snapshot');
+  await engine.write([put('a', '1')], SYNC);
+  const [one, two] = [engine.snapshot(), engine.snapshot()];
+  one.close();
+  await engine.write([put('a', '2')], SYNC);
+  const later = engine.snapshot();
+  expect(await Promise.all([scan(two), scan(later)])).toEqual([['"a"="1"'], ['"a"="2"']]);
+  expect(snapshot).toHaveBeenCalledTimes(2);
+  await engine.close();
+});
 
 describe('an engine that writes behind', () => {
   const behind = async (): Promise<LevelEngine> => {
@@ -242,30 +225,26 @@ describe('an engine that writes behind', () => {
     return engine;
   };
 
-  test(
-    'completes a write without a sync before LevelDB has it, but only one at a time; ' +
-      'a snapshot sees it, and no later one',
-    async () => {
-      const engine = await behind();
-      const order: string[] = [];
-      const write = jest.spyOn(await batchPrototype(), 'write').mockImplementationOnce(async function (this: {
-        write(): Promise<void>;
-      }) {
-        await new Promise((resolve) => setTimeout(resolve, 20));
-        order.push('LevelDB has it');
-        return this.write();
-      });
-      await engine.write([put('a', '1')], NO_SYNC);
-      order.push('completed');
-      const snapshot = engine.snapshot();
-      await engine.write([put('a', '2')], NO_SYNC);
-      order.push('the second one completed');
-      expect(order).toEqual(['completed', 'LevelDB has it', 'the second one completed']);
-      expect(await scan(snapshot)).toEqual(['"a"="1"']);
-      expect(write).toHaveBeenCalledTimes(3);
-      await engine.close();
-    },
-  );
+  test('completes one unsynced write at a time before LevelDB has it; a snapshot sees it, no later one', async () => {
+    const engine = await behind();
+    const order: string[] = [];
+    const write = jest.spyOn(await batchPrototype(), 'write').mockImplementationOnce(async function (this: {
+      write(): Promise<void>;
+    }) {
+      await new Promise((resolve) => setTimeout(resolve, 20));
+      order.push('LevelDB has it');
+      return this.write();
+    });
+    await engine.write([put('a', '1')], NO_SYNC);
+    order.push('completed');
+    const snapshot = engine.snapshot();
+    await engine.write([put('a', '2')], NO_SYNC);
+    order.push('the second one completed');
+    expect(order).toEqual(['completed', 'LevelDB has it', 'the second one completed']);
+    expect(await scan(snapshot)).toEqual(['"a"="1"']);
+    expect(write).toHaveBeenCalledTimes(3);
+    await engine.close();
+  });
 
   test('refuses all reads and writes when a write that had completed is lost', async () => {
     const engine = await behind();

@@ -98,9 +98,8 @@ function describeValue({ kind }: RecordKey, value: Uint8Array): string {
     }
     case 'region': {
       const { id, peers } = decodeRegion(value);
-      return (
-        `region ${id} with peers ` + `${peers.map(({ id: peer, storeId }) => `${peer} on store ${storeId}`).join(', ')}`
-      );
+      const places = peers.map(({ id: peer, storeId }) => `${peer} on store ${storeId}`).join(', ');
+      return `region ${id} with peers ${places}`;
     }
     case 'store identity':
       return 'store identity';

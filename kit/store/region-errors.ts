@@ -37,8 +37,8 @@ export function storeNotMatch(requestStoreId: number, actualStoreId: number): Re
 
 /** The error for a request to an earlier peer of the region on this store. */
 export function peerNotMatch(regionId: number, requestPeerId: number, actualPeerId: number): RegionError {
-  const message =
-    `the request is for peer ${requestPeerId} of region ${regionId}, and this store has peer ` + `${actualPeerId}`;
+  const requested = `peer ${requestPeerId} of region ${regionId}`;
+  const message = `the request is for ${requested}, and this store has peer ${actualPeerId}`;
   return RegionError.create({ message });
 }
 

@@ -22,18 +22,14 @@ test('a writer is used again', () => {
   expect(nextWriter()).toBe(first);
 });
 
-test(
-  'a later message does not change the bytes of an earlier one, also if a writer is used inside of another one or ' +
-    'never finished',
-  () => {
-    const first = encode(Uint8Array.of(1, 1));
-    const second = encode(Uint8Array.of(2)).finish();
-    const firstBytes = first.finish();
-    expect(() => encode(new Uint8Array(), -1)).toThrow();
-    nextWriter().uint32(7);
-    const third = encode(new Uint8Array(200_000).fill(3)).finish();
-    const fourth = encode(Uint8Array.of(4)).finish();
-    expect([firstBytes, second, fourth].map((bytes) => [...dataOf(bytes)])).toEqual([[1, 1], [2], [4]]);
-    expect(dataOf(third).every((byte) => byte === 3)).toBe(true);
-  },
-);
+test('a later message leaves the bytes of an earlier one intact, even with a nested or unfinished writer', () => {
+  const first = encode(Uint8Array.of(1, 1));
+  const second = encode(Uint8Array.of(2)).finish();
+  const firstBytes = first.finish();
+  expect(() => encode(new Uint8Array(), -1)).toThrow();
+  nextWriter().uint32(7);
+  const third = encode(new Uint8Array(200_000).fill(3)).finish();
+  const fourth = encode(Uint8Array.of(4)).finish();
+  expect([firstBytes, second, fourth].map((bytes) => [...dataOf(bytes)])).toEqual([[1, 1], [2], [4]]);
+  expect(dataOf(third).every((byte) => byte === 3)).toBe(true);
+});

@@ -33,22 +33,18 @@ test('the term of a heartbeat has the field number that PD gives it', () => {
   expect(scheduler.RegionHeartbeatRequest.decode(bytes).term).toBe(5);
 });
 
-test(
-  'the fields for async commit have the numbers that TiKV gives them, and take no bytes in a ' +
-    'transaction without it',
-  () => {
-    const encode = (some: Partial<kvrpc.PrewriteRequest>) =>
-      toHex(kvrpc.PrewriteRequest.encode(kvrpc.PrewriteRequest.create(some)).finish());
-    expect(encode({ startVersion: 5n })).toBe('2005');
-    expect(encode({ useAsyncCommit: true, secondaries: [bytesOf('k')], tryOnePc: true })).toBe(
-      '5801' + '62016b' + '6801',
-    );
-    const response = kvrpc.PrewriteResponse.create({ minCommitTs: 5n, onePcCommitTs: 6n });
-    expect(toHex(kvrpc.PrewriteResponse.encode(response).finish())).toBe('1805' + '2006');
-    const lock = kvrpc.LockInfo.create({ useAsyncCommit: true, minCommitTs: 5n, secondaries: [bytesOf('k')] });
-    expect(toHex(kvrpc.LockInfo.encode(lock).finish())).toBe('4001' + '4805' + '52016b');
-  },
-);
+test('the fields for async commit have the numbers of TiKV, and take no bytes in a transaction without it', () => {
+  const encode = (some: Partial<kvrpc.PrewriteRequest>) =>
+    toHex(kvrpc.PrewriteRequest.encode(kvrpc.PrewriteRequest.create(some)).finish());
+  expect(encode({ startVersion: 5n })).toBe('2005');
+  expect(encode({ useAsyncCommit: true, secondaries: [bytesOf('k')], tryOnePc: true })).toBe(
+    '5801' + '62016b' + '6801',
+  );
+  const response = kvrpc.PrewriteResponse.create({ minCommitTs: 5n, onePcCommitTs: 6n });
+  expect(toHex(kvrpc.PrewriteResponse.encode(response).finish())).toBe('1805' + '2006');
+  const lock = kvrpc.LockInfo.create({ useAsyncCommit: true, minCommitTs: 5n, secondaries: [bytesOf('k')] });
+  expect(toHex(kvrpc.LockInfo.encode(lock).finish())).toBe('4001' + '4805' + '52016b');
+});
 
 test('only a message about hibernation has the field for it', () => {
   const { RaftMessage } = raftServer;

@@ -20,16 +20,13 @@ function serve(id: number, other = ''): Promise<RunningServer> {
   return startStoreServer({ listen: '127.0.0.1:0', handlers });
 }
 
-test(
-  'a client finds the scheduler on a store that was added, when all stores that it knew at ' + 'first are gone',
-  async () => {
-    const added = await serve(44);
-    const first = await serve(11, added.address);
-    const access = new SchedulerAccess(new Map([[1, first.address]]));
-    expect(await access.addressOf(4)).toBe(added.address);
-    await first.stop();
-    expect(await access.client.allocateId()).toBe(44);
-    access.close();
-    await added.stop();
-  },
-);
+test('a client finds the scheduler on an added store, when all stores that it knew at first are gone', async () => {
+  const added = await serve(44);
+  const first = await serve(11, added.address);
+  const access = new SchedulerAccess(new Map([[1, first.address]]));
+  expect(await access.addressOf(4)).toBe(added.address);
+  await first.stop();
+  expect(await access.client.allocateId()).toBe(44);
+  access.close();
+  await added.stop();
+});

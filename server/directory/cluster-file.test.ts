@@ -30,14 +30,10 @@ test('a removed store leaves its id behind: the others keep theirs, and no new s
   expect(readClusterFile(directory)).toEqual(cluster);
 });
 
-test(
-  'in a file without a list of initialized stores, as the first release wrote it, all stores are: ' +
-    'none may start on an empty disk',
-  () => {
-    writeFileSync(join(directory, 'cluster.json'), '{"schema": 1, "stores": ["127.0.0.1:20160", "127.0.0.1:20161"]}');
-    expect(readClusterFile(directory)?.initialized).toEqual(new Set([1, 2]));
-  },
-);
+test('in a first-release file with no list of initialized stores, all are: none may start on an empty disk', () => {
+  writeFileSync(join(directory, 'cluster.json'), '{"schema": 1, "stores": ["127.0.0.1:20160", "127.0.0.1:20161"]}');
+  expect(readClusterFile(directory)?.initialized).toEqual(new Set([1, 2]));
+});
 
 test('a file that an editor has saved with a byte-order mark is read', () => {
   writeFileSync(join(directory, 'cluster.json'), '\ufeff{"schema": 1, "stores": ["127.0.0.1:20160"]}\r\n');

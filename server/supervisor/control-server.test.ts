@@ -80,16 +80,13 @@ test('a page of another site cannot press a button: its Origin is refused, also 
   expect(await press({ origin: `http://127.0.0.1:${port}` })).toBe(401);
 });
 
-test(
-  'the page needs no token, but the name of this machine; ' + 'a browser loads nothing from elsewhere for it',
-  async () => {
-    const { headers, statusCode } = await answerTo({ path: '/' });
-    expect([statusCode, headers['content-type']]).toEqual([200, 'text/html']);
-    expect(headers['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self'; /);
-    expect((await answerTo({ path: '/', headers: { host: 'other.example' } })).statusCode).toBe(403);
-    expect((await answerTo({ path: '/', method: 'POST' })).statusCode).toBe(401);
-  },
-);
+test('the page needs no token, but the name of this machine; a browser loads nothing from elsewhere', async () => {
+  const { headers, statusCode } = await answerTo({ path: '/' });
+  expect([statusCode, headers['content-type']]).toEqual([200, 'text/html']);
+  expect(headers['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self'; /);
+  expect((await answerTo({ path: '/', headers: { host: 'other.example' } })).statusCode).toBe(403);
+  expect((await answerTo({ path: '/', method: 'POST' })).statusCode).toBe(401);
+});
 
 test('after the end of the cluster, none is found', async () => {
   await server.close();

@@ -89,21 +89,17 @@ test('a directory whose stores have left the cluster does not start; the message
   );
 });
 
-test(
-  'a store that other machines know keeps its address; ' +
-    'its record has no token, and an earlier release does not open it',
-  () => {
-    const { addresses, network } = place({ listen: '10.0.0.1', stores: 1, security });
-    const others = new Map([[1003, '10.0.0.2:20160']]);
-    const cluster = { addresses, initialized: new Set([1]), removed: new Set([2]), network: { ...network!, others } };
-    writeClusterFile(folder, cluster);
-    expect(readClusterFile(folder)).toEqual(cluster);
-    const text = readFileSync(join(folder, 'cluster.json'), 'utf8');
-    expect(text).not.toContain('a-token-for-tests');
-    expect(JSON.parse(text)).toMatchObject({ stores: [] });
-    expect(place({}, cluster)).toEqual({ addresses, network: cluster.network });
-    expect(() => place({ listen: '10.0.0.1:7000' }, cluster)).toThrow(
-      'store 1 has the address 10.0.0.1:20160, where the other machines look for it',
-    );
-  },
-);
+test('a store known to others keeps its address; its record has no token, and earlier releases do not open it', () => {
+  const { addresses, network } = place({ listen: '10.0.0.1', stores: 1, security });
+  const others = new Map([[1003, '10.0.0.2:20160']]);
+  const cluster = { addresses, initialized: new Set([1]), removed: new Set([2]), network: { ...network!, others } };
+  writeClusterFile(folder, cluster);
+  expect(readClusterFile(folder)).toEqual(cluster);
+  const text = readFileSync(join(folder, 'cluster.json'), 'utf8');
+  expect(text).not.toContain('a-token-for-tests');
+  expect(JSON.parse(text)).toMatchObject({ stores: [] });
+  expect(place({}, cluster)).toEqual({ addresses, network: cluster.network });
+  expect(() => place({ listen: '10.0.0.1:7000' }, cluster)).toThrow(
+    'store 1 has the address 10.0.0.1:20160, where the other machines look for it',
+  );
+});

@@ -45,8 +45,8 @@ export function explainStart(
   if (failure?.name === 'ClusterError') return new ClusterError(failure.message);
   if (failure?.name === 'ListenError') return new ClusterError(`store ${storeId}: ${failure.message}`);
   const folder = join(directory, `store-${storeId}`);
-  const replace =
-    'If there is none, replace the store while the others run: ' + `npx typekv cluster replace-store ${storeId}`;
+  const replaceCommand = `npx typekv cluster replace-store ${storeId}`;
+  const replace = `If there is none, replace the store while the others run: ${replaceCommand}`;
   if (failure?.name === 'DiskLost')
     return new StoreUnusable(
       storeId,

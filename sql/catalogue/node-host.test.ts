@@ -45,20 +45,16 @@ test('calls of addEntries that run at the same time find two rows with the same 
     });
   }));
 
-test(
-  'a batch ends when addEntries fails: later changes of the table do not wait for it, and its commit rejects with ' +
-    'the same error',
-  () =>
-    withTables(async (host, node) => {
-      const table = (await host.readSchema()).tables[0]!;
-      const batch = await host.beginBatch(table);
-      const rows = await batch.scan({ start: rowPrefix(table), limit: 2 });
-      await expect(batch.addEntries(UNIQUE_V, rows)).rejects.toMatchObject({ code: 1062 });
-      await host.changeSchema((schema) => touch(schema, 0));
-      expect((await readLiveLeases(node)).flatMap(({ older }) => Object.keys(older))).toEqual([]);
-      await expect(batch.commit()).rejects.toMatchObject({ code: 1062 });
-    }),
-);
+test('a batch ends when addEntries fails: later table changes do not wait, and its commit gets the same error', () =>
+  withTables(async (host, node) => {
+    const table = (await host.readSchema()).tables[0]!;
+    const batch = await host.beginBatch(table);
+    const rows = await batch.scan({ start: rowPrefix(table), limit: 2 });
+    await expect(batch.addEntries(UNIQUE_V, rows)).rejects.toMatchObject({ code: 1062 });
+    await host.changeSchema((schema) => touch(schema, 0));
+    expect((await readLiveLeases(node)).flatMap(({ older }) => Object.keys(older))).toEqual([]);
+    await expect(batch.commit()).rejects.toMatchObject({ code: 1062 });
+  }));
 
 test('a change of the schema does not wait for a table of which edit returns an equal copy', () =>
   withTables(async (host) => {

@@ -1,21 +1,17 @@
 import { TestSession, memoryNode, testSession } from '#sql/testing/memory-sql';
 
-test(
-  'the server allocates numbers that ascend, continues behind those of a statement, and skips numbers ' +
-    'that are taken',
-  async () => {
-    const node = await memoryNode();
-    const [first, other] = [new TestSession(node), new TestSession(node)];
-    await first.run('CREATE TABLE t (id INT PRIMARY KEY AUTO_INCREMENT, v INT)');
-    await first.run('INSERT INTO t (v) VALUES (1), (2), (3)');
-    expect(first.session.lastInsertId).toBe(1n);
-    await first.run('INSERT INTO t VALUES (10, 4), (NULL, 5), (0, 6)');
-    expect(await first.run('SELECT id, v FROM t')).toBe('1 1, 2 2, 3 3, 10 4, 11 5, 12 6');
-    await other.run('BEGIN');
-    await other.run('INSERT INTO t (v) VALUES (7), (8)');
-    expect(await other.run('SELECT MAX(id), COUNT(*) FROM t')).toBe('14 8');
-  },
-);
+test('the server allocates ascending numbers, continues after those of a statement, and skips taken ones', async () => {
+  const node = await memoryNode();
+  const [first, other] = [new TestSession(node), new TestSession(node)];
+  await first.run('CREATE TABLE t (id INT PRIMARY KEY AUTO_INCREMENT, v INT)');
+  await first.run('INSERT INTO t (v) VALUES (1), (2), (3)');
+  expect(first.session.lastInsertId).toBe(1n);
+  await first.run('INSERT INTO t VALUES (10, 4), (NULL, 5), (0, 6)');
+  expect(await first.run('SELECT id, v FROM t')).toBe('1 1, 2 2, 3 3, 10 4, 11 5, 12 6');
+  await other.run('BEGIN');
+  await other.run('INSERT INTO t (v) VALUES (7), (8)');
+  expect(await other.run('SELECT MAX(id), COUNT(*) FROM t')).toBe('14 8');
+});
 
 test('rows without a primary key can be equal, and each is updated and deleted alone', async () => {
   const session = await testSession('CREATE TABLE t (v INT)', 'INSERT INTO t VALUES (1), (1), (2)');

@@ -15,7 +15,7 @@ const codes: Readonly<Record<string, string>> = {
   'without imports': `const mine = 1;\n`,
   'also without imports': `const mine: string = '';\n`,
   'global declaration':
-    'declare global {\n  interface Array<T> {\n    extra: T;\n  }\n}\n' + 'export const last = [1].extra;\n',
+    'declare global {\n  interface Array<T> {\n    extra: T;\n  }\n}\nexport const last = [1].extra;\n',
   'uses that of another student': `export const last = [1].extra;\n`,
 };
 

@@ -91,37 +91,34 @@ function printed(child: ChildProcess, count: number): Promise<void> {
   );
 }
 
-test(
-  'it prints each change once, in the order of the commits, while the store that leads the ' + 'region is killed',
-  async () => {
-    const feed = startTypekv('changefeed', '--directory', source.directory, '--prefix', 'killed/', '--from', '0');
-    const [end, isPrinted] = [ended(feed), printed(feed, 2 * TRANSACTIONS)];
-    await write(source, 'killed', TRANSACTIONS / 2);
-    const { regions } = await source.cluster.status();
-    await source.cluster.kill(regions[0]!.leader!);
-    await write(source, 'killed', TRANSACTIONS / 2);
-    const all = await runTypekv(
-      'changefeed',
-      '--directory',
-      source.directory,
-      '--prefix',
-      'killed/',
-      '--from',
-      '0',
-      '--once',
-    );
-    await isPrinted;
-    feed.kill('SIGINT');
-    const { status, stdout } = await end;
-    expect([status, all.status]).toEqual([EXIT.pass, EXIT.pass]);
-    const lines = linesIn(stdout);
-    const values = Array.from({ length: TRANSACTIONS }, (_, i) => String((i % (TRANSACTIONS / 2)) + 1));
-    expect(lines.map(({ key, value }) => `${key} ${value}`)).toEqual(
-      values.flatMap((value) => [`killed/a ${value}`, `killed/b ${value}`]),
-    );
-    expect(all.stdout).toBe(stdout);
-  },
-);
+test('it prints each change once, in commit order, while the store that leads the region is killed', async () => {
+  const feed = startTypekv('changefeed', '--directory', source.directory, '--prefix', 'killed/', '--from', '0');
+  const [end, isPrinted] = [ended(feed), printed(feed, 2 * TRANSACTIONS)];
+  await write(source, 'killed', TRANSACTIONS / 2);
+  const { regions } = await source.cluster.status();
+  await source.cluster.kill(regions[0]!.leader!);
+  await write(source, 'killed', TRANSACTIONS / 2);
+  const all = await runTypekv(
+    'changefeed',
+    '--directory',
+    source.directory,
+    '--prefix',
+    'killed/',
+    '--from',
+    '0',
+    '--once',
+  );
+  await isPrinted;
+  feed.kill('SIGINT');
+  const { status, stdout } = await end;
+  expect([status, all.status]).toEqual([EXIT.pass, EXIT.pass]);
+  const lines = linesIn(stdout);
+  const values = Array.from({ length: TRANSACTIONS }, (_, i) => String((i % (TRANSACTIONS / 2)) + 1));
+  expect(lines.map(({ key, value }) => `${key} ${value}`)).toEqual(
+    values.flatMap((value) => [`killed/a ${value}`, `killed/b ${value}`]),
+  );
+  expect(all.stdout).toBe(stdout);
+});
 
 test('with a position file, it continues where it was', async () => {
   const words = [

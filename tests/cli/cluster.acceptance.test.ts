@@ -75,81 +75,74 @@ function check(entries: ReadonlyMap<string, string>, { acknowledged, refused, un
   expect(others.filter(([key, value]) => key !== value || !(acknowledged.has(key) || unknown.has(key)))).toEqual([]);
 }
 
-test(
-  'every acknowledged write is there after kill -9 of the leader, after its restart, and after all ' + 'have restarted',
-  async () => {
-    cpSync(released('09afe4b'), directory, { recursive: true });
-    const leader = new Leader();
-    const basePort = await freePorts(STORES);
-    const options = { directory, basePort, program: storeProgram('reference'), events: { leads: leader.heard } };
-    cluster = new LocalCluster(options);
-    await cluster.start();
-    const load = new WriteLoad(cluster.record, 16);
-    await load.more(200);
+test('every acknowledged write survives kill -9 of the leader, its restart, and a restart of all stores', async () => {
+  cpSync(released('09afe4b'), directory, { recursive: true });
+  const leader = new Leader();
+  const basePort = await freePorts(STORES);
+  const options = { directory, basePort, program: storeProgram('reference'), events: { leads: leader.heard } };
+  cluster = new LocalCluster(options);
+  await cluster.start();
+  const load = new WriteLoad(cluster.record, 16);
+  await load.more(200);
 
-    const killed = leader.storeId;
-    await cluster.kill(killed);
-    await load.more(200);
-    expect(leader.storeId).not.toBe(killed);
+  const killed = leader.storeId;
+  await cluster.kill(killed);
+  await load.more(200);
+  expect(leader.storeId).not.toBe(killed);
 
-    await cluster.startStore(killed);
-    await load.more(200);
-    await load.stop();
-    expect(load.outcomes.acknowledged.size).toBeGreaterThanOrEqual(600);
+  await cluster.startStore(killed);
+  await load.more(200);
+  await load.stop();
+  expect(load.outcomes.acknowledged.size).toBeGreaterThanOrEqual(600);
 
-    // Without this store, every quorum contains the store that was killed before. So that store must have all entries
-    // by now.
-    await cluster.kill((killed % STORES) + 1);
-    check(await entriesOf(cluster), load.outcomes);
+  // Without this store, every quorum contains the store that was killed before. So that store must have all entries
+  // by now.
+  await cluster.kill((killed % STORES) + 1);
+  check(await entriesOf(cluster), load.outcomes);
 
-    await cluster.stop();
-    cluster = new LocalCluster({ ...options, basePort: undefined });
-    await cluster.start();
-    check(await entriesOf(cluster), load.outcomes);
-  },
-);
+  await cluster.stop();
+  cluster = new LocalCluster({ ...options, basePort: undefined });
+  await cluster.start();
+  check(await entriesOf(cluster), load.outcomes);
+});
 
-test(
-  'a store whose data are gone or damaged does not start and says why; ' +
-    'a majority of the others serves the data, and a minority does not start',
-  async () => {
-    cpSync(released('154c0e9'), directory, { recursive: true });
-    let problems: string[] = [];
-    const basePort = await freePorts(STORES);
-    const events = { notStarted: ({ message }: Error) => void problems.push(message) };
-    const options = { directory, basePort, program: storeProgram('reference'), events };
-    cluster = new LocalCluster(options);
-    await cluster.start();
-    const load = new WriteLoad(cluster.record, 4);
-    await load.more(100);
-    await load.stop();
-    await cluster.stop();
+test('a store with lost or damaged data says why it does not start; only a majority starts and serves', async () => {
+  cpSync(released('154c0e9'), directory, { recursive: true });
+  let problems: string[] = [];
+  const basePort = await freePorts(STORES);
+  const events = { notStarted: ({ message }: Error) => void problems.push(message) };
+  const options = { directory, basePort, program: storeProgram('reference'), events };
+  cluster = new LocalCluster(options);
+  await cluster.start();
+  const load = new WriteLoad(cluster.record, 4);
+  await load.more(100);
+  await load.stop();
+  await cluster.stop();
 
-    renameSync(join(directory, 'store-2'), join(directory, 'away'));
-    cluster = new LocalCluster(options);
-    await cluster.start();
-    expect(problems).toEqual([expect.stringContaining('store-2 has no data')]);
-    check(await entriesOf(cluster), load.outcomes);
-    await cluster.stop();
+  renameSync(join(directory, 'store-2'), join(directory, 'away'));
+  cluster = new LocalCluster(options);
+  await cluster.start();
+  expect(problems).toEqual([expect.stringContaining('store-2 has no data')]);
+  check(await entriesOf(cluster), load.outcomes);
+  await cluster.stop();
 
-    // Restore the original folder of store 2, so that it has all its durable state again.
-    rmSync(join(directory, 'store-2'), { recursive: true });
-    renameSync(join(directory, 'away'), join(directory, 'store-2'));
-    flipBit(join(directory, 'store-1'));
-    problems = [];
-    cluster = new LocalCluster(options);
-    await cluster.start();
-    expect(problems).toEqual([expect.stringMatching(/^store 1 does not start: .*store-1: \d+\.\w+ is damaged/)]);
-    check(await entriesOf(cluster), load.outcomes);
-    await cluster.stop();
+  // Restore the original folder of store 2, so that it has all its durable state again.
+  rmSync(join(directory, 'store-2'), { recursive: true });
+  renameSync(join(directory, 'away'), join(directory, 'store-2'));
+  flipBit(join(directory, 'store-1'));
+  problems = [];
+  cluster = new LocalCluster(options);
+  await cluster.start();
+  expect(problems).toEqual([expect.stringMatching(/^store 1 does not start: .*store-1: \d+\.\w+ is damaged/)]);
+  check(await entriesOf(cluster), load.outcomes);
+  await cluster.stop();
 
-    rmSync(join(directory, 'store-3'), { recursive: true });
-    await expect(new LocalCluster(options).start()).rejects.toMatchObject({
-      name: 'ClusterError',
-      message: expect.stringContaining('store 1'),
-    });
-  },
-);
+  rmSync(join(directory, 'store-3'), { recursive: true });
+  await expect(new LocalCluster(options).start()).rejects.toMatchObject({
+    name: 'ClusterError',
+    message: expect.stringContaining('store 1'),
+  });
+});
 
 /** Changes a bit in the middle of the largest file of a store. */
 function flipBit(folder: string): void {

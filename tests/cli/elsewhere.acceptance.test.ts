@@ -60,20 +60,16 @@ test('in another working directory, paths are relative to it: solution, results 
   expect(readdirSync(join(folder, 'failures')).some((name) => name.endsWith('.html'))).toBe(true);
 });
 
-test(
-  'in another working directory, the pages and the parts are found: ' +
-    'they have no problems, and a check writes nothing',
-  async () => {
-    const checked = {
-      status: EXIT.pass,
-      stdout: expect.stringMatching(/^No problems found in \d+ pages\.\n$/) as string,
-      stderr: '',
-    };
-    expect(await run({}, 'docs', '--check', '--output', 'site')).toEqual(checked);
-    expect(existsSync(join(folder, 'site'))).toBe(false);
-    expect(await run({}, 'parts', '--check')).toMatchObject({ status: EXIT.pass, stderr: '' });
-  },
-);
+test('in another working directory, pages and parts are found and valid, and a check writes nothing', async () => {
+  const checked = {
+    status: EXIT.pass,
+    stdout: expect.stringMatching(/^No problems found in \d+ pages\.\n$/) as string,
+    stderr: '',
+  };
+  expect(await run({}, 'docs', '--check', '--output', 'site')).toEqual(checked);
+  expect(existsSync(join(folder, 'site'))).toBe(false);
+  expect(await run({}, 'parts', '--check')).toMatchObject({ status: EXIT.pass, stderr: '' });
+});
 
 /**
  * Whether the unprivileged user can read the checkout and its packages. False if they are in a folder that is private

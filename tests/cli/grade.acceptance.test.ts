@@ -43,17 +43,14 @@ beforeAll(async () => {
   );
 });
 
-test(
-  'lost points have their exit code, and the terminal shows the reason, the replay command and ' + 'the references',
-  () => {
-    expect(graded).toMatchObject({ status: EXIT.pointsLost, stderr: '' });
-    const { title } = lab1.find((test) => test.id === 'lab1/delete')!;
-    expect(graded.stdout).toContain(`✗ ${title}`);
-    expect(graded.stdout).toContain('(lab1/delete, 3 points)');
-    expect(graded.stdout).toContain(`npx typekv grade lab1 --test delete --seed 1 --solution ${solution.folder}`);
-    expect(graded.stdout).toContain('docs/lab1.md#requests');
-  },
-);
+test('lost points have their exit code; the terminal shows the reason, the replay command and the references', () => {
+  expect(graded).toMatchObject({ status: EXIT.pointsLost, stderr: '' });
+  const { title } = lab1.find((test) => test.id === 'lab1/delete')!;
+  expect(graded.stdout).toContain(`✗ ${title}`);
+  expect(graded.stdout).toContain('(lab1/delete, 3 points)');
+  expect(graded.stdout).toContain(`npx typekv grade lab1 --test delete --seed 1 --solution ${solution.folder}`);
+  expect(graded.stdout).toContain('docs/lab1.md#requests');
+});
 
 test('type errors are shown, and cost no points', () => {
   expect(graded.stdout).toContain('1 type error');

@@ -151,8 +151,8 @@ test('a value that is too large is refused with the limit, before all of it is r
   createReadStream('/dev/zero')
     .pipe(put.stdin!)
     .on('error', () => undefined);
-  const stderr =
-    `put failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. ` + 'It was not applied.\n';
+  const reason = `the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together`;
+  const stderr = `put failed: ${reason}. It was not applied.\n`;
   expect(await ended(put)).toEqual({ status: EXIT.failed, stdout: '', stderr });
 });
 

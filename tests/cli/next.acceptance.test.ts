@@ -81,22 +81,19 @@ test(
   8 * MINUTE,
 );
 
-test(
-  'with assumed parts, next names a function of the part itself, and its commands assume ' + 'the same parts',
-  async () => {
-    const { stdout } = await runTypekv('next', 'lab4b', '--assume', 'lab4a');
-    expect(stdout).toMatch(/^Write \w+ in labs\/lab4b\//);
-    expect(stdout).toMatch(
-      new RegExp(
-        /Run it: npx typekv grade lab4b --test \S+ --assume lab4a\n/.source +
-          /Next hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/.source,
-      ),
-    );
-    expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
-      '--assume lab4: no part is left to work on.\n',
-    );
-  },
-);
+test('with assumed parts, next names a function of the part itself, and its commands assume them too', async () => {
+  const { stdout } = await runTypekv('next', 'lab4b', '--assume', 'lab4a');
+  expect(stdout).toMatch(/^Write \w+ in labs\/lab4b\//);
+  expect(stdout).toMatch(
+    new RegExp(
+      /Run it: npx typekv grade lab4b --test \S+ --assume lab4a\n/.source +
+        /Next hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/.source,
+    ),
+  );
+  expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
+    '--assume lab4: no part is left to work on.\n',
+  );
+});
 
 test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {
   const words = ['grade', 'lab4b', '--test', 'get-versions', '--no-type-check'];

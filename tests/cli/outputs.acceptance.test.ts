@@ -55,18 +55,15 @@ test('a file in the place of the folder for reports costs the reports, not the r
   expect(stdout).not.toContain('report: ');
 });
 
-test(
-  '--seed shows what the solution wrote, without its commands to the terminal: ' + 'when, which store, and the line',
-  async () => {
-    const { stdout } = await gradeDelete('--seed', '3');
-    expect(stdout).toMatch(
-      new RegExp(
-        /lab1\/delete: \d+ events, [\d.]+ virtual seconds, trace [0-9a-f]{16}\n/.source +
-          /( {2}[\d.]+ ms {2}store 1: �\[2Jdeletes \d+ bytes\n)+/.source,
-      ),
-    );
-  },
-);
+test('--seed shows what the solution wrote, without terminal commands: when, which store, and the line', async () => {
+  const { stdout } = await gradeDelete('--seed', '3');
+  expect(stdout).toMatch(
+    new RegExp(
+      /lab1\/delete: \d+ events, [\d.]+ virtual seconds, trace [0-9a-f]{16}\n/.source +
+        /( {2}[\d.]+ ms {2}store 1: �\[2Jdeletes \d+ bytes\n)+/.source,
+    ),
+  );
+});
 
 /** Runs a printed command in a shell, as a user would. It runs without the type check, which takes long. */
 function runInShell(command: string): Promise<string> {
@@ -74,17 +71,13 @@ function runInShell(command: string): Promise<string> {
   return new Promise((resolve) => execFile('sh', ['-c', shell], { cwd: PROJECT_ROOT }, (_, stdout) => resolve(stdout)));
 }
 
-test(
-  'the commands that reproduce a failure, on the terminal and in the report, fail in the same way when ' +
-    'they are pasted',
-  async () => {
-    const { stdout } = await gradeDelete('--seed', '2');
-    const onTerminal = /^ {4}seed 2: (npx .*)$/m.exec(stdout)![1]!;
-    const inReport = /^Reproduce: (npx .*)$/m.exec(readFileSync(path('reports/lab1-delete-2.txt'), 'utf8'))![1]!;
-    const reason = /violation: .*\n.*/.exec(stdout)![0];
-    for (const command of [onTerminal, inReport]) expect(await runInShell(command)).toContain(reason);
-  },
-);
+test('the replay commands of a failure, on the terminal and in the report, fail the same way if pasted', async () => {
+  const { stdout } = await gradeDelete('--seed', '2');
+  const onTerminal = /^ {4}seed 2: (npx .*)$/m.exec(stdout)![1]!;
+  const inReport = /^Reproduce: (npx .*)$/m.exec(readFileSync(path('reports/lab1-delete-2.txt'), 'utf8'))![1]!;
+  const reason = /violation: .*\n.*/.exec(stdout)![0];
+  for (const command of [onTerminal, inReport]) expect(await runInShell(command)).toContain(reason);
+});
 
 test('a grade that passes shows each test once', async () => {
   const { stdout } = await runTypekv(

@@ -155,22 +155,17 @@ describe('the archive for Gradescope', () => {
     expect(failed).toContain('npx typekv grade lab1 --test put-then-get --seed 1\\n');
   });
 
-  test(
-    'a student whose files are in another place reads where they belong; ' + 'a failure of the machine is no result',
-    async () => {
-      const [status, results] = await gradeSubmission((folder) => mkdirSync(join(folder, 'lab 1')));
-      expect([status, JSON.parse(results)]).toMatchObject([
-        0,
-        { score: 0, output: expect.stringContaining('no lab1/') as string },
-      ]);
-      expect(await gradeSubmission(() => undefined)).toEqual([2, '']);
-      renameSync(join(autograder, 'source', 'node_modules'), join(autograder, 'source', 'lost'));
-      const [code, nothing] = await gradeSubmission((folder) =>
-        cpSync(join(home, 'labs'), folder, { recursive: true }),
-      );
-      expect([code === 0, nothing]).toEqual([false, '']);
-    },
-  );
+  test('a student with misplaced files reads where they belong; a failure of the machine is no result', async () => {
+    const [status, results] = await gradeSubmission((folder) => mkdirSync(join(folder, 'lab 1')));
+    expect([status, JSON.parse(results)]).toMatchObject([
+      0,
+      { score: 0, output: expect.stringContaining('no lab1/') as string },
+    ]);
+    expect(await gradeSubmission(() => undefined)).toEqual([2, '']);
+    renameSync(join(autograder, 'source', 'node_modules'), join(autograder, 'source', 'lost'));
+    const [code, nothing] = await gradeSubmission((folder) => cpSync(join(home, 'labs'), folder, { recursive: true }));
+    expect([code === 0, nothing]).toEqual([false, '']);
+  });
 });
 
 test('debug writes a page with the code of the project', async () => {

@@ -74,37 +74,34 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test(
-  'three machines form a cluster with the commands of the page, and two of them continue ' + 'without the first',
-  async () => {
-    const [certificates, first, second, third, client] = examples();
-    for (const i of [1, 2, 3]) mkdirSync(machine(i));
-    await done(certificates!.commands, 1);
-    for (const i of [2, 3])
-      for (const file of ['token', 'ca.pem', `store-${i}.pem`, `store-${i}-key.pem`])
-        cpSync(join(machine(1), file), join(machine(i), file));
-    await done(first!.commands, 1);
-    await done(second!.commands, 2);
-    await done(third!.commands, 3);
-    expect(await done(client!.commands, 3)).toBe(client!.output);
+test("three machines form a cluster with the page's commands, and two continue without the first", async () => {
+  const [certificates, first, second, third, client] = examples();
+  for (const i of [1, 2, 3]) mkdirSync(machine(i));
+  await done(certificates!.commands, 1);
+  for (const i of [2, 3])
+    for (const file of ['token', 'ca.pem', `store-${i}.pem`, `store-${i}-key.pem`])
+      cpSync(join(machine(1), file), join(machine(i), file));
+  await done(first!.commands, 1);
+  await done(second!.commands, 2);
+  await done(third!.commands, 3);
+  expect(await done(client!.commands, 3)).toBe(client!.output);
 
-    const { stores } = await until(isReplicated, 2);
-    expect(stores.map(({ address, state }) => [address, state])).toEqual(
-      [1, 2, 3].map((i) => [`127.77.0.${i}:20160`, 'up']),
-    );
-    const token = readFileSync(join(machine(1), 'token'), 'latin1').trim();
-    const processes = await done(`ps -eo args; cat .cluster/output.txt .cluster/cluster.json`, 2);
-    expect(processes).not.toContain(token);
+  const { stores } = await until(isReplicated, 2);
+  expect(stores.map(({ address, state }) => [address, state])).toEqual(
+    [1, 2, 3].map((i) => [`127.77.0.${i}:20160`, 'up']),
+  );
+  const token = readFileSync(join(machine(1), 'token'), 'latin1').trim();
+  const processes = await done(`ps -eo args; cat .cluster/output.txt .cluster/cluster.json`, 2);
+  expect(processes).not.toContain(token);
 
-    await done('npx typekv cluster stop', 1);
-    const [ca, tokenFile] = ['ca.pem', 'token'].map((file) => join(machine(1), file));
-    const database = await connect({ address: '127.77.0.3:20160', ca: ca!, tokenFile: tokenFile! });
-    await database.put('after', 'the loss');
-    expect(textOf(await database.get('after'))).toBe('the loss');
-    await database.close();
+  await done('npx typekv cluster stop', 1);
+  const [ca, tokenFile] = ['ca.pem', 'token'].map((file) => join(machine(1), file));
+  const database = await connect({ address: '127.77.0.3:20160', ca: ca!, tokenFile: tokenFile! });
+  await database.put('after', 'the loss');
+  expect(textOf(await database.get('after'))).toBe('the loss');
+  await database.close();
 
-    // The machine comes back with the options of its last start.
-    await done('npx typekv cluster --detach --solution reference', 1);
-    expect(await done('npx typekv kv get greeting', 1)).toBe('hello\n');
-  },
-);
+  // The machine comes back with the options of its last start.
+  await done('npx typekv cluster --detach --solution reference', 1);
+  expect(await done('npx typekv kv get greeting', 1)).toBe('hello\n');
+});

@@ -129,56 +129,49 @@ test('a student runs the server with some parts of lab6, and the reference provi
   client.close();
 });
 
-test(
-  'a cluster runs with the untouched stubs if the reference provides labs 1 to 4, and SQL in memory needs no lab4 ' +
-    'of the solution',
-  async () => {
-    const own = ['--directory', join(directory, 'assumed')];
-    const basePort = String(await freePorts(3));
-    try {
-      expect(
-        await runTypekv('cluster', '--detach', '--assume', 'lab1,lab2,lab3,lab4', '--base-port', basePort, ...own),
-      ).toMatchObject({
-        status: 0,
-      });
-      expect(await runTypekv('kv', 'txn', 'put a 1', ...own)).toMatchObject({ status: 0 });
-    } finally {
-      await runTypekv('cluster', 'stop', ...own);
-    }
-    const other = await freePorts(1);
-    const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
-    expect(await untilPrinted(server, 'Press Ctrl-C')).toContain(
-      'Your solution has no lab4a, lab4b, lab4c, lab6a, lab6b yet',
-    );
-    const client = await SqlClient.connect(other);
-    await client.query('CREATE TABLE t (id INT PRIMARY KEY)');
-    expect((await client.query('INSERT INTO t VALUES (1)')).affectedRows).toBe(1);
-    client.close();
-  },
-);
-
-test(
-  'a server whose solution writes rows in another format refuses the tables of the cluster, and ' + 'names the reason',
-  async () => {
-    const folder = join(directory, 'other');
-    const file = join(PROJECT_ROOT, 'tests', 'grader', 'variations', 'lab6a', 'other-formats.patch');
-    expect(injectMutant({ file }, folder)).toBeUndefined();
-    const other = String(await freePorts(1));
-    const ended = await runTypekv(
-      'sql',
-      '--port',
-      other,
-      '--directory',
-      directory,
-      '--solution',
-      join(folder, 'reference'),
-    );
-    expect(ended).toMatchObject({
-      status: 2,
-      stderr: expect.stringContaining('created with another solution of lab6a') as string,
+test('a cluster runs on stubs if the reference gives labs 1 to 4, and SQL in memory needs no own lab4', async () => {
+  const own = ['--directory', join(directory, 'assumed')];
+  const basePort = String(await freePorts(3));
+  try {
+    expect(
+      await runTypekv('cluster', '--detach', '--assume', 'lab1,lab2,lab3,lab4', '--base-port', basePort, ...own),
+    ).toMatchObject({
+      status: 0,
     });
-  },
-);
+    expect(await runTypekv('kv', 'txn', 'put a 1', ...own)).toMatchObject({ status: 0 });
+  } finally {
+    await runTypekv('cluster', 'stop', ...own);
+  }
+  const other = await freePorts(1);
+  const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
+  expect(await untilPrinted(server, 'Press Ctrl-C')).toContain(
+    'Your solution has no lab4a, lab4b, lab4c, lab6a, lab6b yet',
+  );
+  const client = await SqlClient.connect(other);
+  await client.query('CREATE TABLE t (id INT PRIMARY KEY)');
+  expect((await client.query('INSERT INTO t VALUES (1)')).affectedRows).toBe(1);
+  client.close();
+});
+
+test("a server whose solution writes rows in another format refuses the cluster's tables, and says why", async () => {
+  const folder = join(directory, 'other');
+  const file = join(PROJECT_ROOT, 'tests', 'grader', 'variations', 'lab6a', 'other-formats.patch');
+  expect(injectMutant({ file }, folder)).toBeUndefined();
+  const other = String(await freePorts(1));
+  const ended = await runTypekv(
+    'sql',
+    '--port',
+    other,
+    '--directory',
+    directory,
+    '--solution',
+    join(folder, 'reference'),
+  );
+  expect(ended).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('created with another solution of lab6a') as string,
+  });
+});
 
 const ACCOUNTS = 10;
 const CLIENTS = 6;

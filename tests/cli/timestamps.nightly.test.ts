@@ -55,31 +55,27 @@ function killSchedulers(): () => Promise<number> {
   };
 }
 
-test(
-  'a million timestamps are unique, and ascend for each client and in real time, while the ' + 'scheduler is killed',
-  async () => {
-    const options = ['--base-port', String(await freePorts(3)), '--solution', 'reference'];
-    expect((await cluster('--detach', ...options)).status).toBe(EXIT.pass);
-    const clients = Array.from({ length: CONNECTIONS }, () => new ClusterClient(readClusterFile(directory)!));
-    let next = 0;
-    const timestamp = async (): Promise<bigint> => {
-      const { scheduler } = clients[next++ % CONNECTIONS]!;
-      for (;;) {
-        try {
-          return await scheduler!.client.timestamp();
-        } catch (error) {
-          if (!(error instanceof Unavailable)) throw error;
-        }
+test('a million timestamps are unique and ascend per client and in real time, despite scheduler kills', async () => {
+  const options = ['--base-port', String(await freePorts(3)), '--solution', 'reference'];
+  expect((await cluster('--detach', ...options)).status).toBe(EXIT.pass);
+  const clients = Array.from({ length: CONNECTIONS }, () => new ClusterClient(readClusterFile(directory)!));
+  let next = 0;
+  const timestamp = async (): Promise<bigint> => {
+    const { scheduler } = clients[next++ % CONNECTIONS]!;
+    for (;;) {
+      try {
+        return await scheduler!.client.timestamp();
+      } catch (error) {
+        if (!(error instanceof Unavailable)) throw error;
       }
-    };
-    const stop = killSchedulers();
-    const found = await requestAll({ timestamp }, CLIENTS, TIMESTAMPS / CLIENTS);
-    const kills = await stop();
-    for (const client of clients) client.close();
-    found.forEach(expectAscending);
-    expect(new Set(found.flat()).size).toBe(TIMESTAMPS);
-    expect(readFileSync(join(directory, 'output.txt'), 'utf8')).toContain('SIGKILL');
-    expect(kills).toBeGreaterThan(1);
-  },
-  1_800_000,
-);
+    }
+  };
+  const stop = killSchedulers();
+  const found = await requestAll({ timestamp }, CLIENTS, TIMESTAMPS / CLIENTS);
+  const kills = await stop();
+  for (const client of clients) client.close();
+  found.forEach(expectAscending);
+  expect(new Set(found.flat()).size).toBe(TIMESTAMPS);
+  expect(readFileSync(join(directory, 'output.txt'), 'utf8')).toContain('SIGKILL');
+  expect(kills).toBeGreaterThan(1);
+}, 1_800_000);

@@ -44,13 +44,10 @@ test.each([
   expect(await failuresOf(pool, named('lab2b/one-write-a-round'), grade)).toEqual([]);
 });
 
-test(
-  'a leader that announces each new commit index at once causes no storm of messages in a joint ' + 'configuration',
-  async () => {
-    const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
-    expect(await failuresOf(pool, named('lab2a/eager-commit'), grade)).toEqual([]);
-  },
-);
+test('a leader announcing each new commit index at once causes no message storm in a joint configuration', async () => {
+  const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
+  expect(await failuresOf(pool, named('lab2a/eager-commit'), grade)).toEqual([]);
+});
 
 describe.each(VARIATIONS.filter(({ folder }) => folder === 'lab5b'))('with joint consensus and $id', (variation) => {
   /** Node 1 leads the voters 1, 2 and 3, and the learners 4 and 5. */

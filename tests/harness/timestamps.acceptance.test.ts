@@ -112,17 +112,13 @@ async function nextTimestamp(calls: SchedulerCalls): Promise<number | undefined>
 
 const code = { instance: () => ({ load: () => assert.fail('no code of a solution is loaded') }) };
 
-test(
-  'no timestamp is below one that was received before it was requested, also while schedulers crash, pause ' +
-    'and are cut off',
-  async () => {
-    const run: Run = { count: 0, schedulers: 0, wentBack: [] };
-    const seeds = Number(process.env['SEEDS'] ?? 12);
-    for (let seed = 1; seed <= seeds; seed++) {
-      const { failure } = await runScenario(scenario(run), { seed, code, keepEvents: false });
-      expect({ seed, failure, wentBack: run.wentBack }).toEqual({ seed, failure: undefined, wentBack: [] });
-    }
-    expect(run.count).toBeGreaterThan(seeds * 300);
-    expect(run.schedulers).toBeGreaterThan(seeds);
-  },
-);
+test('no timestamp is below one received before its request, while schedulers crash, pause, are cut off', async () => {
+  const run: Run = { count: 0, schedulers: 0, wentBack: [] };
+  const seeds = Number(process.env['SEEDS'] ?? 12);
+  for (let seed = 1; seed <= seeds; seed++) {
+    const { failure } = await runScenario(scenario(run), { seed, code, keepEvents: false });
+    expect({ seed, failure, wentBack: run.wentBack }).toEqual({ seed, failure: undefined, wentBack: [] });
+  }
+  expect(run.count).toBeGreaterThan(seeds * 300);
+  expect(run.schedulers).toBeGreaterThan(seeds);
+});

@@ -82,8 +82,8 @@ test.concurrent('the limit holds per test, and a test with a longer timeout has 
 });
 
 test.concurrent('an uncaught error fails the test that caused it, also among concurrent tests', async () => {
-  const throwsLater =
-    '() => new Promise((resolve) => setTimeout(() => { setTimeout(resolve); ' + `throw new Error('late'); }))`;
+  const callback = `() => { setTimeout(resolve); throw new Error('late'); }`;
+  const throwsLater = `() => new Promise((resolve) => setTimeout(${callback}))`;
   const output = await outputOfFailure(`
     jest.setTimeout(60000);
     test('sequential', ${throwsLater});

@@ -17,18 +17,14 @@ function filesIn(folder: string, end: string): readonly string[] {
 
 const NAME = /#kit\/[\w/-]*\w/g;
 
-test(
-  'the page about the kit links to each name of the kit that the stubs, the examples and the pages of the ' +
-    'labs mention',
-  () => {
-    const pages = filesIn('docs', '.md').filter((path) => /^docs\/(?:cheatsheets\/)?lab/.test(path));
-    const texts = [...filesIn('labs', '.ts'), ...filesIn('docs/examples', '.ts'), ...pages].map(read);
-    const names = new Set(texts.flatMap((text) => [...text.matchAll(NAME)].map(([name]) => name)));
-    expect(names.size).toBeGreaterThan(15);
-    const kit = read('docs/kit.md');
-    expect([...names].filter((name) => !kit.includes(`[${name}](../${name.slice(1)}.ts)`))).toEqual([]);
-  },
-);
+test('the page about the kit links to each of its names that the stubs, the examples and the lab pages mention', () => {
+  const pages = filesIn('docs', '.md').filter((path) => /^docs\/(?:cheatsheets\/)?lab/.test(path));
+  const texts = [...filesIn('labs', '.ts'), ...filesIn('docs/examples', '.ts'), ...pages].map(read);
+  const names = new Set(texts.flatMap((text) => [...text.matchAll(NAME)].map(([name]) => name)));
+  expect(names.size).toBeGreaterThan(15);
+  const kit = read('docs/kit.md');
+  expect([...names].filter((name) => !kit.includes(`[${name}](../${name.slice(1)}.ts)`))).toEqual([]);
+});
 
 test.each([...new Set(PARTS.map(({ page }) => page))])('the page of %s links to the page about the kit', (page) => {
   expect(read(`docs/${page}.md`)).toContain('](kit.md');

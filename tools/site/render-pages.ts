@@ -48,8 +48,8 @@ export function renderPages(
 function withPlaygroundLink(body: string, page: string): string {
   const part = PARTS.find((each) => `${each.page}.html` === page);
   if (part === undefined) return body;
-  const link =
-    `<p><a href="${PLAYGROUND_PAGE}#${part.name}">Write this part in the browser</a>: ` + 'nothing to install.</p>';
+  const href = `${PLAYGROUND_PAGE}#${part.name}`;
+  const link = `<p><a href="${href}">Write this part in the browser</a>: nothing to install.</p>`;
   return body.replace('</h1>\n', (end) => `${end}${link}\n`);
 }
 

@@ -262,15 +262,12 @@ test('a patch that somebody changed since the revision is not overwritten if it 
   expect(patchNow()).toBe(changed);
 });
 
-test(
-  'a patch that somebody changed since the revision is carried with the change if it fits the ' + 'reference before',
-  () => {
-    edit(REFERENCE.replace('How many members decide.', 'The number of members that decide.'));
-    writeFileSync(mutant.file, PATCH.replace('half + odd', 'half + odd + 0'));
-    expect(rebase()).toMatchObject({ isCarried: true, problems: [] });
-    expect(mutatedNow()).toContain('half + odd + 0');
-  },
-);
+test('a patch changed since the revision is carried with the change if it fits the reference before', () => {
+  edit(REFERENCE.replace('How many members decide.', 'The number of members that decide.'));
+  writeFileSync(mutant.file, PATCH.replace('half + odd', 'half + odd + 0'));
+  expect(rebase()).toMatchObject({ isCarried: true, problems: [] });
+  expect(mutatedNow()).toContain('half + odd + 0');
+});
 
 test('an unknown revision is a mistake of the caller', () => {
   expect(() => new ReferenceHistory(root, 'nonesuch')).toThrow(UnknownRevision);

@@ -6,18 +6,14 @@ function status(step: number, actor: string, data: StepEvent['data']): StepEvent
   return { step, at: step * 10, actor, kind: 'status', data };
 }
 
-test(
-  'two branches differ in the fields that are different now, since the step after which they never ' +
-    'were equal again',
-  () => {
-    const common = [status(1, 'store 1', { term: 1 }), status(2, 'store 2', { term: 1 })];
-    const here = [...common, status(3, 'store 1', { term: 2 }), status(5, 'store 2', { term: 3 })];
-    const there = [...common, status(4, 'store 1', { term: 2 }), status(6, 'store 2', { term: 4 })];
-    expect(differencesOf({ trace: here, step: 6 }, { trace: there, step: 6 })).toEqual([
-      { owner: 'store 2', field: 'term', here: '3', there: '4', since: 5 },
-    ]);
-  },
-);
+test('two branches differ in the fields that differ now, since the step after which they stayed different', () => {
+  const common = [status(1, 'store 1', { term: 1 }), status(2, 'store 2', { term: 1 })];
+  const here = [...common, status(3, 'store 1', { term: 2 }), status(5, 'store 2', { term: 3 })];
+  const there = [...common, status(4, 'store 1', { term: 2 }), status(6, 'store 2', { term: 4 })];
+  expect(differencesOf({ trace: here, step: 6 }, { trace: there, step: 6 })).toEqual([
+    { owner: 'store 2', field: 'term', here: '3', there: '4', since: 5 },
+  ]);
+});
 
 test('what happened after the compared step does not count', () => {
   const trace = [status(1, 'store 1', { term: 1 }), status(9, 'store 1', { term: 2 })];

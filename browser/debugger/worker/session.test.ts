@@ -42,23 +42,20 @@ test('without decisions, each step and the end are those of the graded run', asy
   expect(backwards.reverse().map(({ traceHash }) => traceHash)).toEqual(forwards.map(({ traceHash }) => traceHash));
 });
 
-test(
-  'each event that is offered happens next if it is chosen, and a replay of the decisions has ' + 'the same hash',
-  async () => {
-    const session = open();
-    const { pending } = await show(session, 40);
-    expect(pending.length).toBeGreaterThan(3);
-    for (const { id, kind, messages } of pending.slice(0, 5)) {
-      if (kind === 'test') continue;
-      const decisions: DecisionAt[] = [{ step: 41, do: 'run', event: id }];
-      const { trace, pending: after } = await show(session, 41, decisions);
-      if (messages !== undefined) expect(trace.at(-1)!.step).toBe(41);
-      if (messages !== undefined) expect(after.flatMap((event) => event.messages ?? [])).not.toContain(messages[0]);
-      const end = await show(session, Infinity, decisions);
-      expect([id, end.traceHash]).toEqual([id, combineHashes([(await replay(decisions)).traceHash])]);
-    }
-  },
-);
+test('each offered event happens next if chosen, and a replay of the decisions has the same hash', async () => {
+  const session = open();
+  const { pending } = await show(session, 40);
+  expect(pending.length).toBeGreaterThan(3);
+  for (const { id, kind, messages } of pending.slice(0, 5)) {
+    if (kind === 'test') continue;
+    const decisions: DecisionAt[] = [{ step: 41, do: 'run', event: id }];
+    const { trace, pending: after } = await show(session, 41, decisions);
+    if (messages !== undefined) expect(trace.at(-1)!.step).toBe(41);
+    if (messages !== undefined) expect(after.flatMap((event) => event.messages ?? [])).not.toContain(messages[0]);
+    const end = await show(session, Infinity, decisions);
+    expect([id, end.traceHash]).toEqual([id, combineHashes([(await replay(decisions)).traceHash])]);
+  }
+});
 
 test('a message can be dropped, duplicated and delayed', async () => {
   const session = open();

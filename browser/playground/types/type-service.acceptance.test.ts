@@ -22,15 +22,12 @@ test('an error is at its place, and has the text of the compiler', () => {
   ]);
 });
 
-test(
-  'each name of the reference can be described, also the fields of an object whose type another ' + 'file declares',
-  () => {
-    const path = 'labs/lab1/raw-api.ts';
-    const text = reference[path]!;
-    for (const { index } of text.matchAll(/[\w$]+/g)) service.describe(path, index);
-    expect(service.describe(path, text.indexOf('value: new Uint8Array'))).toContain('RawGetResponse.value');
-  },
-);
+test('each name of the reference can be described, also the fields of a type that another file declares', () => {
+  const path = 'labs/lab1/raw-api.ts';
+  const text = reference[path]!;
+  for (const { index } of text.matchAll(/[\w$]+/g)) service.describe(path, index);
+  expect(service.describe(path, text.indexOf('value: new Uint8Array'))).toContain('RawGetResponse.value');
+});
 
 test('the members of a type of the kit are completed', () => {
   const text = "import type { Engine } from '#kit/engine';\nexport const read = (engine: Engine) => engine.";

@@ -112,19 +112,15 @@ test('in other files, lines are merged', () => {
   });
 });
 
-test(
-  'a file without changes of the student becomes the new one, a deleted file stays deleted, and a new ' +
-    'file is added',
-  () => {
-    expect(merge(STUB, STUB, 'new')).toEqual({ text: 'new', conflicts: [] });
-    expect(mergeFile('a.ts', { base: STUB, own: undefined, given: 'new' })).toEqual({ text: undefined, conflicts: [] });
-    expect(mergeFile('a.ts', { base: undefined, own: undefined, given: 'new' })).toEqual({
-      text: 'new',
-      conflicts: [],
-    });
-    expect(mergeFile('a.ts', { base: undefined, own: 'mine', given: 'new' })).toMatchObject({
-      text: 'mine',
-      conflicts: [{ now: 'new' }],
-    });
-  },
-);
+test('a file that the student has not changed is updated, a deleted file stays deleted, a new file is added', () => {
+  expect(merge(STUB, STUB, 'new')).toEqual({ text: 'new', conflicts: [] });
+  expect(mergeFile('a.ts', { base: STUB, own: undefined, given: 'new' })).toEqual({ text: undefined, conflicts: [] });
+  expect(mergeFile('a.ts', { base: undefined, own: undefined, given: 'new' })).toEqual({
+    text: 'new',
+    conflicts: [],
+  });
+  expect(mergeFile('a.ts', { base: undefined, own: 'mine', given: 'new' })).toMatchObject({
+    text: 'mine',
+    conflicts: [{ now: 'new' }],
+  });
+});

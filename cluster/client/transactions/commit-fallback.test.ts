@@ -46,35 +46,30 @@ describe.each(Object.entries(PROTOCOLS))('%s', (_, options) => {
     },
   );
 
-  test(
-    'an aborted transaction never takes effect, also if its first request arrives after the end of the lock that ' +
-      'it waited for',
-    async () => {
-      const cluster = await SteppedTransactions.started();
-      const run = async (): Promise<void> => {
-        const [crashed, writer] = [
-          await cluster.client({ lockTtlMs: 20_000 }).begin(),
-          await cluster.client(options).begin(),
-        ];
-        put(crashed, 'a', 'crashed');
-        put(writer, 'a', 'aborted');
-        let prewrites = 0;
-        cluster.fault = ({ method }) => {
-          if (method === 'kvCommit' || method === 'kvTxnHeartBeat' || method === 'kvBatchRollback')
-            return 'request lost';
-          return method === 'kvPrewrite' && ++prewrites === 2 ? { delayMs: 40_000 } : undefined;
-        };
-        void crashed.commit();
-        await cluster.clock.sleep(10);
-        expect((await writer.commit()).kind).toBe('aborted');
-        for (let i = 0; i < 3; i++) {
-          await cluster.clock.sleep(20_000);
-          expect(await get(await cluster.client().begin(), 'a')).not.toBe('aborted');
-        }
+  test('an aborted transaction has no effect, even if its first request arrives after the lock is gone', async () => {
+    const cluster = await SteppedTransactions.started();
+    const run = async (): Promise<void> => {
+      const [crashed, writer] = [
+        await cluster.client({ lockTtlMs: 20_000 }).begin(),
+        await cluster.client(options).begin(),
+      ];
+      put(crashed, 'a', 'crashed');
+      put(writer, 'a', 'aborted');
+      let prewrites = 0;
+      cluster.fault = ({ method }) => {
+        if (method === 'kvCommit' || method === 'kvTxnHeartBeat' || method === 'kvBatchRollback') return 'request lost';
+        return method === 'kvPrewrite' && ++prewrites === 2 ? { delayMs: 40_000 } : undefined;
       };
-      await cluster.run(run());
-    },
-  );
+      void crashed.commit();
+      await cluster.clock.sleep(10);
+      expect((await writer.commit()).kind).toBe('aborted');
+      for (let i = 0; i < 3; i++) {
+        await cluster.clock.sleep(20_000);
+        expect(await get(await cluster.client().begin(), 'a')).not.toBe('aborted');
+      }
+    };
+    await cluster.run(run());
+  });
 
   test('if a store refuses a request, the commit is rejected, and no lock stays', async () => {
     const cluster = await SteppedTransactions.started(['m']);

@@ -62,32 +62,28 @@ test('transactions that lock each other’s keys do not wait for each other', as
   expect(cluster.clock.now() - before).toBeLessThan(1_000);
 });
 
-test(
-  'a transaction of more than 256 keys is sent in several requests per region, and none is lost if a region is ' +
-    'split between them',
-  async () => {
-    const { cluster, client } = await started();
-    const keys = Array.from({ length: 2_000 }, (_, i) => `${'afn'[i % 3]!}${i}`);
-    cluster.fault = ({ method }) => {
-      if (method === 'kvPrewrite' && cluster.calls.length === 5) cluster.store.split('f5');
-      if (method === 'kvCommit' && cluster.store.regions.length === 4) cluster.store.split('n5');
-      return undefined;
-    };
-    const run = async () => {
-      const transaction = await client.begin();
-      for (const key of keys) transaction.put(bytesOf(key), bytesOf('v'));
-      return transaction.commit();
-    };
-    expect((await cluster.clock.run(run())).kind).toBe('committed');
-    await cluster.clock.finish();
-    const sizes = cluster.calls.flatMap(({ method, request }) =>
-      method === 'kvPrewrite' ? (request as PrewriteRequest).mutations.length : [],
-    );
-    expect(Math.max(...sizes)).toBe(256);
-    expect(await cluster.store.records('lock')).toEqual([]);
-    expect(await cluster.store.records('write')).toHaveLength(2_000);
-  },
-);
+test('a transaction of over 256 keys takes several requests per region, and a split loses none of them', async () => {
+  const { cluster, client } = await started();
+  const keys = Array.from({ length: 2_000 }, (_, i) => `${'afn'[i % 3]!}${i}`);
+  cluster.fault = ({ method }) => {
+    if (method === 'kvPrewrite' && cluster.calls.length === 5) cluster.store.split('f5');
+    if (method === 'kvCommit' && cluster.store.regions.length === 4) cluster.store.split('n5');
+    return undefined;
+  };
+  const run = async () => {
+    const transaction = await client.begin();
+    for (const key of keys) transaction.put(bytesOf(key), bytesOf('v'));
+    return transaction.commit();
+  };
+  expect((await cluster.clock.run(run())).kind).toBe('committed');
+  await cluster.clock.finish();
+  const sizes = cluster.calls.flatMap(({ method, request }) =>
+    method === 'kvPrewrite' ? (request as PrewriteRequest).mutations.length : [],
+  );
+  expect(Math.max(...sizes)).toBe(256);
+  expect(await cluster.store.records('lock')).toEqual([]);
+  expect(await cluster.store.records('write')).toHaveLength(2_000);
+});
 
 test('large values are sent in several requests, so that each fits into a message', async () => {
   const { cluster, client } = await started();
@@ -125,26 +121,22 @@ test('if a store refuses a request, the commit is rejected, and no lock stays', 
   expect(await cluster.store.records('lock')).toEqual([]);
 });
 
-test(
-  'if the answer to the commit of the primary key is lost, the commit is repeated; ' +
-    'if there is none at all, the outcome is unknown',
-  async () => {
-    const { cluster, client } = await started();
-    const commit = async () => {
-      const transaction = await client.begin();
-      put(transaction, 'an');
-      return transaction.commit();
-    };
-    let lost = 0;
-    cluster.fault = ({ method }) => (method === 'kvCommit' && lost++ === 0 ? 'answer lost' : undefined);
-    expect((await cluster.clock.run(commit())).kind).toBe('committed');
-    cluster.fault = ({ method }) => (method === 'kvCommit' ? 'answer lost' : undefined);
-    expect((await cluster.clock.run(commit())).kind).toBe('unknown');
-    cluster.fault = () => undefined;
-    const read = async () => (await client.begin()).scan({ limit: 9 });
-    expect(textOf(await cluster.clock.run(read()))).toBe('a=new n=new');
-  },
-);
+test('a commit of the primary key is retried if its answer is lost; with none, the outcome is unknown', async () => {
+  const { cluster, client } = await started();
+  const commit = async () => {
+    const transaction = await client.begin();
+    put(transaction, 'an');
+    return transaction.commit();
+  };
+  let lost = 0;
+  cluster.fault = ({ method }) => (method === 'kvCommit' && lost++ === 0 ? 'answer lost' : undefined);
+  expect((await cluster.clock.run(commit())).kind).toBe('committed');
+  cluster.fault = ({ method }) => (method === 'kvCommit' ? 'answer lost' : undefined);
+  expect((await cluster.clock.run(commit())).kind).toBe('unknown');
+  cluster.fault = () => undefined;
+  const read = async () => (await client.begin()).scan({ limit: 9 });
+  expect(textOf(await cluster.clock.run(read()))).toBe('a=new n=new');
+});
 
 test('a lock of a key that was only read prevents write skew; without it, both transactions commit', async () => {
   const { cluster, client } = await started();

@@ -63,60 +63,53 @@ test('transactions of crashed clients are ended before the record of their prima
   expect(await all.cluster.store.records('write')).toHaveLength(5);
 });
 
-test(
-  'a collection waits until all transactions that are older than the safe point are over, also if the clock of the ' +
-    'scheduler jumps',
-  async () => {
-    const all = await started();
-    const run = async (): Promise<void> => {
-      await put(all, 'a', '1');
-      const reader = await all.client.begin();
-      await put(all, 'a', '2');
-      // Simulate a jump of the scheduler's clock: all later timestamps are one hour ahead.
-      const { cluster } = all;
-      const timestamp = cluster.timestamp.bind(cluster);
-      jest.spyOn(cluster, 'timestamp').mockImplementation(async () => (await timestamp()) + (3_600_000n << 18n));
-      const collected = all.collector.collect();
-      await cluster.clock.sleep(LIFETIME_MS / 2);
-      expect(await reader.get(bytesOf('a'))).toEqual(bytesOf('1'));
-      await collected;
-      await expect(reader.get(bytesOf('a'))).rejects.toThrow(Unavailable);
-    };
-    await all.cluster.clock.run(run());
-  },
-);
+test('a collection waits for all transactions before the safe point, even if the scheduler clock jumps', async () => {
+  const all = await started();
+  const run = async (): Promise<void> => {
+    await put(all, 'a', '1');
+    const reader = await all.client.begin();
+    await put(all, 'a', '2');
+    // Simulate a jump of the scheduler's clock: all later timestamps are one hour ahead.
+    const { cluster } = all;
+    const timestamp = cluster.timestamp.bind(cluster);
+    jest.spyOn(cluster, 'timestamp').mockImplementation(async () => (await timestamp()) + (3_600_000n << 18n));
+    const collected = all.collector.collect();
+    await cluster.clock.sleep(LIFETIME_MS / 2);
+    expect(await reader.get(bytesOf('a'))).toEqual(bytesOf('1'));
+    await collected;
+    await expect(reader.get(bytesOf('a'))).rejects.toThrow(Unavailable);
+  };
+  await all.cluster.clock.run(run());
+});
 
-test(
-  'if a collection is interrupted at some request, no write is lost, and the next one ' + 'deletes the rest',
-  async () => {
-    for (let lastCall = 1; ; lastCall += 3) {
-      const all = await started();
-      const run = async (): Promise<boolean> => {
-        await leaveGarbage(all);
-        let calls = 0;
-        all.cluster.fault = () =>
-          ++calls >= lastCall ? (lastCall % 2 === 0 ? 'answer lost' : 'request lost') : undefined;
-        const isComplete = await all.collector.collect().then(
-          () => true,
-          (error: unknown) => {
-            expect(error).toBeInstanceOf(Unavailable);
-            return false;
-          },
-        );
-        all.cluster.fault = () => undefined;
-        expect(await read(all)).toBe(CONTENT);
-        await all.collector.collect();
-        expect(await read(all)).toBe(CONTENT);
-        expect(await all.cluster.store.records('write')).toHaveLength(5);
-        return isComplete;
-      };
-      if (await all.cluster.clock.run(run())) {
-        expect(lastCall).toBeGreaterThan(6);
-        return;
-      }
+test('if a collection is interrupted at any request, no write is lost, and the next one deletes the rest', async () => {
+  for (let lastCall = 1; ; lastCall += 3) {
+    const all = await started();
+    const run = async (): Promise<boolean> => {
+      await leaveGarbage(all);
+      let calls = 0;
+      all.cluster.fault = () =>
+        ++calls >= lastCall ? (lastCall % 2 === 0 ? 'answer lost' : 'request lost') : undefined;
+      const isComplete = await all.collector.collect().then(
+        () => true,
+        (error: unknown) => {
+          expect(error).toBeInstanceOf(Unavailable);
+          return false;
+        },
+      );
+      all.cluster.fault = () => undefined;
+      expect(await read(all)).toBe(CONTENT);
+      await all.collector.collect();
+      expect(await read(all)).toBe(CONTENT);
+      expect(await all.cluster.store.records('write')).toHaveLength(5);
+      return isComplete;
+    };
+    if (await all.cluster.clock.run(run())) {
+      expect(lastCall).toBeGreaterThan(6);
+      return;
     }
-  },
-);
+  }
+});
 
 test('a second collection writes nothing, and a region that is split in between is collected too', async () => {
   const all = await started();

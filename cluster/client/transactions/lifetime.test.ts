@@ -24,30 +24,27 @@ test('an older transaction neither reads nor commits, also if the answer came to
   expect(await cluster.store.records()).toEqual([]);
 });
 
-test(
-  'if a commit is refused after the lifetime, an earlier attempt may have succeeded: ' + 'the outcome is unknown',
-  async () => {
-    const { cluster } = await started();
-    const client = cluster.client({ lifetimeMs: 500 });
-    let commits = 0;
-    cluster.fault = ({ method }) => {
-      if (method !== 'kvCommit' || ++commits > 1) return undefined;
-      // The first attempt commits. Then a newer write makes its commit record garbage, and the collector deletes it.
-      void cluster.clock.sleep(900).then(async () => {
-        const reader = cluster.store.engine.snapshot();
-        const record = await reader.iterator('write').next();
-        await cluster.store.engine.write([{ type: 'delete', cf: 'write', key: record!.key }], { sync: true });
-      });
-      return 'answer lost';
-    };
-    const run = async () => {
-      const transaction = await client.begin();
-      put(transaction, 'a');
-      return transaction.commit();
-    };
-    expect((await cluster.clock.run(run())).kind).toBe('unknown');
-  },
-);
+test('if a commit is refused after the lifetime, the outcome is unknown: an earlier try may have worked', async () => {
+  const { cluster } = await started();
+  const client = cluster.client({ lifetimeMs: 500 });
+  let commits = 0;
+  cluster.fault = ({ method }) => {
+    if (method !== 'kvCommit' || ++commits > 1) return undefined;
+    // The first attempt commits. Then a newer write makes its commit record garbage, and the collector deletes it.
+    void cluster.clock.sleep(900).then(async () => {
+      const reader = cluster.store.engine.snapshot();
+      const record = await reader.iterator('write').next();
+      await cluster.store.engine.write([{ type: 'delete', cf: 'write', key: record!.key }], { sync: true });
+    });
+    return 'answer lost';
+  };
+  const run = async () => {
+    const transaction = await client.begin();
+    put(transaction, 'a');
+    return transaction.commit();
+  };
+  expect((await cluster.clock.run(run())).kind).toBe('unknown');
+});
 
 test.each([{ lockTtlMs: 0 }, { lifetimeMs: NaN }, { lockWaitMs: -1 }, { lockTtlMs: 0.5 }])(
   'times that make no sense are refused: %j',

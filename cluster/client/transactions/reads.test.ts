@@ -47,25 +47,22 @@ test.each<[scan: { start?: string; end?: string; limit: number }, expected: stri
   expect(textOf(await cluster.clock.run(run()))).toBe(expected);
 });
 
-test(
-  'a scan of many entries needs several requests, and finds each entry once, also if a region is ' + 'split meanwhile',
-  async () => {
-    const { cluster, client } = await started();
-    const keys = Array.from({ length: 1_000 }, (_, i) => `f${String(i).padStart(3, '0')}`);
-    const run = async (): Promise<KeyValue[]> => {
-      const writer = await client.begin();
-      for (const key of keys) writer.put(bytesOf(key), bytesOf('v'));
-      await writer.commit();
-      cluster.fault = ({ method }) => {
-        if (method === 'kvScan' && cluster.store.regions.length === 3) cluster.store.split('f100');
-        return undefined;
-      };
-      return (await client.begin()).scan({ limit: 10_000 });
+test('a long scan needs several requests, and finds each entry once, also if a region splits meanwhile', async () => {
+  const { cluster, client } = await started();
+  const keys = Array.from({ length: 1_000 }, (_, i) => `f${String(i).padStart(3, '0')}`);
+  const run = async (): Promise<KeyValue[]> => {
+    const writer = await client.begin();
+    for (const key of keys) writer.put(bytesOf(key), bytesOf('v'));
+    await writer.commit();
+    cluster.fault = ({ method }) => {
+      if (method === 'kvScan' && cluster.store.regions.length === 3) cluster.store.split('f100');
+      return undefined;
     };
-    const found = await cluster.clock.run(run());
-    expect(found.map(({ key }) => decoder.decode(key))).toEqual(keys);
-  },
-);
+    return (await client.begin()).scan({ limit: 10_000 });
+  };
+  const found = await cluster.clock.run(run());
+  expect(found.map(({ key }) => decoder.decode(key))).toEqual(keys);
+});
 
 test('a key that is too long is refused at once, and a scan can continue after the longest one', async () => {
   const { cluster, client } = await started();

@@ -43,22 +43,18 @@ test('if the work throws or rolls back, nothing is written, and it does not run 
   expect(await all.cluster.clock.run(all.client.run((transaction) => get(transaction, 'a')))).toBeUndefined();
 });
 
-test(
-  'a commit without an answer is not repeated; without any answer before it, the work is repeated until the ' +
-    'time is over',
-  async () => {
-    const all = await started();
-    let runs = 0;
-    const work = () =>
-      all.client.run(async (transaction) => {
-        runs++;
-        transaction.put(bytesOf('a'), bytesOf(String(runs)));
-      });
-    all.cluster.fault = ({ method }) => (method === 'kvCommit' ? 'answer lost' : undefined);
-    await expect(all.cluster.clock.run(work())).rejects.toThrow(OutcomeUnknown);
-    expect(runs).toBe(1);
-    all.cluster.fault = () => 'request lost';
-    await expect(all.cluster.clock.run(work())).rejects.toThrow(NotCommitted);
-    expect(runs).toBeGreaterThan(2);
-  },
-);
+test('an unanswered commit is not repeated; with no answer before it, the work is retried until timeout', async () => {
+  const all = await started();
+  let runs = 0;
+  const work = () =>
+    all.client.run(async (transaction) => {
+      runs++;
+      transaction.put(bytesOf('a'), bytesOf(String(runs)));
+    });
+  all.cluster.fault = ({ method }) => (method === 'kvCommit' ? 'answer lost' : undefined);
+  await expect(all.cluster.clock.run(work())).rejects.toThrow(OutcomeUnknown);
+  expect(runs).toBe(1);
+  all.cluster.fault = () => 'request lost';
+  await expect(all.cluster.clock.run(work())).rejects.toThrow(NotCommitted);
+  expect(runs).toBeGreaterThan(2);
+});

@@ -166,38 +166,32 @@ test('a region keeps the role of a learner while another peer is removed', async
   ]);
 });
 
-test(
-  'stores get learners after a restart with lab5c, and apply the changes of one peer that are ' + 'in their logs',
-  async () => {
-    const cluster = await StoreCluster.started(4, { jointConsensus: false });
-    await cluster.elect(1);
-    await cluster.put(7, 'a', '1');
-    cluster.passes = without(3);
-    await cluster.remove(7, { id: 12, storeId: 2 });
-    cluster.configure(JOINT);
-    for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
-    cluster.passes = ALL;
-    await cluster.elect(1);
-    await cluster.until(() => cluster.peer(3, 7)!.region.peers.length === 2);
-    expect(cluster.peer(3, 7)!.inspect().confState.voters).toEqual([11, 13]);
-    expect((await cluster.admin(7, changeRoles(learner(NEW)))).header?.error).toBeUndefined();
-  },
-);
+test('stores get learners after a restart with lab5c, and apply the single-peer changes in their logs', async () => {
+  const cluster = await StoreCluster.started(4, { jointConsensus: false });
+  await cluster.elect(1);
+  await cluster.put(7, 'a', '1');
+  cluster.passes = without(3);
+  await cluster.remove(7, { id: 12, storeId: 2 });
+  cluster.configure(JOINT);
+  for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
+  cluster.passes = ALL;
+  await cluster.elect(1);
+  await cluster.until(() => cluster.peer(3, 7)!.region.peers.length === 2);
+  expect(cluster.peer(3, 7)!.inspect().confState.voters).toEqual([11, 13]);
+  expect((await cluster.admin(7, changeRoles(learner(NEW)))).header?.error).toBeUndefined();
+});
 
-test(
-  'a region of a released cluster, whose log starts with the first entry, gets a learner ' + 'with all data',
-  async () => {
-    const cluster = await StoreCluster.started(4, { changesRegions: false });
-    await cluster.elect(1);
-    await cluster.put(7, 'a', '1');
-    cluster.configure({ ...JOINT, changesRegions: true });
-    for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
-    const leader = await cluster.elect(1);
-    await cluster.admin(7, changeRoles(learner(NEW)));
-    await cluster.until(() => !leader.isPending({ ...NEW, role: PeerRole.Learner }));
-    expect(await cluster.data(4)).toEqual(['default/a=1']);
-  },
-);
+test('a region of a released cluster, whose log starts with entry 1, gets a learner with all data', async () => {
+  const cluster = await StoreCluster.started(4, { changesRegions: false });
+  await cluster.elect(1);
+  await cluster.put(7, 'a', '1');
+  cluster.configure({ ...JOINT, changesRegions: true });
+  for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);
+  const leader = await cluster.elect(1);
+  await cluster.admin(7, changeRoles(learner(NEW)));
+  await cluster.until(() => !leader.isPending({ ...NEW, role: PeerRole.Learner }));
+  expect(await cluster.data(4)).toEqual(['default/a=1']);
+});
 
 test('without lab5c, a store with a learner does not start, and says why; nothing is changed', async () => {
   const cluster = await withLearner();

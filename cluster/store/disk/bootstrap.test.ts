@@ -42,15 +42,11 @@ test.each([
   expect(engine.openSnapshots).toBe(0);
 });
 
-test(
-  'a store that existed before does not start on an empty disk, because it has lost its votes and its log; ' +
-    'nothing is written',
-  async () => {
-    const engine = await WatchedEngine.opened();
-    await expect(bootstrap(engine, { ...CONFIG, wasInitialized: true })).rejects.toMatchObject({ name: 'DiskLost' });
-    expect(engine.writes.length).toBe(0);
-    await bootstrap(engine, CONFIG);
-    await bootstrap(engine, { ...CONFIG, wasInitialized: true });
-    expect(engine.openSnapshots).toBe(0);
-  },
-);
+test('a known store refuses to start on an empty disk and writes nothing: its votes and log are lost', async () => {
+  const engine = await WatchedEngine.opened();
+  await expect(bootstrap(engine, { ...CONFIG, wasInitialized: true })).rejects.toMatchObject({ name: 'DiskLost' });
+  expect(engine.writes.length).toBe(0);
+  await bootstrap(engine, CONFIG);
+  await bootstrap(engine, { ...CONFIG, wasInitialized: true });
+  expect(engine.openSnapshots).toBe(0);
+});

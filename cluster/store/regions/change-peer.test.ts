@@ -36,46 +36,39 @@ test('a peer that is added gets the data by a snapshot, and then takes part', as
   expect(await cluster.data(3)).toEqual(['default/a=1', 'default/b=2']);
 });
 
-test(
-  'until it has the data, a new peer has no keys and no applied entries, but it votes, also ' + 'after a restart',
-  async () => {
-    const cluster = await StoreCluster.started(3, { regions: [TWO] });
-    await cluster.elect(1);
-    cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgSnapshot;
-    await cluster.add(7, { id: 13, storeId: 3 });
-    await cluster.until(() => cluster.peer(3, 7) !== undefined);
-    await cluster.put(7, 'a', '1');
-    expect(cluster.peer(3, 7)!.status()).toMatchObject({ role: 'follower', lastIndex: 0, applied: 0, members: [] });
-    expect(cluster.store(3).regionOf(new Uint8Array(1))).toBe(0);
-    const { response } = await cluster.store(3).execute(putOf(cluster.leader(7)!.region, 'a', '2'));
-    expect(response.header?.error?.regionNotFound).toEqual({ regionId: 7 });
+test('until it has the data, a new peer has no keys or applied entries, but votes, also after a restart', async () => {
+  const cluster = await StoreCluster.started(3, { regions: [TWO] });
+  await cluster.elect(1);
+  cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgSnapshot;
+  await cluster.add(7, { id: 13, storeId: 3 });
+  await cluster.until(() => cluster.peer(3, 7) !== undefined);
+  await cluster.put(7, 'a', '1');
+  expect(cluster.peer(3, 7)!.status()).toMatchObject({ role: 'follower', lastIndex: 0, applied: 0, members: [] });
+  expect(cluster.store(3).regionOf(new Uint8Array(1))).toBe(0);
+  const { response } = await cluster.store(3).execute(putOf(cluster.leader(7)!.region, 'a', '2'));
+  expect(response.header?.error?.regionNotFound).toEqual({ regionId: 7 });
 
-    cluster.passes = (message) => without(1)(message) && message.message?.msgType !== MessageType.MsgSnapshot;
-    await cluster.elect(2);
-    const { term, vote } = cluster.peer(3, 7)!.status();
-    expect(vote).toBe(12);
-    await cluster.restart(3);
-    expect(cluster.peer(3, 7)).toBeUndefined();
-    await cluster.until(() => cluster.peer(3, 7) !== undefined, 10);
-    expect(cluster.peer(3, 7)!.status()).toMatchObject({ term, vote, lastIndex: 0 });
-  },
-);
+  cluster.passes = (message) => without(1)(message) && message.message?.msgType !== MessageType.MsgSnapshot;
+  await cluster.elect(2);
+  const { term, vote } = cluster.peer(3, 7)!.status();
+  expect(vote).toBe(12);
+  await cluster.restart(3);
+  expect(cluster.peer(3, 7)).toBeUndefined();
+  await cluster.until(() => cluster.peer(3, 7) !== undefined, 10);
+  expect(cluster.peer(3, 7)!.status()).toMatchObject({ term, vote, lastIndex: 0 });
+});
 
-test(
-  'a log that starts with the first entry, of a cluster without changes, is compacted at once: ' +
-    'a new peer gets a snapshot of all data',
-  async () => {
-    const cluster = await StoreCluster.started(3, { regions: [TWO], changesRegions: false });
-    await cluster.elect(1);
-    await cluster.put(7, 'a', '1');
-    cluster.configure({ changesRegions: true });
-    for (const storeId of [1, 2, 3]) await cluster.restart(storeId);
-    await cluster.elect(1);
-    await cluster.add(7, { id: 13, storeId: 3 });
-    await cluster.until(() => cluster.peer(3, 7)?.region.peers.length === 3);
-    expect(await cluster.data(3)).toEqual(['default/a=1']);
-  },
-);
+test('a log from entry 1 of an unchanged cluster is compacted at once: a new peer gets a full snapshot', async () => {
+  const cluster = await StoreCluster.started(3, { regions: [TWO], changesRegions: false });
+  await cluster.elect(1);
+  await cluster.put(7, 'a', '1');
+  cluster.configure({ changesRegions: true });
+  for (const storeId of [1, 2, 3]) await cluster.restart(storeId);
+  await cluster.elect(1);
+  await cluster.add(7, { id: 13, storeId: 3 });
+  await cluster.until(() => cluster.peer(3, 7)?.region.peers.length === 3);
+  expect(await cluster.data(3)).toEqual(['default/a=1']);
+});
 
 test('a peer that is removed leaves a tombstone and no data, and is not created again by a late message', async () => {
   const cluster = await StoreCluster.started(3);
@@ -118,21 +111,18 @@ test('a store can get a new peer after a removal, with a new id', async () => {
   expect(cluster.peer(3, 7)?.self).toEqual({ id: 23, storeId: 3 });
 });
 
-test(
-  'the keys of a removed peer are deleted once: another region can have them later, also ' + 'after a restart',
-  async () => {
-    const cluster = await StoreCluster.started(3);
-    await cluster.elect(1);
-    await cluster.put(7, 'x', '1');
-    await cluster.remove(7, { id: 13, storeId: 3 });
-    await cluster.until(() => cluster.peer(3, 7) === undefined);
-    await cluster.split(7, 'm', 8);
-    await cluster.add(8, { id: 83, storeId: 3 });
-    await cluster.until(() => cluster.peer(3, 8)?.region.peers.length === 3);
-    await cluster.restart(3);
-    expect(await cluster.data(3)).toEqual(['default/x=1']);
-  },
-);
+test('the keys of a removed peer are deleted once: another region can own them later, also on a restart', async () => {
+  const cluster = await StoreCluster.started(3);
+  await cluster.elect(1);
+  await cluster.put(7, 'x', '1');
+  await cluster.remove(7, { id: 13, storeId: 3 });
+  await cluster.until(() => cluster.peer(3, 7) === undefined);
+  await cluster.split(7, 'm', 8);
+  await cluster.add(8, { id: 83, storeId: 3 });
+  await cluster.until(() => cluster.peer(3, 8)?.region.peers.length === 3);
+  await cluster.restart(3);
+  expect(await cluster.data(3)).toEqual(['default/x=1']);
+});
 
 test('a leader that removes itself tells the others before it is gone; they elect a new one', async () => {
   const cluster = await StoreCluster.started(3);
@@ -210,24 +200,21 @@ describe('a peer that slept through its removal', () => {
     await expectGone(cluster);
   });
 
-  test(
-    'stays although the scheduler knows of the removal, as long as the other members do not and may ' + 'need its vote',
-    async () => {
-      const cluster = await StoreCluster.started(4, { leaderlessTicks: 50, regions: [sampleRegion({ peers: FOUR })] });
-      const { region } = await cluster.elect(1);
-      cluster.known.set(7, {
-        ...region,
-        peers: FOUR.filter(({ id }) => id !== 13),
-        regionEpoch: { version: 1, confVer: 2 },
-      });
-      cluster.passes = (message) =>
-        without(1)(message) && message.message?.msgType !== MessageType.MsgRequestVoteResponse;
-      for (let i = 0; i < 120; i++) await cluster.tick();
-      expect(cluster.peer(3, 7)).toBeDefined();
-      cluster.passes = without(1);
-      await cluster.until(() => [12, 13, 14].includes(cluster.leader(7)?.self.id ?? 0));
-    },
-  );
+  test('stays though the scheduler knows of its removal, while the others do not and may need its vote', async () => {
+    const cluster = await StoreCluster.started(4, { leaderlessTicks: 50, regions: [sampleRegion({ peers: FOUR })] });
+    const { region } = await cluster.elect(1);
+    cluster.known.set(7, {
+      ...region,
+      peers: FOUR.filter(({ id }) => id !== 13),
+      regionEpoch: { version: 1, confVer: 2 },
+    });
+    cluster.passes = (message) =>
+      without(1)(message) && message.message?.msgType !== MessageType.MsgRequestVoteResponse;
+    for (let i = 0; i < 120; i++) await cluster.tick();
+    expect(cluster.peer(3, 7)).toBeDefined();
+    cluster.passes = without(1);
+    await cluster.until(() => [12, 13, 14].includes(cluster.leader(7)?.self.id ?? 0));
+  });
 
   test('is removed by a message for its successor on the same store', async () => {
     const cluster = await asleep();
@@ -249,26 +236,23 @@ test('a peer that the scheduler does not know yet stays', async () => {
   expect(cluster.peer(3, 7)).toBeDefined();
 });
 
-test(
-  'after a crash at any point of a removal and an addition, the members are the peers of the ' + 'region on disk',
-  async () => {
-    const cluster = await StoreCluster.started(4);
-    await cluster.elect(1);
-    const before = cluster.disk(1).batches.length;
-    await cluster.remove(7, { id: 13, storeId: 3 });
-    await cluster.add(7, { id: 14, storeId: 4 });
-    await cluster.put(7, 'a', '1');
-    const after = cluster.disk(1).batches.length;
-    const seen = new Set<string>();
-    for (let batches = after; batches >= before; batches--) {
-      cluster.passes = () => false;
-      await cluster.restart(1, batches);
-      expect(cluster.membersMatch(1, 7)).toBe(true);
-      seen.add(String(cluster.peer(1, 7)!.status().members));
-    }
-    expect(seen).toEqual(new Set(['11,12,13', '11,12', '11,12,14']));
-  },
-);
+test('after a crash anywhere in a removal and an addition, the members are the region peers on disk', async () => {
+  const cluster = await StoreCluster.started(4);
+  await cluster.elect(1);
+  const before = cluster.disk(1).batches.length;
+  await cluster.remove(7, { id: 13, storeId: 3 });
+  await cluster.add(7, { id: 14, storeId: 4 });
+  await cluster.put(7, 'a', '1');
+  const after = cluster.disk(1).batches.length;
+  const seen = new Set<string>();
+  for (let batches = after; batches >= before; batches--) {
+    cluster.passes = () => false;
+    await cluster.restart(1, batches);
+    expect(cluster.membersMatch(1, 7)).toBe(true);
+    seen.add(String(cluster.peer(1, 7)!.status().members));
+  }
+  expect(seen).toEqual(new Set(['11,12,13', '11,12', '11,12,14']));
+});
 
 test('after a crash at any point of its own removal, a peer is as before, or all of it is deleted', async () => {
   const cluster = await StoreCluster.started(3);

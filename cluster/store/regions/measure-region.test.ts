@@ -28,12 +28,9 @@ test('the size of a region that stays whole is exact', async () => {
   expect((await measure(letters('abcde')))[0]).toBe(55);
 });
 
-test(
-  'of a region that is too large, only as much is read as a region may have, and the middle is that ' + 'of these data',
-  async () => {
-    expect(await measure(letters('abcdefghijklmnopqrstuvwxyz'))).toEqual([110, bytesOf('f')]);
-  },
-);
+test('an oversized region is read only up to the size limit, and the middle is that of the data read', async () => {
+  expect(await measure(letters('abcdefghijklmnopqrstuvwxyz'))).toEqual([110, bytesOf('f')]);
+});
 
 test('a key with more versions than a region may have is not split, but the region is split after it', async () => {
   const versions = Array.from({ length: 20 }, (_, i) => versionKey(bytesOf('b'), BigInt(99 - i)));

@@ -23,29 +23,25 @@ async function started(): Promise<SteppedStores> {
   return cluster;
 }
 
-test(
-  'the size of a region is that of its keys and values in all column families, and the middle is in ' +
-    'the largest one',
-  async () => {
-    const entries = [
-      ['default', 'a', '1'],
-      ...['c', 'd', 'e', 'f', 'x'].map((key) => ['write', key, '1234']),
-      ['raft', 'd', 'not data'],
-    ] as const;
-    const engine = await WatchedEngine.opened(
-      entries.map(([cf, key, value]) => ({ type: 'put', cf: cf!, key: bytesOf(key!), value: bytesOf(value!) })),
-    );
-    const reader = engine.snapshot();
-    const region = sampleRegion({ endKey: bytesOf('x') });
-    expect(await regionSize(reader, region)).toEqual({ bytes: 22, middle: bytesOf('e') });
-    expect(await regionSize(reader, { ...region, endKey: bytesOf('b') })).toEqual({ bytes: 2, middle: undefined });
-    expect(await regionSize(reader, { ...region, startKey: bytesOf('z'), endKey: bytesOf('') })).toEqual({
-      bytes: 0,
-      middle: undefined,
-    });
-    reader.close();
-  },
-);
+test("a region's size counts keys and values of all column families; the middle is in the largest one", async () => {
+  const entries = [
+    ['default', 'a', '1'],
+    ...['c', 'd', 'e', 'f', 'x'].map((key) => ['write', key, '1234']),
+    ['raft', 'd', 'not data'],
+  ] as const;
+  const engine = await WatchedEngine.opened(
+    entries.map(([cf, key, value]) => ({ type: 'put', cf: cf!, key: bytesOf(key!), value: bytesOf(value!) })),
+  );
+  const reader = engine.snapshot();
+  const region = sampleRegion({ endKey: bytesOf('x') });
+  expect(await regionSize(reader, region)).toEqual({ bytes: 22, middle: bytesOf('e') });
+  expect(await regionSize(reader, { ...region, endKey: bytesOf('b') })).toEqual({ bytes: 2, middle: undefined });
+  expect(await regionSize(reader, { ...region, startKey: bytesOf('z'), endKey: bytesOf('') })).toEqual({
+    bytes: 0,
+    middle: undefined,
+  });
+  reader.close();
+});
 
 test('the middle of a region is never between two versions of a key', async () => {
   const entries = [9n, 8n, 7n, 6n].map((timestamp) => versionKey(bytesOf('b'), timestamp));
@@ -64,24 +60,21 @@ test('the middle of a region is never between two versions of a key', async () =
   reader.close();
 });
 
-test(
-  'a region that becomes too large is split in the middle; ' + 'its halves are split when they become too large',
-  async () => {
-    const cluster = await started();
-    await fill(cluster, 'abcdefgh');
-    for (let i = 0; i < 20; i++) await cluster.tick();
-    expect(cluster.leader(7)!.region.endKey).toEqual(bytesOf(''));
-    expect(cluster.leader(7)!.approximateSize).toBe(80);
-    await fill(cluster, 'i');
-    await cluster.until(() => cluster.leader(7)!.region.endKey.length > 0);
-    expect(cluster.leader(7)!.region.endKey).toEqual(bytesOf('f'));
-    const right = cluster.store(1).regionOf(bytesOf('i'));
-    expect(cluster.leader(right)!.region.peers.map(({ storeId }) => storeId)).toEqual([1, 2, 3]);
-    await fill(cluster, 'jklmn');
-    await cluster.until(() => cluster.leader(right)!.region.endKey.length > 0);
-    expect(cluster.leader(7)!.region.endKey).toEqual(bytesOf('f'));
-  },
-);
+test('a region that becomes too large is split in the middle; so are its halves when they grow too large', async () => {
+  const cluster = await started();
+  await fill(cluster, 'abcdefgh');
+  for (let i = 0; i < 20; i++) await cluster.tick();
+  expect(cluster.leader(7)!.region.endKey).toEqual(bytesOf(''));
+  expect(cluster.leader(7)!.approximateSize).toBe(80);
+  await fill(cluster, 'i');
+  await cluster.until(() => cluster.leader(7)!.region.endKey.length > 0);
+  expect(cluster.leader(7)!.region.endKey).toEqual(bytesOf('f'));
+  const right = cluster.store(1).regionOf(bytesOf('i'));
+  expect(cluster.leader(right)!.region.peers.map(({ storeId }) => storeId)).toEqual([1, 2, 3]);
+  await fill(cluster, 'jklmn');
+  await cluster.until(() => cluster.leader(right)!.region.endKey.length > 0);
+  expect(cluster.leader(7)!.region.endKey).toEqual(bytesOf('f'));
+});
 
 test('if it costs too much, a region is measured only when it can have exceeded the maximum', async () => {
   const cluster = await SteppedStores.started(3, { regionMaxBytes: 80, splitCheckTicks: 5, profile: 'production' });

@@ -89,31 +89,27 @@ test('a region is not split with ids for fewer peers than it has', async () => {
   expect(header?.error?.message).toBe('region 7 has 3 peers, but the split has ids for 2 new peers');
 });
 
-test(
-  'a command that was valid when it was proposed, and is applied after a split, is refused with the region ' +
-    'as it is then',
-  async () => {
-    const cluster = await started();
-    const { region } = cluster.leader(7)!;
-    const commands = [
-      splitOf(region, 'm', RIGHT),
-      putOf(region, 'x', 'late'),
-      putOf(region, 'b', 'late'),
-      splitOf(region, 'c', 9),
-    ];
-    const answers = commands.map((command) => cluster.store(1).execute(command));
-    await cluster.settle();
-    const errors = (await Promise.all(answers)).map(({ response }) => response.header?.error);
-    expect(errors.map((error) => error?.epochNotMatch?.currentRegions.map(rangeText))).toEqual([
-      undefined,
-      ['[ m)'],
-      ['[ m)'],
-      ['[ m)'],
-    ]);
-    await applied(cluster, 7);
-    for (const storeId of [1, 2, 3]) expect(await cluster.data(storeId)).toEqual(EVERYTHING);
-  },
-);
+test('a command that is valid when proposed, but applied after a split, is refused with the new region', async () => {
+  const cluster = await started();
+  const { region } = cluster.leader(7)!;
+  const commands = [
+    splitOf(region, 'm', RIGHT),
+    putOf(region, 'x', 'late'),
+    putOf(region, 'b', 'late'),
+    splitOf(region, 'c', 9),
+  ];
+  const answers = commands.map((command) => cluster.store(1).execute(command));
+  await cluster.settle();
+  const errors = (await Promise.all(answers)).map(({ response }) => response.header?.error);
+  expect(errors.map((error) => error?.epochNotMatch?.currentRegions.map(rangeText))).toEqual([
+    undefined,
+    ['[ m)'],
+    ['[ m)'],
+    ['[ m)'],
+  ]);
+  await applied(cluster, 7);
+  for (const storeId of [1, 2, 3]) expect(await cluster.data(storeId)).toEqual(EVERYTHING);
+});
 
 test('after a crash at any point of a split, a store has the region or both halves, and all keys', async () => {
   const cluster = await started();
@@ -148,17 +144,14 @@ describe('on a store that has not applied the split', () => {
     return cluster;
   }
 
-  test(
-    'messages create the peer of the right half, but its snapshot is refused: ' + 'the keys still belong to the region',
-    async () => {
-      const cluster = await splitWithoutStore3();
-      await cluster.until(() => cluster.peer(3, RIGHT) !== undefined);
-      for (let i = 0; i < 10; i++) await cluster.tick();
-      expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
-      expect(await cluster.data(3)).toEqual(EVERYTHING);
-      expect(cluster.store(3).regionOf(bytesOf('x'))).toBe(7);
-    },
-  );
+  test('messages create the peer of the right half, but its snapshot is refused: the region has the keys', async () => {
+    const cluster = await splitWithoutStore3();
+    await cluster.until(() => cluster.peer(3, RIGHT) !== undefined);
+    for (let i = 0; i < 10; i++) await cluster.tick();
+    expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
+    expect(await cluster.data(3)).toEqual(EVERYTHING);
+    expect(cluster.store(3).regionOf(bytesOf('x'))).toBe(7);
+  });
 
   test('that peer is initialized by the split, and its vote is not lost', async () => {
     const cluster = await splitWithoutStore3();
@@ -220,27 +213,24 @@ describe('on a store that has not applied the split', () => {
     };
   }
 
-  test(
-    'a right half whose peer was removed there is not created again, and its keys are deleted, also ' + 'by a restart',
-    async () => {
-      const { cluster, tombstone } = await removedBeforeSplit();
-      cluster.store(3).receive([tombstone]);
-      await cluster.settle();
-      const before = cluster.disk(3).batches.length;
-      cluster.passes = () => true;
-      await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
-      await cluster.tick();
+  test('a right half whose peer was removed there is not recreated, and its keys go, also on a restart', async () => {
+    const { cluster, tombstone } = await removedBeforeSplit();
+    cluster.store(3).receive([tombstone]);
+    await cluster.settle();
+    const before = cluster.disk(3).batches.length;
+    cluster.passes = () => true;
+    await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
+    await cluster.tick();
+    expect(cluster.peer(3, RIGHT)).toBeUndefined();
+    expect(await cluster.data(3)).toEqual(['default/a=1']);
+    cluster.passes = () => false;
+    for (let batches = cluster.disk(3).batches.length; batches >= before; batches--) {
+      await cluster.restart(3, batches);
       expect(cluster.peer(3, RIGHT)).toBeUndefined();
-      expect(await cluster.data(3)).toEqual(['default/a=1']);
-      cluster.passes = () => false;
-      for (let batches = cluster.disk(3).batches.length; batches >= before; batches--) {
-        await cluster.restart(3, batches);
-        expect(cluster.peer(3, RIGHT)).toBeUndefined();
-        const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
-        expect(await cluster.data(3)).toEqual(isSplit ? ['default/a=1'] : EVERYTHING);
-      }
-    },
-  );
+      const isSplit = cluster.peer(3, 7)!.region.endKey.length > 0;
+      expect(await cluster.data(3)).toEqual(isSplit ? ['default/a=1'] : EVERYTHING);
+    }
+  });
 
   test.each([
     // A round writes the entries first, and then applies them.
@@ -280,49 +270,42 @@ describe('on a store that has not applied the split', () => {
     },
   );
 
-  test(
-    'a right half that has another peer there by now is not created with the earlier one; ' +
-      'that peer gets a snapshot',
-    async () => {
-      const cluster = await started();
-      cluster.passes = ({ toPeer }) => toPeer?.storeId !== 3;
-      await cluster.split(7, 'm', RIGHT);
-      await cluster.put(RIGHT, 'y', '3');
-      await cluster.remove(RIGHT, { id: 83, storeId: 3 });
-      await cluster.add(RIGHT, { id: 93, storeId: 3 });
-      cluster.passes = ({ regionId, toPeer }) => regionId !== 7 || toPeer?.storeId !== 3;
-      await cluster.until(() => cluster.peer(3, RIGHT)?.self.id === 93);
-      cluster.passes = ({ regionId }) => regionId === 7;
-      await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
-      expect(cluster.peer(3, RIGHT)!).toMatchObject({ self: { id: 93 }, region: { peers: [] } });
-      expect(await cluster.data(3)).toEqual(['default/a=1']);
-      cluster.passes = () => true;
-      await cluster.until(() => cluster.peer(3, RIGHT)?.region.peers.length === 3);
-      expect(cluster.peer(3, RIGHT)!.self.id).toBe(93);
-      await applied(cluster, RIGHT);
-      expect(await cluster.data(3)).toEqual([...EVERYTHING, 'default/y=3']);
-    },
-  );
-});
-
-test(
-  'a store that has not applied a split yet waits for it, and needs no snapshot of the ' + 'data that it has',
-  async () => {
-    const cluster = await started({ profile: 'production' });
-    const snapshots: number[] = [];
-    const isLate = { value: true };
-    cluster.passes = ({ regionId, toPeer, message }) => {
-      if (message?.msgType === MessageType.MsgSnapshot) snapshots.push(regionId);
-      return !(isLate.value && regionId === 7 && toPeer?.storeId === 3);
-    };
+  test('a right half with a newer peer there is not created with the old one; that peer gets a snapshot', async () => {
+    const cluster = await started();
+    cluster.passes = ({ toPeer }) => toPeer?.storeId !== 3;
     await cluster.split(7, 'm', RIGHT);
     await cluster.put(RIGHT, 'y', '3');
-    for (let i = 0; i < 10; i++) await cluster.tick();
-    expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
-    isLate.value = false;
-    await applied(cluster, 7);
+    await cluster.remove(RIGHT, { id: 83, storeId: 3 });
+    await cluster.add(RIGHT, { id: 93, storeId: 3 });
+    cluster.passes = ({ regionId, toPeer }) => regionId !== 7 || toPeer?.storeId !== 3;
+    await cluster.until(() => cluster.peer(3, RIGHT)?.self.id === 93);
+    cluster.passes = ({ regionId }) => regionId === 7;
+    await cluster.until(() => cluster.peer(3, 7)!.region.endKey.length > 0);
+    expect(cluster.peer(3, RIGHT)!).toMatchObject({ self: { id: 93 }, region: { peers: [] } });
+    expect(await cluster.data(3)).toEqual(['default/a=1']);
+    cluster.passes = () => true;
+    await cluster.until(() => cluster.peer(3, RIGHT)?.region.peers.length === 3);
+    expect(cluster.peer(3, RIGHT)!.self.id).toBe(93);
     await applied(cluster, RIGHT);
-    expect(await cluster.data(3)).toEqual(['default/a=1', 'default/x=2', 'default/y=3']);
-    expect(snapshots).toEqual([]);
-  },
-);
+    expect(await cluster.data(3)).toEqual([...EVERYTHING, 'default/y=3']);
+  });
+});
+
+test('a store that has not applied a split yet waits for it, and needs no snapshot of the data it has', async () => {
+  const cluster = await started({ profile: 'production' });
+  const snapshots: number[] = [];
+  const isLate = { value: true };
+  cluster.passes = ({ regionId, toPeer, message }) => {
+    if (message?.msgType === MessageType.MsgSnapshot) snapshots.push(regionId);
+    return !(isLate.value && regionId === 7 && toPeer?.storeId === 3);
+  };
+  await cluster.split(7, 'm', RIGHT);
+  await cluster.put(RIGHT, 'y', '3');
+  for (let i = 0; i < 10; i++) await cluster.tick();
+  expect(cluster.peer(3, RIGHT)!.region.peers).toEqual([]);
+  isLate.value = false;
+  await applied(cluster, 7);
+  await applied(cluster, RIGHT);
+  expect(await cluster.data(3)).toEqual(['default/a=1', 'default/x=2', 'default/y=3']);
+  expect(snapshots).toEqual([]);
+});

@@ -127,43 +127,36 @@ test('a scan may begin at the end of its region: the page before can have ended 
   });
 });
 
-test(
-  'a get and a scan of the family that the store keeps its own records in are refused like those of an ' +
-    'unknown family',
-  async () => {
-    const { service, engine } = await working();
-    await engine.write([{ type: 'put', cf: 'raft', key: KEY, value: VALUE }], { sync: false });
-    const error = 'UnknownColumnFamily: there is no column family "raft"';
-    expect([
-      await service.rawGet({ context: CONTEXT, key: KEY, cf: 'raft' }),
-      await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: 'raft' }),
-    ]).toMatchObject([
-      { error, value: bytesOf('') },
-      { error, kvs: [] },
-    ]);
-    expect(engine.openSnapshots).toBe(0);
-  },
-);
+test("a get and a scan of the store's internal family are refused like those of an unknown family", async () => {
+  const { service, engine } = await working();
+  await engine.write([{ type: 'put', cf: 'raft', key: KEY, value: VALUE }], { sync: false });
+  const error = 'UnknownColumnFamily: there is no column family "raft"';
+  expect([
+    await service.rawGet({ context: CONTEXT, key: KEY, cf: 'raft' }),
+    await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: 'raft' }),
+  ]).toMatchObject([
+    { error, value: bytesOf('') },
+    { error, kvs: [] },
+  ]);
+  expect(engine.openSnapshots).toBe(0);
+});
 
-test(
-  'at the end of the raw keys, writes are refused and scans end, and what is stored there can ' + 'still be read',
-  async () => {
-    const { service, commands } = await working(bytesOf('cc'));
-    const [key, refused] = [
-      bytesOf('cc'),
-      { error: expect.stringMatching(/^InvalidArgument: .* reserved for transactions/) },
-    ];
-    expect(await service.rawPut({ context: CONTEXT, key, value: VALUE, cf: '' })).toEqual(refused);
-    expect(await service.rawDelete({ context: CONTEXT, key, cf: 'write' })).toEqual(refused);
-    expect(commands).toEqual([]);
-    expect(await service.rawPut({ context: CONTEXT, key: KEY, value: VALUE, cf: '' })).toEqual({ error: '' });
-    expect(
-      (await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: '' })).kvs.map((pair) => pair.key),
-    ).toEqual([KEY]);
-    expect((await service.rawScan({ context: CONTEXT, startKey: bytesOf('cd'), limit: 9, cf: '' })).kvs).toEqual([]);
-    expect(await service.rawGet({ context: CONTEXT, key, cf: '' })).toMatchObject({ value: VALUE });
-  },
-);
+test('at the end of the raw keys, writes are refused and scans end, and data there can still be read', async () => {
+  const { service, commands } = await working(bytesOf('cc'));
+  const [key, refused] = [
+    bytesOf('cc'),
+    { error: expect.stringMatching(/^InvalidArgument: .* reserved for transactions/) },
+  ];
+  expect(await service.rawPut({ context: CONTEXT, key, value: VALUE, cf: '' })).toEqual(refused);
+  expect(await service.rawDelete({ context: CONTEXT, key, cf: 'write' })).toEqual(refused);
+  expect(commands).toEqual([]);
+  expect(await service.rawPut({ context: CONTEXT, key: KEY, value: VALUE, cf: '' })).toEqual({ error: '' });
+  expect(
+    (await service.rawScan({ context: CONTEXT, startKey: KEY, limit: 9, cf: '' })).kvs.map((pair) => pair.key),
+  ).toEqual([KEY]);
+  expect((await service.rawScan({ context: CONTEXT, startKey: bytesOf('cd'), limit: 9, cf: '' })).kvs).toEqual([]);
+  expect(await service.rawGet({ context: CONTEXT, key, cf: '' })).toMatchObject({ value: VALUE });
+});
 
 test.each(READS)('%s: its reader is closed also where it cannot be read', async (_, call) => {
   const { service, engine } = await working();

@@ -24,29 +24,24 @@ test('a follower that was given up when the log was compacted, or was removed, n
   expect(other.current(two, 50)).toBe(100);
 });
 
-test(
-  'a new peer catches up with one snapshot, although more is written in the meantime than a ' + 'log may have',
-  async () => {
-    const peers = [11, 12].map((id) => ({ id, storeId: id - 10 }));
-    const config = { regions: [sampleRegion({ peers })], logEntriesThreshold: 10, logEntriesLimit: 20 };
-    const cluster = await SteppedStores.started(3, config);
-    await cluster.elect(1);
-    for (const key of ['a', 'b']) await cluster.put(7, key, 'x'.repeat(MEGABYTE));
-    let arrive = (): void => undefined;
-    cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));
-    const { lastIndex } = cluster.leader(7)!.status();
-    // Only the first snapshot arrives.
-    cluster.passes = ({ message }) => (message?.snapshot?.metadata?.index ?? 0) <= lastIndex + 1;
-    await cluster.add(7, { id: 13, storeId: 3 });
-    for (let i = 0; i < 5; i++) await cluster.tick();
-    for (let i = 0; i < 60; i++) {
-      await cluster.put(7, 'c', String(i));
-      await cluster.tick();
-    }
-    arrive();
-    await cluster.until(
-      () => cluster.peer(3, 7)?.applyState.appliedIndex === cluster.leader(7)!.applyState.appliedIndex,
-    );
-    expect(await cluster.data(3)).toContain('default/c=59');
-  },
-);
+test('a new peer catches up with one snapshot, although more is written meanwhile than a log may have', async () => {
+  const peers = [11, 12].map((id) => ({ id, storeId: id - 10 }));
+  const config = { regions: [sampleRegion({ peers })], logEntriesThreshold: 10, logEntriesLimit: 20 };
+  const cluster = await SteppedStores.started(3, config);
+  await cluster.elect(1);
+  for (const key of ['a', 'b']) await cluster.put(7, key, 'x'.repeat(MEGABYTE));
+  let arrive = (): void => undefined;
+  cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));
+  const { lastIndex } = cluster.leader(7)!.status();
+  // Only the first snapshot arrives.
+  cluster.passes = ({ message }) => (message?.snapshot?.metadata?.index ?? 0) <= lastIndex + 1;
+  await cluster.add(7, { id: 13, storeId: 3 });
+  for (let i = 0; i < 5; i++) await cluster.tick();
+  for (let i = 0; i < 60; i++) {
+    await cluster.put(7, 'c', String(i));
+    await cluster.tick();
+  }
+  arrive();
+  await cluster.until(() => cluster.peer(3, 7)?.applyState.appliedIndex === cluster.leader(7)!.applyState.appliedIndex);
+  expect(await cluster.data(3)).toContain('default/c=59');
+});

@@ -63,15 +63,11 @@ test('a snapshot beside the other regions is installed, one that overlaps a regi
   expect(cluster.peer(2, 9)!.status()).toMatchObject({ lastIndex: 0 });
 });
 
-test(
-  'of two snapshots that overlap, only the first one is installed, even if neither was installed when the ' +
-    'second one came',
-  async () => {
-    const [left, both] = [twoPeers(8, 'a', 'm'), twoPeers(9, 'b', 'x')];
-    expect(await installed(await waiting(left, both), [left, snapshot(left)], [both, snapshot(both)])).toEqual([8]);
-    expect(await installed(await waiting(left, both), [both, snapshot(both)], [left, snapshot(left)])).toEqual([9]);
-  },
-);
+test('of two overlapping snapshots only the first is installed, even if both arrive before an install', async () => {
+  const [left, both] = [twoPeers(8, 'a', 'm'), twoPeers(9, 'b', 'x')];
+  expect(await installed(await waiting(left, both), [left, snapshot(left)], [both, snapshot(both)])).toEqual([8]);
+  expect(await installed(await waiting(left, both), [both, snapshot(both)], [left, snapshot(left)])).toEqual([9]);
+});
 
 test('two snapshots side by side are both installed', async () => {
   const [left, right] = [twoPeers(8, 'a', 'm'), twoPeers(9, 'm', 'x')];

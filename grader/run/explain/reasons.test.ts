@@ -24,41 +24,38 @@ test('failures that differ only in numbers and quoted texts have one reason, in 
   expect(idsOf(failures)).toEqual([['lab2b/partitions', 'lab2b/crashes'], ['lab2b/everything']]);
 });
 
-test(
-  'the reasons are in the order of the parts, then of the tasks, and the most basic one of a ' + 'task comes first',
-  () => {
-    const failures = [
-      failure('lab2aa/higher-term', 'terms', 'a'),
-      failure('lab1/concurrent-requests', 'liveness', 'No event is left.', 'stuck'),
-      failure('lab1/concurrent-requests', 'linearizability', 'no order explains it'),
-      failure('lab1/concurrent-requests-in-crashes', 'durability', 'a put is lost'),
-      failure('lab1/delete', 'delete', 'found it'),
-      failure('lab1/binary-data', 'exception', 'TypeError', 'crash'),
-      failure('lab1/missing-and-empty', 'does not load', 'raw-api.ts does not compile', 'crash'),
-      failure('lab1/buffers-are-copies', 'not implemented', 'not implemented yet: lab1: rawDelete', 'crash'),
-      failure('lab1/scan-bounds', 'not implemented', 'not implemented yet: lab1: rawScan', 'crash'),
-      failure('lab1/acknowledged-survives-crash', 'linearizability', 'x'),
-      failure('lab2aa/explored-elections', 'election safety', 'two leaders'),
-      failure('lab2aa/simulated-elections', 'leader append-only', 'an entry changed'),
-      failure('lab1/real-grpc', 'checker budget', 'no answer', 'unknown'),
-    ];
-    expect(groupByReason(failures, (each) => each).map(([first]) => `${first!.testId}: ${first!.property}`)).toEqual([
-      'lab1/acknowledged-survives-crash: linearizability',
-      'lab1/scan-bounds: not implemented',
-      'lab1/buffers-are-copies: not implemented',
-      'lab1/missing-and-empty: does not load',
-      'lab1/delete: delete',
-      'lab1/concurrent-requests-in-crashes: durability',
-      'lab1/binary-data: exception',
-      'lab1/concurrent-requests: linearizability',
-      'lab1/concurrent-requests: liveness',
-      'lab1/real-grpc: checker budget',
-      'lab2aa/higher-term: terms',
-      'lab2aa/explored-elections: election safety',
-      'lab2aa/simulated-elections: leader append-only',
-    ]);
-  },
-);
+test('the reasons are ordered by part, then by task, and the most basic one of a task comes first', () => {
+  const failures = [
+    failure('lab2aa/higher-term', 'terms', 'a'),
+    failure('lab1/concurrent-requests', 'liveness', 'No event is left.', 'stuck'),
+    failure('lab1/concurrent-requests', 'linearizability', 'no order explains it'),
+    failure('lab1/concurrent-requests-in-crashes', 'durability', 'a put is lost'),
+    failure('lab1/delete', 'delete', 'found it'),
+    failure('lab1/binary-data', 'exception', 'TypeError', 'crash'),
+    failure('lab1/missing-and-empty', 'does not load', 'raw-api.ts does not compile', 'crash'),
+    failure('lab1/buffers-are-copies', 'not implemented', 'not implemented yet: lab1: rawDelete', 'crash'),
+    failure('lab1/scan-bounds', 'not implemented', 'not implemented yet: lab1: rawScan', 'crash'),
+    failure('lab1/acknowledged-survives-crash', 'linearizability', 'x'),
+    failure('lab2aa/explored-elections', 'election safety', 'two leaders'),
+    failure('lab2aa/simulated-elections', 'leader append-only', 'an entry changed'),
+    failure('lab1/real-grpc', 'checker budget', 'no answer', 'unknown'),
+  ];
+  expect(groupByReason(failures, (each) => each).map(([first]) => `${first!.testId}: ${first!.property}`)).toEqual([
+    'lab1/acknowledged-survives-crash: linearizability',
+    'lab1/scan-bounds: not implemented',
+    'lab1/buffers-are-copies: not implemented',
+    'lab1/missing-and-empty: does not load',
+    'lab1/delete: delete',
+    'lab1/concurrent-requests-in-crashes: durability',
+    'lab1/binary-data: exception',
+    'lab1/concurrent-requests: linearizability',
+    'lab1/concurrent-requests: liveness',
+    'lab1/real-grpc: checker budget',
+    'lab2aa/higher-term: terms',
+    'lab2aa/explored-elections: election safety',
+    'lab2aa/simulated-elections: leader append-only',
+  ]);
+});
 
 test('if everything is implemented, the most basic failure of a part comes first, whatever its task is', () => {
   const failures = [
@@ -73,21 +70,18 @@ test('if everything is implemented, the most basic failure of a part comes first
   ]);
 });
 
-test(
-  'a violated property that names the wrong state comes before an assertion of the solution that ' + 'failed later',
-  () => {
-    const failures = [
-      failure('lab2ab/backtracking', 'assertion', 'the entry at 5 was discarded', 'crash'),
-      failure('lab2ab/commit-bounds', 'commit', 'Expected commit index 3, found 5.'),
-      failure('lab2ab/simulated-replication', 'liveness', 'No event is left.', 'stuck'),
-    ];
-    expect(groupByReason(failures, (each) => each).map(([first]) => first!.property)).toEqual([
-      'commit',
-      'assertion',
-      'liveness',
-    ]);
-  },
-);
+test('a violated property that names the wrong state comes before a later failed assertion of the solution', () => {
+  const failures = [
+    failure('lab2ab/backtracking', 'assertion', 'the entry at 5 was discarded', 'crash'),
+    failure('lab2ab/commit-bounds', 'commit', 'Expected commit index 3, found 5.'),
+    failure('lab2ab/simulated-replication', 'liveness', 'No event is left.', 'stuck'),
+  ];
+  expect(groupByReason(failures, (each) => each).map(([first]) => first!.property)).toEqual([
+    'commit',
+    'assertion',
+    'liveness',
+  ]);
+});
 
 test('a wrong response is one reason, whichever test asked for it', () => {
   const found = 'expected a response with bytes in value and a boolean in notFound, found';

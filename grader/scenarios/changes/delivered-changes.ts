@@ -70,8 +70,8 @@ function explain(
     return `The next transaction is wrong.\n  expected ${textOf(expected)}\n  found    ${textOf(found)}`;
   const { startTimestamp, commitTimestamp, changes } = expected!;
   const delivered = missing.length === changes.length ? 'had not delivered' : 'had delivered only a part of';
-  const transaction =
-    `transaction ${printTimestamp(startTimestamp)}, which committed at ` + `${printTimestamp(commitTimestamp)}`;
+  const committedAt = printTimestamp(commitTimestamp);
+  const transaction = `transaction ${printTimestamp(startTimestamp)}, which committed at ${committedAt}`;
   return (
     `But it ${delivered} ${transaction}.\n  missing: ${missing.map(describeChange).join(', ')}\n` +
     `${answers.explainMissing(missing[0])}`

@@ -99,8 +99,8 @@ export class MemberGroup extends ScriptedGroup {
 
   /** @param data the entry's data, if the test compares it. Default: the encoded change */
   proposeChange(id: number, change: ConfChange, data?: Uint8Array): { index: number; term: number } {
-    const what =
-      'proposeConfChange: ' + `${describeConfChange(change)}${data === undefined ? '' : `, data ${printBytes(data)}`}`;
+    const withData = data === undefined ? '' : `, data ${printBytes(data)}`;
+    const what = `proposeConfChange: ${describeConfChange(change)}${withData}`;
     return this.call(
       id,
       what,

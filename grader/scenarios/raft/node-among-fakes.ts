@@ -96,8 +96,8 @@ export class NodeAmongFakes extends ScriptedGroup {
    * @returns the newly queued messages
    */
   receive(message: Message, property: Property): readonly Message[] {
-    const what =
-      `step with a fake message of node ${message.from}: ` + `${describeInput(message)}, ${describeContext(message)}`;
+    const input = `${describeInput(message)}, ${describeContext(message)}`;
+    const what = `step with a fake message of node ${message.from}: ${input}`;
     return this.handle(what, property, (node) => node.step(message));
   }
 

@@ -99,7 +99,6 @@ async function stepsDown(testCase: QuorumCase): Promise<void> {
 function printed({ size, checkQuorum, connected, nonMembers = [] }: QuorumCase): string {
   const who = connected.length === 0 ? 'no member' : `members ${connected.join(', ')}`;
   const more = nonMembers.length === 0 ? '' : `, and from ${nonMembers.join(', ')}, which are no members`;
-  return (
-    `of a group of ${size}, ${checkQuorum ? 'with' : 'without'} checkQuorum, receives responses from ` + `${who}${more}`
-  );
+  const option = `${checkQuorum ? 'with' : 'without'} checkQuorum`;
+  return `of a group of ${size}, ${option}, receives responses from ${who}${more}`;
 }

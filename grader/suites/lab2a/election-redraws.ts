@@ -125,7 +125,7 @@ async function expectRedraw(
     group.takeInFlight();
     all.push(ticksToElection(group, 1, `a node that received nothing after ${restart.what}`));
   }
-  const what =
-    `${MANY_TIMES} timeouts of node 1, because the timer restarts with a new random timeout after ` + `${restart.what}`;
+  const reason = `the timer restarts with a new random timeout after ${restart.what}`;
+  const what = `${MANY_TIMES} timeouts of node 1, because ${reason}`;
   expectSpread(all, 4, what);
 }

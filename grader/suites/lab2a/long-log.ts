@@ -68,8 +68,8 @@ export function checkLongReady(node: ScriptedNode): void {
   node.append(2, [COMMON, 1], next, COMMON + 2);
   node.finish(ready);
   const readies = node.settle();
-  const what =
-    `A ready had ${MANY} entries; before advance a new leader replaced those from ${COMMON + 1} on ` + 'by two others';
+  const replacement = `a new leader replaced those from ${COMMON + 1} on by two others`;
+  const what = `A ready had ${MANY} entries; before advance ${replacement}`;
   expect(readies[0]?.entries ?? [], next, `${what}. To persist then`);
   const applied = [ready, ...readies].flatMap(({ committedEntries }) => committedEntries);
   expect(applied, [...first.slice(0, COMMON), ...next], `${what}, and all are committed. To apply in total`);

@@ -158,8 +158,8 @@ function includesEntriesOfReady({ hasReady, ready, advance }: ReadyFunctions, st
   state.pendingSnapshot = snapshotAt(INDEX);
   advance(state, first);
   const { applied, stable } = state.log;
-  const what =
-    'A ready had entries 1 to 5, of which 4 were committed. ' + `A snapshot as of ${INDEX} arrived before advance`;
+  const arrival = `A snapshot as of ${INDEX} arrived before advance`;
+  const what = `A ready had entries 1 to 5, of which 4 were committed. ${arrival}`;
   check(
     applied === INDEX && stable === INDEX,
     PROPERTY,

@@ -54,8 +54,8 @@ async function replaces(
   const notes = code.subject('peer on store 1');
   const proposals = new PendingProposals(peer, fields);
   await install(engine, peer, fields, content, notes);
-  const what =
-    `A snapshot as of ${fields.index}@${fields.term}${content.length === 0 ? ' without data' : ''} ` + 'was installed';
+  const withoutData = content.length === 0 ? ' without data' : '';
+  const what = `A snapshot as of ${fields.index}@${fields.term}${withoutData} was installed`;
   const tree = await readEngine(engine);
   expectData(tree, dataAfterInstallation(content), what);
   expectRecords(tree, peer, fields, what);

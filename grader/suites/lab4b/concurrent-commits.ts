@@ -51,8 +51,8 @@ export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
     const lock = isLocked ? [lockedBy('k', 7n), storedValue('k', 'by 7', 7n)] : [];
     const expected = MemTree.empty().apply([value, committed('k', WriteKind.Put, 5n, 6n), ...lock]);
     const differences = compareRecords(describeRecords(expected), region.records);
-    const outcome =
-      'The response to the prewrite had ' + `${isLocked ? 'no errors: transaction 7 has the lock' : 'an error'}.`;
+    const reported = isLocked ? 'no errors: transaction 7 has the lock' : 'an error';
+    const outcome = `The response to the prewrite had ${reported}.`;
     check(
       differences.length === 0,
       'latches',

@@ -180,8 +180,8 @@ async function onTime(context: ScenarioContext): Promise<void> {
         group.tick(1);
         const sent = ofType(group.takeInFlight(), MessageType.MsgPreVote);
         const isOver = ticks === electionTimeout;
-        const what =
-          `The election timeout of node 1 has ${electionTimeout} ticks, and ${ticks} have passed ` + `since ${since}`;
+        const elapsed = `${ticks} have passed since ${since}`;
+        const what = `The election timeout of node 1 has ${electionTimeout} ticks, and ${elapsed}`;
         check(
           sent.length > 0 === isOver,
           PROPERTY,

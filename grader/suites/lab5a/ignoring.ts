@@ -93,7 +93,7 @@ async function noLeader(context: ScenarioContext): Promise<void> {
 function expectAnswered(group: PreVoteGroup, request: Message, why: string): void {
   const { to, from, term, msgType } = request;
   const agrees = group.responsesTo(to, request).some(({ reject }) => !reject);
-  const what =
-    `${why}. Node ${from}, whose log is up to date, sends it a ${messageName(msgType)} request for ` + `term ${term}`;
+  const asked = `a ${messageName(msgType)} request for term ${term}`;
+  const what = `${why}. Node ${from}, whose log is up to date, sends it ${asked}`;
   check(agrees, PROPERTY, () => `${what}. Expected the answer yes, found none.`);
 }

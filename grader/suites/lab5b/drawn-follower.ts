@@ -255,8 +255,8 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
       const found = ignoresForPromise(node.state, message);
       check(found === expected, property, () => {
         const { role, term, members } = node.state;
-        const promise =
-          `Node ${node.id} started or answered a heartbeat ${clock.ms - promisedAt} ms ago. ` + `${clock.describe()}`;
+        const elapsedMs = clock.ms - promisedAt;
+        const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${clock.describe()}`;
         const arrival =
           `Node ${message.from} sends it a ${messageName(message.msgType)} message of term ${message.term} with ` +
           `${describeContext(message)}`;

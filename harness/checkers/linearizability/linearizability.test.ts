@@ -178,17 +178,13 @@ describe('explanations', () => {
     return { message, prefix: longestPrefix.map(describe), stuck: stuck.map(describe) };
   }
 
-  test(
-    'the prefix ends before the first return without an explanation, and the operations concurrent with ' +
-      'it are listed',
-    () => {
-      const later = [write(0, 6, 7, 'c'), read(1, 8, 9, 'c')];
-      expect(explain(write(0, 0, 1, 'a'), write(1, 2, 10, 'b'), read(2, 3, 4, null), ...later)).toMatchObject({
-        prefix: ['write(a) → ok'],
-        stuck: ['read() → null', 'write(b) → ok'],
-      });
-    },
-  );
+  test('the prefix ends before the first unexplained return, and the operations concurrent with it are listed', () => {
+    const later = [write(0, 6, 7, 'c'), read(1, 8, 9, 'c')];
+    expect(explain(write(0, 0, 1, 'a'), write(1, 2, 10, 'b'), read(2, 3, 4, null), ...later)).toMatchObject({
+      prefix: ['write(a) → ok'],
+      stuck: ['read() → null', 'write(b) → ok'],
+    });
+  });
 
   test('a value that no operation wrote', () => {
     expect(explain(write(0, 0, 1, 'a'), read(1, 2, 3, 'b')).message).toBe(

@@ -137,46 +137,39 @@ test('elected by a majority: a voter that lost its vote in a crash can give anot
   expect(violatedBy([lost, entered, { ...entered, vote: 1 }, wins], disk)).toEqual([]);
 });
 
-test(
-  'vote for an up-to-date log: the last entry of the voter is of a later term, or of the same ' + 'term and later',
-  () => {
-    const vote = (candidate: readonly number[], voter: readonly number[]): string[] =>
-      violatedBy([
-        { node: 1, role: 'candidate', term: 5, vote: 1, log: log(candidate) },
-        { node: 2, term: 5, log: log(voter) },
-        { node: 2, term: 5, vote: 1, log: log(voter) },
-      ]);
-    expect(vote([1, 1], [1, 2])).toEqual(['vote for an up-to-date log']);
-    expect(vote([1], [1, 1])).toEqual(['vote for an up-to-date log']);
-    expect(vote([], [1])).toEqual(['vote for an up-to-date log']);
-    expect(vote([1, 1], [1, 1])).toEqual([]);
-    expect(vote([1, 2], [1, 1, 1])).toEqual([]);
-  },
-);
-
-test(
-  'vote for an up-to-date log: a candidate that lost its term in a crash can get entries, and be a candidate of ' +
-    'that term again',
-  () => {
-    const candidate = (terms: readonly number[], incarnation: number): Partial<NodeView> => ({
-      node: 1,
-      role: 'candidate',
-      term: 5,
-      vote: 1,
-      incarnation,
-      log: log(terms),
-    });
-    const restarted = { node: 1, term: 1, incarnation: 2, log: log([1]) };
-    const voter = { node: 2, term: 5, log: log([1, 1]) };
-    const leader1 = leader(3, 1, { log: log([1, 1]) });
-    expect(
-      violatedBy([leader1, candidate([1], 1), restarted, candidate([1, 1], 2), voter, { ...voter, vote: 1 }]),
-    ).toEqual([]);
-    expect(violatedBy([leader1, candidate([1], 1), voter, { ...voter, vote: 1 }])).toEqual([
-      'vote for an up-to-date log',
+test("vote for an up-to-date log: the voter's last entry is of a later term, or of the same term and later", () => {
+  const vote = (candidate: readonly number[], voter: readonly number[]): string[] =>
+    violatedBy([
+      { node: 1, role: 'candidate', term: 5, vote: 1, log: log(candidate) },
+      { node: 2, term: 5, log: log(voter) },
+      { node: 2, term: 5, vote: 1, log: log(voter) },
     ]);
-  },
-);
+  expect(vote([1, 1], [1, 2])).toEqual(['vote for an up-to-date log']);
+  expect(vote([1], [1, 1])).toEqual(['vote for an up-to-date log']);
+  expect(vote([], [1])).toEqual(['vote for an up-to-date log']);
+  expect(vote([1, 1], [1, 1])).toEqual([]);
+  expect(vote([1, 2], [1, 1, 1])).toEqual([]);
+});
+
+test('vote for an up-to-date log: a candidate that lost its term in a crash can get entries and reuse the term', () => {
+  const candidate = (terms: readonly number[], incarnation: number): Partial<NodeView> => ({
+    node: 1,
+    role: 'candidate',
+    term: 5,
+    vote: 1,
+    incarnation,
+    log: log(terms),
+  });
+  const restarted = { node: 1, term: 1, incarnation: 2, log: log([1]) };
+  const voter = { node: 2, term: 5, log: log([1, 1]) };
+  const leader1 = leader(3, 1, { log: log([1, 1]) });
+  expect(
+    violatedBy([leader1, candidate([1], 1), restarted, candidate([1, 1], 2), voter, { ...voter, vote: 1 }]),
+  ).toEqual([]);
+  expect(violatedBy([leader1, candidate([1], 1), voter, { ...voter, vote: 1 }])).toEqual([
+    'vote for an up-to-date log',
+  ]);
+});
 
 test('entries from the leader: a node that is not the leader of this term has an entry that nobody had', () => {
   expect(violatedBy([{}, { log: log([1]) }])).toEqual(['entries from the leader']);
@@ -204,19 +197,14 @@ test('commit: a leader commits an entry that no majority of the members has, or 
   ).toEqual([]);
 });
 
-test(
-  'commit: if a leader commits a change of members and applies it in one event, the members before the ' +
-    'change decide',
-  () => {
-    const before = leader(1, 2, { log: log([1, 2]) });
-    const added = { ...before, members: [1, 2], commit: 2 };
-    const commits = (...views: Partial<NodeView>[]): string[] =>
-      check(new CommittedByMajority(() => emptyLog()), views);
-    expect(commits(before, added)).toEqual([]);
-    expect(commits({ ...before, members: [1, 3] }, added)).toEqual(['commit']);
-    expect(commits(before, { ...added, commit: 0 }, added)).toEqual(['commit']);
-  },
-);
+test('commit: if a leader commits and applies a change of members in one event, the old members decide', () => {
+  const before = leader(1, 2, { log: log([1, 2]) });
+  const added = { ...before, members: [1, 2], commit: 2 };
+  const commits = (...views: Partial<NodeView>[]): string[] => check(new CommittedByMajority(() => emptyLog()), views);
+  expect(commits(before, added)).toEqual([]);
+  expect(commits({ ...before, members: [1, 3] }, added)).toEqual(['commit']);
+  expect(commits(before, { ...added, commit: 0 }, added)).toEqual(['commit']);
+});
 
 test('election safety: two nodes are leader in one term', () => {
   expect(violatedBy([leader(1, 2), leader(2, 2)])).toEqual(['election safety']);
@@ -258,23 +246,15 @@ test('leader completeness: a leader lacks an entry that was committed in an earl
   expect(violatedBy([committed, leader(2, 1)])).toEqual([]);
 });
 
-test(
-  'leader completeness: a commit counts only when a majority of the disks has the entry, because a leader can send ' +
-    'it before it has written it',
-  () => {
-    const history = [{ node: 1, role: 'leader', log: log([1]), commit: 1 } as const, leader(2, 2)];
-    const onDisks = (nodes: readonly number[]): string[] => {
-      const durable = (node: number): DurableLog => ({ ...emptyLog(), has: () => nodes.includes(node) });
-      const invariant = new LeaderCompleteness(durable);
-      return check(invariant, history);
-    };
-    expect([onDisks([2]), onDisks([1]), onDisks([2, 3])]).toEqual([
-      [],
-      ['leader completeness'],
-      ['leader completeness'],
-    ]);
-  },
-);
+test('leader completeness: a commit counts only on a majority of disks, as a leader may send before it writes', () => {
+  const history = [{ node: 1, role: 'leader', log: log([1]), commit: 1 } as const, leader(2, 2)];
+  const onDisks = (nodes: readonly number[]): string[] => {
+    const durable = (node: number): DurableLog => ({ ...emptyLog(), has: () => nodes.includes(node) });
+    const invariant = new LeaderCompleteness(durable);
+    return check(invariant, history);
+  };
+  expect([onDisks([2]), onDisks([1]), onDisks([2, 3])]).toEqual([[], ['leader completeness'], ['leader completeness']]);
+});
 
 test('leader completeness: such a commit counts as soon as the disks have the entry', () => {
   let isWritten = false;

@@ -238,24 +238,20 @@ describe('the cycle search', () => {
     });
   });
 
-  test(
-    'returns one dependency for a path through many ends in real time, on the transaction at which ' +
-      'the path starts',
-    () => {
-      const others = Array.from({ length: 20 }, (_, index) => transaction(index + 10, [index + 10], []));
-      const transactions = [
-        transaction(1, [1, 2], [writes('x', '1')]),
-        ...others,
-        transaction(2, [50], [reads('x', null)]),
-      ];
-      expect(search(transactions, true)).toMatchObject({
-        cycle: [
-          { kind: 'real-time', from: 1, to: 2 },
-          { kind: 'read-write', from: 2, to: 1, key: 'x' },
-        ],
-      });
-    },
-  );
+  test('returns one dependency for a path through many ends in real time, on the first transaction of the path', () => {
+    const others = Array.from({ length: 20 }, (_, index) => transaction(index + 10, [index + 10], []));
+    const transactions = [
+      transaction(1, [1, 2], [writes('x', '1')]),
+      ...others,
+      transaction(2, [50], [reads('x', null)]),
+    ];
+    expect(search(transactions, true)).toMatchObject({
+      cycle: [
+        { kind: 'real-time', from: 1, to: 2 },
+        { kind: 'read-write', from: 2, to: 1, key: 'x' },
+      ],
+    });
+  });
 
   test('returns unknown if the budget is too small', () => {
     const transactions = atOnce([writes('x', '1')], [writes('x', '2')]);

@@ -30,18 +30,14 @@ function historyWith(peers: number): RegionHistory {
   return new RegionHistory(0, { region, data: MemTree.empty() });
 }
 
-test(
-  'entries that the only member of a region has committed, and lost in a crash before they were on its disk, ' +
-    'are replaced',
-  () => {
-    const history = historyWith(1);
-    history.committed(logOf([1, 2, 2, 2]));
-    history.committed(logOf([1, 2], 2));
-    expect(valuesOf(history)).toEqual(['1', '2', '2', '2']);
-    history.committed(logOf([1, 2, 3]));
-    expect(valuesOf(history)).toEqual(['1', '2', '3']);
-  },
-);
+test('entries that the only member of a region has committed, but lost unwritten in a crash, are replaced', () => {
+  const history = historyWith(1);
+  history.committed(logOf([1, 2, 2, 2]));
+  history.committed(logOf([1, 2], 2));
+  expect(valuesOf(history)).toEqual(['1', '2', '2', '2']);
+  history.committed(logOf([1, 2, 3]));
+  expect(valuesOf(history)).toEqual(['1', '2', '3']);
+});
 
 test('a region with several members never loses a committed entry', () => {
   const history = historyWith(3);

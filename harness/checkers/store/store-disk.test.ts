@@ -230,31 +230,27 @@ describe('after a batch', () => {
     }
   }
 
-  test(
-    'a batch that moves data and applied index together, and a batch that moves the log and its states ' +
-      'together, are right',
-    () => {
-      expect(violationAfter([putApplyState(7, { ...states, appliedIndex: 4 })])).toEqual([]);
-      expect(
-        violationAfter([
-          { type: 'delete', cf: 'lock', key: bytesOf('b') },
-          putApplyState(7, { ...states, appliedIndex: 5 }),
-        ]),
-      ).toEqual([]);
-      expect(
-        violationAfter([putEntry(7, makeEntry(3, 6)), putRaftState(7, { hardState, lastIndex: 6, lastTerm: 3 })]),
-      ).toEqual([]);
-      const replaced = [
-        putEntry(7, makeEntry(3, 4)),
-        deleteEntry(7, 5),
-        putRaftState(7, { hardState, lastIndex: 4, lastTerm: 3 }),
-      ];
-      expect(violationAfter(replaced)).toEqual([]);
-      expect(
-        violationAfter([deleteEntry(7, 1), putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })]),
-      ).toEqual([]);
-    },
-  );
+  test('a batch that moves data and applied index together is right, as is one that moves log and log states', () => {
+    expect(violationAfter([putApplyState(7, { ...states, appliedIndex: 4 })])).toEqual([]);
+    expect(
+      violationAfter([
+        { type: 'delete', cf: 'lock', key: bytesOf('b') },
+        putApplyState(7, { ...states, appliedIndex: 5 }),
+      ]),
+    ).toEqual([]);
+    expect(
+      violationAfter([putEntry(7, makeEntry(3, 6)), putRaftState(7, { hardState, lastIndex: 6, lastTerm: 3 })]),
+    ).toEqual([]);
+    const replaced = [
+      putEntry(7, makeEntry(3, 4)),
+      deleteEntry(7, 5),
+      putRaftState(7, { hardState, lastIndex: 4, lastTerm: 3 }),
+    ];
+    expect(violationAfter(replaced)).toEqual([]);
+    expect(
+      violationAfter([deleteEntry(7, 1), putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })]),
+    ).toEqual([]);
+  });
 
   test.each<[string, WriteBatch, string]>([
     [

@@ -18,16 +18,13 @@ test('lanes are stacked, with their bands inside', () => {
   expect(height).toBeGreaterThanOrEqual(top);
 });
 
-test(
-  'stores use additional space up to a limit, and with too little space the picture is higher ' + 'than the space',
-  () => {
-    const heightIn = (available: number): number => layOut(run, run.report.actors, available).height;
-    expect(heightIn(700)).toBeLessThanOrEqual(700);
-    expect(heightIn(700)).toBeGreaterThan(heightIn(100));
-    expect(heightIn(100)).toBeGreaterThan(100);
-    expect(heightIn(5000)).toBe(heightIn(4000));
-  },
-);
+test('stores use extra space up to a limit, and with too little space the picture is higher than the space', () => {
+  const heightIn = (available: number): number => layOut(run, run.report.actors, available).height;
+  expect(heightIn(700)).toBeLessThanOrEqual(700);
+  expect(heightIn(700)).toBeGreaterThan(heightIn(100));
+  expect(heightIn(100)).toBeGreaterThan(100);
+  expect(heightIn(5000)).toBe(heightIn(4000));
+});
 
 test('overlapping faults have different rows', () => {
   const fault = (fromMicros: number, toMicros: number | null) => ({

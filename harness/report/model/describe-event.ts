@@ -60,11 +60,11 @@ function describeOther(event: ReportEvent): string {
       return `log: ${data['message']}`;
     case 'output':
       return `console: ${data['line']}`;
-    case 'write':
+    case 'write': {
       // The write has only started, so the text must not say "synced".
-      return (
-        `write ${data['number']} begins, ${data['sync'] === true ? 'with' : 'without'} sync: ` + `${data['operations']}`
-      );
+      const sync = `${data['sync'] === true ? 'with' : 'without'} sync`;
+      return `write ${data['number']} begins, ${sync}: ${data['operations']}`;
+    }
     case 'written':
       return `write ${data['number']} is complete`;
     case 'get':

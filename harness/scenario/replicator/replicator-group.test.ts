@@ -116,20 +116,17 @@ test.each<[string, string, Parameters<typeof codeWith>[0]]>([
   expect((await run(Replicator)).failure?.property).toBe(property);
 });
 
-test(
-  'log on disk: entries with a gap before them are refused, and entries that replace others delete ' + 'what follows',
-  () => {
-    const state = { hardState: { term: 1, vote: 1, commit: 0 }, lastIndex: 3, lastTerm: 1 };
-    const batchOf = (...indexes: number[]) =>
-      new LogWriter('store 1', 1, state).batch({
-        entries: indexes.map((index) => makeEntry(2, index)),
-        hardState: undefined,
-      });
-    expect(() => batchOf(5)).toThrow(/persists entry 5 after entry 3. Expected entry 4/);
-    expect(() => batchOf(4, 6)).toThrow(/persists entry 6 after entry 4. Expected entry 5/);
-    expect(describeBatch(batchOf(2))).toBe(
-      'put entry 2@2: no-op; delete entry 3; put hard state term 1 vote 1 commit 0, last entry 2@2',
-    );
-    expect(batchOf()).toEqual([]);
-  },
-);
+test('log on disk: entries after a gap are refused, and entries that replace others delete what follows', () => {
+  const state = { hardState: { term: 1, vote: 1, commit: 0 }, lastIndex: 3, lastTerm: 1 };
+  const batchOf = (...indexes: number[]) =>
+    new LogWriter('store 1', 1, state).batch({
+      entries: indexes.map((index) => makeEntry(2, index)),
+      hardState: undefined,
+    });
+  expect(() => batchOf(5)).toThrow(/persists entry 5 after entry 3. Expected entry 4/);
+  expect(() => batchOf(4, 6)).toThrow(/persists entry 6 after entry 4. Expected entry 5/);
+  expect(describeBatch(batchOf(2))).toBe(
+    'put entry 2@2: no-op; delete entry 3; put hard state term 1 vote 1 commit 0, last entry 2@2',
+  );
+  expect(batchOf()).toEqual([]);
+});

@@ -45,47 +45,41 @@ async function run(
 
 const storeOne = () => ({ id: 1, address: 'one', state: StoreState.Up });
 
-test(
-  'a scheduler that crashes at any interface call, also between persisting and answering, never ' + 'gives an id twice',
-  async () => {
-    const ids: number[] = [];
-    let crashes = 0;
-    await run(
-      async ({ scheduler, store }) => {
-        for (let calls = 1; calls <= 6; calls++) {
-          scheduler.node.crashAfterCalls(calls);
-          for (let i = 0; i < 6; i++) {
-            try {
-              ids.push(await store.service!.allocateId());
-            } catch (error) {
-              expect(error).toBeInstanceOf(Unavailable);
-              crashes++;
-              await scheduler.node.start();
-            }
+test('a scheduler never repeats an id after a crash at any interface call, even just after persisting', async () => {
+  const ids: number[] = [];
+  let crashes = 0;
+  await run(
+    async ({ scheduler, store }) => {
+      for (let calls = 1; calls <= 6; calls++) {
+        scheduler.node.crashAfterCalls(calls);
+        for (let i = 0; i < 6; i++) {
+          try {
+            ids.push(await store.service!.allocateId());
+          } catch (error) {
+            expect(error).toBeInstanceOf(Unavailable);
+            crashes++;
+            await scheduler.node.start();
           }
         }
-      },
-      { idBatch: 1 },
-    );
-    expect(crashes).toBe(6);
-    expect(new Set(ids).size).toBe(ids.length);
-  },
-);
+      }
+    },
+    { idBatch: 1 },
+  );
+  expect(crashes).toBe(6);
+  expect(new Set(ids).size).toBe(ids.length);
+});
 
-test(
-  'a call while the scheduler is down ends with Unavailable; ' + 'after the restart the scheduler knows its stores',
-  async () => {
-    await run(async ({ scheduler, store }) => {
-      await store.service!.bootstrap(storeOne());
-      scheduler.node.crash();
-      await expect(store.service!.allocateId()).rejects.toThrow(
-        new Unavailable('allocID: the scheduler did not answer: it is down'),
-      );
-      await scheduler.node.start();
-      expect(await store.service!.allStores()).toEqual([expect.objectContaining({ id: 1 })]);
-    });
-  },
-);
+test('a call while the scheduler is down ends with Unavailable; after the restart it knows its stores', async () => {
+  await run(async ({ scheduler, store }) => {
+    await store.service!.bootstrap(storeOne());
+    scheduler.node.crash();
+    await expect(store.service!.allocateId()).rejects.toThrow(
+      new Unavailable('allocID: the scheduler did not answer: it is down'),
+    );
+    await scheduler.node.start();
+    expect(await store.service!.allStores()).toEqual([expect.objectContaining({ id: 1 })]);
+  });
+});
 
 test('a call whose answer is lost ends with Unavailable after its timeout, and took effect', async () => {
   await run(async ({ context, store }) => {

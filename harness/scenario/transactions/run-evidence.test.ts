@@ -101,20 +101,16 @@ test('only the last of several reads counts, and a key that was not read says no
   expect(run.evidence.foundBy(READER, 'read', 'y', WRITER)).toBeUndefined();
 });
 
-test(
-  'a rollback has removed a committed write if another transaction was rolled back on its key, and the ' +
-    'write is missing',
-  async () => {
-    const removed = async (data: MemTree, ...rollbacks: BatchRollbackRequest[]): Promise<number | undefined> => {
-      const run = new Run();
-      await run.send('kvPrewrite', prewrite, MemTree.empty());
-      for (const each of rollbacks) await run.send('kvBatchRollback', each, data);
-      return run.evidence.removedBy(WRITER, 'x')?.id;
-    };
-    expect(await removed(MemTree.empty(), rollback)).toBe(OTHER.id);
-    expect(await removed(LOCKED, rollback)).toBeUndefined();
-    expect(await removed(COMMITTED, rollback)).toBeUndefined();
-    expect(await removed(MemTree.empty())).toBeUndefined();
-    expect(await removed(MemTree.empty(), { ...rollback, startVersion: 2n })).toBeUndefined();
-  },
-);
+test('a rollback has removed a committed write if the write is missing and its key had another rollback', async () => {
+  const removed = async (data: MemTree, ...rollbacks: BatchRollbackRequest[]): Promise<number | undefined> => {
+    const run = new Run();
+    await run.send('kvPrewrite', prewrite, MemTree.empty());
+    for (const each of rollbacks) await run.send('kvBatchRollback', each, data);
+    return run.evidence.removedBy(WRITER, 'x')?.id;
+  };
+  expect(await removed(MemTree.empty(), rollback)).toBe(OTHER.id);
+  expect(await removed(LOCKED, rollback)).toBeUndefined();
+  expect(await removed(COMMITTED, rollback)).toBeUndefined();
+  expect(await removed(MemTree.empty())).toBeUndefined();
+  expect(await removed(MemTree.empty(), { ...rollback, startVersion: 2n })).toBeUndefined();
+});

@@ -107,24 +107,20 @@ function sendForRegions({ service }: SimulatedNode<End>, ...regions: readonly nu
 
 const regionsOf = ({ received }: End): number[] => received.map(({ regionId }) => regionId);
 
-test(
-  'messages of different regions that are sent together arrive in one network message, and two of one ' +
-    'region in two',
-  async () => {
-    const script: Script = async (one, two, context) => {
-      sendForRegions(one, 7, 7, 8, 9, 9, 9);
-      await context.simulation.sleep(10);
-      expect(two.service!.batches).toEqual([3, 2, 1]);
-      expect(regionsOf(two.service!)).toEqual([7, 8, 9, 7, 9, 9]);
-      sendForRegions(one, 7);
-      await context.simulation.sleep(0);
-      sendForRegions(one, 8);
-      await context.simulation.sleep(10);
-      expect(two.service!.batches).toEqual([3, 2, 1, 1, 1]);
-    };
-    await play(script);
-  },
-);
+test('messages of different regions sent together share a network message; two of one region do not', async () => {
+  const script: Script = async (one, two, context) => {
+    sendForRegions(one, 7, 7, 8, 9, 9, 9);
+    await context.simulation.sleep(10);
+    expect(two.service!.batches).toEqual([3, 2, 1]);
+    expect(regionsOf(two.service!)).toEqual([7, 8, 9, 7, 9, 9]);
+    sendForRegions(one, 7);
+    await context.simulation.sleep(0);
+    sendForRegions(one, 8);
+    await context.simulation.sleep(10);
+    expect(two.service!.batches).toEqual([3, 2, 1, 1, 1]);
+  };
+  await play(script);
+});
 
 test('a network message is lost with all of its messages, or with none', async () => {
   const script: Script = async (one, two, context) => {
@@ -144,23 +140,18 @@ test('a network message is lost with all of its messages, or with none', async (
   await play(script, { faults: [{ kind: 'loss', from: 1, to: 2, perMille: 500, fromMs: 0, toMs: 1000 }] });
 });
 
-test(
-  'a duplicated network message arrives twice with all of its messages, whatever the receiver changes in ' +
-    'the first copy',
-  async () => {
-    const script: Script = async (one, two, context) => {
-      sendForRegions(one, 7, 8);
-      while (two.service!.received.length < 4) {
-        await context.simulation.sleep(0.1);
-        if (two.service!.received.length === 2)
-          for (const message of two.service!.received) message.message!.commit = 99;
-      }
-      expect(regionsOf(two.service!)).toEqual([7, 8, 7, 8]);
-      expect(two.service!.received.map(({ message }) => message!.commit)).toEqual([99, 99, 0, 0]);
-    };
-    await play(script, { faults: [{ kind: 'duplication', from: 1, to: 2, perMille: 1000, fromMs: 0, toMs: 100 }] });
-  },
-);
+test('a duplicated network message arrives twice in full, even if the receiver changes the first copy', async () => {
+  const script: Script = async (one, two, context) => {
+    sendForRegions(one, 7, 8);
+    while (two.service!.received.length < 4) {
+      await context.simulation.sleep(0.1);
+      if (two.service!.received.length === 2) for (const message of two.service!.received) message.message!.commit = 99;
+    }
+    expect(regionsOf(two.service!)).toEqual([7, 8, 7, 8]);
+    expect(two.service!.received.map(({ message }) => message!.commit)).toEqual([99, 99, 0, 0]);
+  };
+  await play(script, { faults: [{ kind: 'duplication', from: 1, to: 2, perMille: 1000, fromMs: 0, toMs: 100 }] });
+});
 
 test('a snapshot arrives complete, with its pieces in order; then sending completes', async () => {
   await play(async (one, two, context) => {

@@ -100,18 +100,15 @@ test('an import names the compiled file or the source file, as for the compiler'
   expect({ ...instance().load<object>('#labs/lab1/main') }).toEqual({ one: 1, two: 2, three: 3 });
 });
 
-test(
-  'a file is found by a name with other cases and accents in another encoding, as on macOS, and ' + 'is loaded once',
-  () => {
-    const { instance } = tree({
-      'parts/lab1/Main.ts':
-        "export { list } from './Inner/Z\u00e4hler';\nexport { list as same } from './inner/za\u0308hler';",
-      'parts/lab1/Inner/za\u0308hler.ts': 'export const list: number[] = [];',
-    });
-    const { list, same } = instance().load<{ list: object; same: object }>('#labs/lab1/main');
-    expect(list).toBe(same);
-  },
-);
+test('a file is found by a name with other cases and accents in another encoding, as on macOS, and loads once', () => {
+  const { instance } = tree({
+    'parts/lab1/Main.ts':
+      "export { list } from './Inner/Z\u00e4hler';\nexport { list as same } from './inner/za\u0308hler';",
+    'parts/lab1/Inner/za\u0308hler.ts': 'export const list: number[] = [];',
+  });
+  const { list, same } = instance().load<{ list: object; same: object }>('#labs/lab1/main');
+  expect(list).toBe(same);
+});
 
 test('a file is the same text in every encoding of Windows', () => {
   const text = 'export const text = `größer\r\nals`;\r\n';
@@ -139,19 +136,16 @@ test('each instance has modules of its own; within one there is one of each', ()
   expect(second.load<Counter>('#labs/lab1/counter').next()).toBe(1);
 });
 
-test(
-  'a file is compiled once in a process, so that the loader of each part uses the optimized code ' + 'of the others',
-  () => {
-    const options = {
-      file: '/solution/lab1/one.ts',
-      source: 'export const one: number = 1;',
-      parameterNames: ['exports'],
-      restricted: true,
-    };
-    expect(compileModule(options)).toBe(compileModule({ ...options }));
-    expect(compileModule(options)).not.toBe(compileModule({ ...options, file: '/other/lab1/one.ts' }));
-  },
-);
+test('a file is compiled once per process, so the loader of each part uses the optimized code of the others', () => {
+  const options = {
+    file: '/solution/lab1/one.ts',
+    source: 'export const one: number = 1;',
+    parameterNames: ['exports'],
+    restricted: true,
+  };
+  expect(compileModule(options)).toBe(compileModule({ ...options }));
+  expect(compileModule(options)).not.toBe(compileModule({ ...options, file: '/other/lab1/one.ts' }));
+});
 
 test('modules of kit are shared, and loaded by the host', () => {
   const { instance, shared } = tree({ 'parts/lab1/main.ts': "export { name } from '#kit/bytes';" });
@@ -253,18 +247,15 @@ test('a type error is no reason not to run', () => {
   expect(instance().load('#labs/lab1/main')).toEqual({ wrong: 'text' });
 });
 
-test(
-  'of a part that was not given, a host finds functions that nobody has written yet, and only if ' + 'it calls them',
-  () => {
-    const { instance } = tree({
-      'cluster/host.ts':
-        "import { send } from '#labs/lab3/send';\nexport const early = 1;\nexport function later(): void { send(); }",
-    });
-    const host = instance().load<{ early: number; later(): void }>('#cluster/host');
-    expect(host.early).toBe(1);
-    expect(() => host.later()).toThrow('not implemented yet: lab3: send');
-  },
-);
+test('of a part that was not given, a host finds unwritten functions, and only if it calls them', () => {
+  const { instance } = tree({
+    'cluster/host.ts':
+      "import { send } from '#labs/lab3/send';\nexport const early = 1;\nexport function later(): void { send(); }",
+  });
+  const host = instance().load<{ early: number; later(): void }>('#cluster/host');
+  expect(host.early).toBe(1);
+  expect(() => host.later()).toThrow('not implemented yet: lab3: send');
+});
 
 test.each([
   ['a way out of a folder by name', "export * from '#labs/../lab2/secret';", "imports '#labs/../lab2/secret'"],

@@ -32,26 +32,22 @@ test('tasks are answered in the order in which they came', async () => {
   expect(answers).toEqual(values);
 });
 
-test(
-  'of the tasks that are submitted together, those with the lowest order start first, and among these ' +
-    'the first one',
-  async () => {
-    const started: string[] = [];
-    const submitted = [
-      ['last', 5],
-      ['late', 2],
-      ['soon', 1],
-      ['also soon', 1],
-      ['at once', undefined],
-    ] as const;
-    await Promise.all(
-      submitted.map(([value, order]) =>
-        pool.submit({ kind: 'answer', value }, { order }).end.then(() => started.push(value)),
-      ),
-    );
-    expect(started).toEqual(['at once', 'soon', 'also soon', 'late', 'last']);
-  },
-);
+test('of tasks submitted together, those with the lowest order start first, and among these the first', async () => {
+  const started: string[] = [];
+  const submitted = [
+    ['last', 5],
+    ['late', 2],
+    ['soon', 1],
+    ['also soon', 1],
+    ['at once', undefined],
+  ] as const;
+  await Promise.all(
+    submitted.map(([value, order]) =>
+      pool.submit({ kind: 'answer', value }, { order }).end.then(() => started.push(value)),
+    ),
+  );
+  expect(started).toEqual(['at once', 'soon', 'also soon', 'late', 'last']);
+});
 
 test('an error of the worker itself is not reported as a death, and the worker continues', async () => {
   const first = await end({ kind: 'process id' });
@@ -132,17 +128,14 @@ test('a task is cancelled in the queue before it begins, and while it runs at it
   expect(await end({ kind: 'answer', value: 'not abandoned' })).toEqual({ kind: 'done', result: 'not abandoned' });
 });
 
-test(
-  'a task that runs apart has a process that runs only such tasks; ' + 'a fresh process has run nothing before',
-  async () => {
-    const [shared, apart] = await Promise.all([end({ kind: 'process id' }), pool.runApart({ kind: 'process id' })]);
-    const again = await pool.runApart({ kind: 'process id' });
-    expect(again).toEqual(apart);
-    expect(shared).not.toEqual(apart);
-    const fresh = [await pool.runFresh({ kind: 'process id' }), await pool.runFresh({ kind: 'process id' })];
-    expect(new Set([shared, apart, ...fresh].map((ended) => (ended as { result: string }).result)).size).toBe(4);
-  },
-);
+test('a task run apart has a process that runs only such tasks; a fresh process has run nothing yet', async () => {
+  const [shared, apart] = await Promise.all([end({ kind: 'process id' }), pool.runApart({ kind: 'process id' })]);
+  const again = await pool.runApart({ kind: 'process id' });
+  expect(again).toEqual(apart);
+  expect(shared).not.toEqual(apart);
+  const fresh = [await pool.runFresh({ kind: 'process id' }), await pool.runFresh({ kind: 'process id' })];
+  expect(new Set([shared, apart, ...fresh].map((ended) => (ended as { result: string }).result)).size).toBe(4);
+});
 
 test('a task pays from its budget, also a short one, and the whole pays with it', async () => {
   const whole = new CpuBudget('grade', 100);

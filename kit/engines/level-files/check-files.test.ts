@@ -113,16 +113,13 @@ describe('the end of a log that cannot be read', () => {
   });
 });
 
-test(
-  'a log of an earlier version, which recorded no synced writes, is accepted if it ends in the ' + 'middle of a write',
-  async () => {
-    await write(3, 10);
-    rmSync(join(directory, 'SYNCED'));
-    const [log] = files(/\.log$/).map((name) => join(directory, name));
-    writeFileSync(log!, readFileSync(log!).subarray(0, -1));
-    await expect(check()).resolves.toBe(4);
-  },
-);
+test('a log of an earlier version, which recorded no synced writes, is accepted if it ends mid-write', async () => {
+  await write(3, 10);
+  rmSync(join(directory, 'SYNCED'));
+  const [log] = files(/\.log$/).map((name) => join(directory, name));
+  writeFileSync(log!, readFileSync(log!).subarray(0, -1));
+  await expect(check()).resolves.toBe(4);
+});
 
 test('tables that passed at the last start are not read again, unless somebody has changed them', async () => {
   await write(300, 2_000, NO_SYNC);

@@ -124,18 +124,15 @@ test('a store whose code is not written yet is RequestRefused, with the words of
   });
 });
 
-test(
-  'an entry that fits into no message between stores is refused in words, and does not get ' + 'to the handler',
-  async () => {
-    await serveConnected(() => Promise.reject(new Error('it got through')));
-    const large = RawPutRequest.create({ key: bytesOf('key'), value: new Uint8Array(MAX_MESSAGE_BYTES - 2) });
-    const { response } = (await connection.call(1, 'rawPut', large, HOUR)) as { response: RawPutResponse };
-    expect(response.error).toBe(
-      `InvalidArgument: the key and the value have ${MAX_MESSAGE_BYTES + 1} bytes together; ` +
-        `the maximum is ${MAX_MESSAGE_BYTES}`,
-    );
-  },
-);
+test('an entry too big for a message between stores is refused in words, and never reaches the handler', async () => {
+  await serveConnected(() => Promise.reject(new Error('it got through')));
+  const large = RawPutRequest.create({ key: bytesOf('key'), value: new Uint8Array(MAX_MESSAGE_BYTES - 2) });
+  const { response } = (await connection.call(1, 'rawPut', large, HOUR)) as { response: RawPutResponse };
+  expect(response.error).toBe(
+    `InvalidArgument: the key and the value have ${MAX_MESSAGE_BYTES + 1} bytes together; ` +
+      `the maximum is ${MAX_MESSAGE_BYTES}`,
+  );
+});
 
 test('a request that is too large for the connection is refused with the limit, and not sent', async () => {
   await serveConnected(() => Promise.reject(new Error('it got through')));

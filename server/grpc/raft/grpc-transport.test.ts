@@ -127,17 +127,14 @@ test('a heartbeat does not wait for the large entries that were sent before it',
   expect(receiver.received.map(({ msgType }) => msgType)).toEqual([MsgHeartbeat, MsgHeartbeat, MsgAppend]);
 });
 
-test(
-  'an append with a large entry that is repeated before it has left is sent once; ' + 'later it is sent again',
-  async () => {
-    for (let i = 0; i < 3; i++) transport.send(raftMessage({ entries: [LARGE] }));
-    transport.send(raftMessage({ index: 1 }));
-    await receiver.until(2);
-    expect(receiver.received.map(({ entries }) => entries.length)).toEqual([1, 0]);
-    transport.send(raftMessage({ entries: [LARGE] }));
-    await receiver.until(3);
-  },
-);
+test('a large append that is repeated before it has left is sent once; later it is sent again', async () => {
+  for (let i = 0; i < 3; i++) transport.send(raftMessage({ entries: [LARGE] }));
+  transport.send(raftMessage({ index: 1 }));
+  await receiver.until(2);
+  expect(receiver.received.map(({ entries }) => entries.length)).toEqual([1, 0]);
+  transport.send(raftMessage({ entries: [LARGE] }));
+  await receiver.until(3);
+});
 
 test('a message is taken as it is when it is sent', async () => {
   // The first messages fill the stream, so that the last one waits in the queue.
@@ -176,16 +173,12 @@ test('messages that do not fit into the queue are dropped, and the sender contin
   expect(receiver.received.length).toBeLessThan(1.5 * MAX_QUEUED_MESSAGES);
 });
 
-test(
-  'a message to a store that nobody knows is dropped; ' +
-    'one to nobody is InvalidArgument, one after the end is Stopped',
-  () => {
-    transport.send(raftMessage({}, 9));
-    expect(() => transport.send(RaftMessage.create({}))).toThrow(expect.objectContaining({ code: 'InvalidArgument' }));
-    transport.close();
-    expect(() => transport.send(raftMessage({}))).toThrow(expect.objectContaining({ code: 'Stopped' }));
-  },
-);
+test('a message to an unknown store is dropped; one to nobody is InvalidArgument, one after the end is Stopped', () => {
+  transport.send(raftMessage({}, 9));
+  expect(() => transport.send(RaftMessage.create({}))).toThrow(expect.objectContaining({ code: 'InvalidArgument' }));
+  transport.close();
+  expect(() => transport.send(raftMessage({}))).toThrow(expect.objectContaining({ code: 'Stopped' }));
+});
 
 test('a snapshot arrives whole, however many pieces it has', async () => {
   const pieces = Array.from({ length: 20 }, (_, i) => new Uint8Array(MAX_SNAPSHOT_CHUNK_BYTES - i).fill(i));
@@ -212,16 +205,13 @@ test('of a snapshot whose sender fails half-way, the receiver sees nothing', asy
   expect(receiver.received.map(({ msgType }) => msgType)).toEqual([MessageType.MsgAppend]);
 });
 
-test(
-  'a snapshot whose connection is cut half-way is Unavailable to the sender, and nothing to ' + 'the receiver',
-  async () => {
-    const chunks = new Pieces([bytesOf('one'), bytesOf('two'), bytesOf('three')], (i) =>
-      i === 2 ? receiver.stop() : undefined,
-    );
-    await expect(transport.sendSnapshot(snapshotMessage(), chunks)).rejects.toMatchObject({ name: 'Unavailable' });
-    expect([chunks.isReturned, receiver.received]).toEqual([true, []]);
-  },
-);
+test('a snapshot that is cut off half-way is Unavailable to the sender, and nothing to the receiver', async () => {
+  const chunks = new Pieces([bytesOf('one'), bytesOf('two'), bytesOf('three')], (i) =>
+    i === 2 ? receiver.stop() : undefined,
+  );
+  await expect(transport.sendSnapshot(snapshotMessage(), chunks)).rejects.toMatchObject({ name: 'Unavailable' });
+  expect([chunks.isReturned, receiver.received]).toEqual([true, []]);
+});
 
 test.each([
   ['down', 2],

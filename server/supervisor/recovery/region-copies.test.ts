@@ -19,48 +19,44 @@ function put(key: string, version: number): RaftCmdRequest {
   return writeCommand(header(version), [{ type: 'put', cf: 'default', key: bytesOf(key), value: bytesOf(key) }]);
 }
 
-test(
-  'the entries that were not applied are part of the copy, under the rules of epochs; ' +
-    'a split among them makes two copies',
-  () => {
-    const split = { splitKey: bytesOf('m'), newRegionId: 7, newPeerIds: [11, 12, 13] };
-    const commands = [
-      put('applied', 4),
-      put('a', 4),
-      put('p', 4),
-      put('with an old epoch', 3),
-      adminCommand(header(4), { cmdType: AdminCmdType.Split, split }),
-      put('before the split was known', 4),
-      adminCommand(header(5), {
-        cmdType: AdminCmdType.ChangePeer,
-        changePeer: { changeType: ConfChangeType.RemoveNode, peer: peers[2] },
-      }),
-      put('b', 5),
-      // This put is rejected, because after the split its key is outside of the region.
-      put('q', 5),
-    ];
-    const entries = commands.map((command, i) => ({
-      entryType: EntryType.EntryNormal,
-      term: 6,
-      index: i + 6,
-      data: encodeCommand(command),
-    }));
-    const raftState = { hardState: { term: 6, vote: 0, commit: 6 }, lastIndex: entries.at(-1)!.index, lastTerm: 6 };
-    const applyState = { appliedIndex: 6, truncatedIndex: 5, truncatedTerm: 5 };
-    const copies = copiesOf(2, withStorage({ region, raftState, applyState }, entries));
-    const text = new TextDecoder();
-    const found = copies.map((copy) => [
-      copy.region.id,
-      text.decode(copy.region.endKey),
-      copy.writes.map(({ key }) => text.decode(key)),
-    ]);
-    expect(found).toEqual([
-      [1, 'm', ['a', 'p', 'b']],
-      [7, '', ['a', 'p']],
-    ]);
-    expect(copies.map((copy) => copy.region.regionEpoch)).toEqual([
-      { version: 5, confVer: 3 },
-      { version: 5, confVer: 2 },
-    ]);
-  },
-);
+test('unapplied entries are part of the copy, under the rules of epochs; a split among them makes two copies', () => {
+  const split = { splitKey: bytesOf('m'), newRegionId: 7, newPeerIds: [11, 12, 13] };
+  const commands = [
+    put('applied', 4),
+    put('a', 4),
+    put('p', 4),
+    put('with an old epoch', 3),
+    adminCommand(header(4), { cmdType: AdminCmdType.Split, split }),
+    put('before the split was known', 4),
+    adminCommand(header(5), {
+      cmdType: AdminCmdType.ChangePeer,
+      changePeer: { changeType: ConfChangeType.RemoveNode, peer: peers[2] },
+    }),
+    put('b', 5),
+    // This put is rejected, because after the split its key is outside of the region.
+    put('q', 5),
+  ];
+  const entries = commands.map((command, i) => ({
+    entryType: EntryType.EntryNormal,
+    term: 6,
+    index: i + 6,
+    data: encodeCommand(command),
+  }));
+  const raftState = { hardState: { term: 6, vote: 0, commit: 6 }, lastIndex: entries.at(-1)!.index, lastTerm: 6 };
+  const applyState = { appliedIndex: 6, truncatedIndex: 5, truncatedTerm: 5 };
+  const copies = copiesOf(2, withStorage({ region, raftState, applyState }, entries));
+  const text = new TextDecoder();
+  const found = copies.map((copy) => [
+    copy.region.id,
+    text.decode(copy.region.endKey),
+    copy.writes.map(({ key }) => text.decode(key)),
+  ]);
+  expect(found).toEqual([
+    [1, 'm', ['a', 'p', 'b']],
+    [7, '', ['a', 'p']],
+  ]);
+  expect(copies.map((copy) => copy.region.regionEpoch)).toEqual([
+    { version: 5, confVer: 3 },
+    { version: 5, confVer: 2 },
+  ]);
+});

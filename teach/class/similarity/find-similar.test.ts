@@ -40,19 +40,15 @@ test('solutions that were written independently are not similar', () => {
   expect(findSimilar({ submissions: independent, given, reference })).toEqual([]);
 });
 
-test(
-  'a copy is found although names, values, types, comments, format and order differ, and the equal ' +
-    'places are shown',
-  () => {
-    const pairs = findSimilar({ submissions: new Map([...independent, ['zoe', disguised(some)]]), given });
-    expect(namesOf(pairs)).toEqual([['error-helper', 'zoe']]);
-    expect(pairs[0]!.share).toBe(1);
-    const scan = pairs[0]!.places.find(({ left }) => left.text.includes('rawScan'))!;
-    expect(scan.left).toMatchObject({ file: 'lab1/raw-api.ts', line: 69 });
-    expect(scan.left.text).toMatch(/^export async function rawScan.*\n}$/s);
-    expect(scan.right.text).toContain('myREADER.iterator');
-  },
-);
+test('a copy is found although names, values, types, comments, format and order differ, and matches are shown', () => {
+  const pairs = findSimilar({ submissions: new Map([...independent, ['zoe', disguised(some)]]), given });
+  expect(namesOf(pairs)).toEqual([['error-helper', 'zoe']]);
+  expect(pairs[0]!.share).toBe(1);
+  const scan = pairs[0]!.places.find(({ left }) => left.text.includes('rawScan'))!;
+  expect(scan.left).toMatchObject({ file: 'lab1/raw-api.ts', line: 69 });
+  expect(scan.left.text).toMatch(/^export async function rawScan.*\n}$/s);
+  expect(scan.right.text).toContain('myREADER.iterator');
+});
 
 test('a copy in which one function of four is new is found', () => {
   const other = independent.get('flat')!.get('lab1/raw-api.ts')!;

@@ -16,32 +16,29 @@ function expectNothingLeft({ directory }: ClusterBench): void {
   expect(existsSync(directory)).toBe(false);
 }
 
-test(
-  'puts, gets, scans and transactions are measured with one region and many, and every one is ' + 'acknowledged',
-  async () => {
-    const bench = new ClusterBench({ withEtcd: false, rounds: 1 });
-    try {
-      const { figures } = await bench.run();
-      expect(runningStores()).toHaveLength(3);
-      const ofGets = figures
-        .filter(({ operation, clients }) => operation === 'gets' && clients === 64)
-        .map(({ database }) => database);
-      expect(ofGets).toEqual([
-        'TypeKV, unary calls, 1 region',
-        'TypeKV, unary calls, 10 regions',
-        'TypeKV, its own client, 1 region',
-        'TypeKV, its own client, 10 regions',
-      ]);
-      // Three operations are measured in four configurations, and transactions in two. Each case runs with two client
-      // counts.
-      expect(figures).toHaveLength((3 * 4 + 2) * 2);
-      expect(figures.flatMap(({ failures }) => failures)).toEqual([]);
-    } finally {
-      await bench.cleanUp();
-    }
-    expectNothingLeft(bench);
-  },
-);
+test('puts, gets, scans and transactions are measured with one region and many, and all are acknowledged', async () => {
+  const bench = new ClusterBench({ withEtcd: false, rounds: 1 });
+  try {
+    const { figures } = await bench.run();
+    expect(runningStores()).toHaveLength(3);
+    const ofGets = figures
+      .filter(({ operation, clients }) => operation === 'gets' && clients === 64)
+      .map(({ database }) => database);
+    expect(ofGets).toEqual([
+      'TypeKV, unary calls, 1 region',
+      'TypeKV, unary calls, 10 regions',
+      'TypeKV, its own client, 1 region',
+      'TypeKV, its own client, 10 regions',
+    ]);
+    // Three operations are measured in four configurations, and transactions in two. Each case runs with two client
+    // counts.
+    expect(figures).toHaveLength((3 * 4 + 2) * 2);
+    expect(figures.flatMap(({ failures }) => failures)).toEqual([]);
+  } finally {
+    await bench.cleanUp();
+  }
+  expectNothingLeft(bench);
+});
 
 test.each([0, 700, 2_000])(
   'a measurement that is interrupted after %d ms leaves no processes and no files',

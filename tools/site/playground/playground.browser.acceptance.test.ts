@@ -27,21 +27,18 @@ describeInBrowser('the playground', () => {
   });
   afterAll(() => site.close());
 
-  test(
-    'before the first run, the page says what to do, and a long line does not hide the ' + 'beginnings of others',
-    async () => {
-      const results = page.getByRole('region', { name: 'Results' });
-      expect(await results.getByRole('link', { name: 'lab1' }).getAttribute('href')).toBe('lab1.html');
-      await paste(page, 'raw-api.ts', `first;\n${'long '.repeat(100)}`);
-      const hidden = await page.locator('.cm-scroller').evaluate((scroller) => {
-        const { scrollWidth, clientWidth } = scroller as unknown as Readonly<
-          Record<'scrollWidth' | 'clientWidth', number>
-        >;
-        return scrollWidth - clientWidth;
-      });
-      expect(hidden).toBe(0);
-    },
-  );
+  test('before any run, the page says what to do, and a long line does not hide the starts of others', async () => {
+    const results = page.getByRole('region', { name: 'Results' });
+    expect(await results.getByRole('link', { name: 'lab1' }).getAttribute('href')).toBe('lab1.html');
+    await paste(page, 'raw-api.ts', `first;\n${'long '.repeat(100)}`);
+    const hidden = await page.locator('.cm-scroller').evaluate((scroller) => {
+      const { scrollWidth, clientWidth } = scroller as unknown as Readonly<
+        Record<'scrollWidth' | 'clientWidth', number>
+      >;
+      return scrollWidth - clientWidth;
+    });
+    expect(hidden).toBe(0);
+  });
 
   test('a failing run opens in the debugger, with the code as it is now', async () => {
     await paste(page, 'standalone-storage.ts', SOLUTION['standalone-storage.ts']!);
@@ -56,32 +53,29 @@ describeInBrowser('the playground', () => {
     expect(site.complaints).toEqual([]);
   });
 
-  test(
-    'code is graded, a failure leads to its line, and the corrected code earns points and ' + 'survives a reload',
-    async () => {
-      await paste(page, 'standalone-storage.ts', SOLUTION['standalone-storage.ts']!);
-      await paste(page, 'raw-api.ts', SOLUTION['raw-api.ts']!.replace(/(function rawGet\(.*\{\n)/, `$1${MISTAKE}\n`));
+  test('code is graded, a failure leads to its line, and the fix earns points and survives a reload', async () => {
+    await paste(page, 'standalone-storage.ts', SOLUTION['standalone-storage.ts']!);
+    await paste(page, 'raw-api.ts', SOLUTION['raw-api.ts']!.replace(/(function rawGet\(.*\{\n)/, `$1${MISTAKE}\n`));
 
-      await page.keyboard.press('Control+Enter');
-      const card = page.getByRole('region', { name: 'Test', exact: true });
-      await page.getByRole('button', { name: GRADED_TEST }).click();
-      expect(await card.textContent()).toContain('Error: a <b>mistake</b>');
-      await card.getByRole('button', { name: 'labs/lab1/raw-api.ts' }).click();
-      await page.keyboard.press('Home');
-      await page.keyboard.press('Shift+End');
-      await page.keyboard.press('Delete');
+    await page.keyboard.press('Control+Enter');
+    const card = page.getByRole('region', { name: 'Test', exact: true });
+    await page.getByRole('button', { name: GRADED_TEST }).click();
+    expect(await card.textContent()).toContain('Error: a <b>mistake</b>');
+    await card.getByRole('button', { name: 'labs/lab1/raw-api.ts' }).click();
+    await page.keyboard.press('Home');
+    await page.keyboard.press('Shift+End');
+    await page.keyboard.press('Delete');
 
-      await card.getByRole('button', { name: 'Run only this test' }).click();
-      await page.getByText('3 of 3 points').waitFor();
-      expect(site.complaints).toEqual([]);
+    await card.getByRole('button', { name: 'Run only this test' }).click();
+    await page.getByText('3 of 3 points').waitFor();
+    expect(site.complaints).toEqual([]);
 
-      // From here on, only the editor is needed.
-      await page.route(/grader\.js$/, (route) => route.abort());
+    // From here on, only the editor is needed.
+    await page.route(/grader\.js$/, (route) => route.abort());
 
-      await page.reload();
-      expect(await page.getByRole('textbox', { name: 'Code' }).textContent()).toContain('The raw requests');
-    },
-  );
+    await page.reload();
+    expect(await page.getByRole('textbox', { name: 'Code' }).textContent()).toContain('The raw requests');
+  });
 
   test('the command line continues with a saved folder, and gives the same points', async () => {
     const { home } = site;

@@ -64,28 +64,24 @@ describeInBrowser('the results in the playground', () => {
     expect(await results().textContent()).toContain('Only this test ran');
   });
 
-  test(
-    'an endless loop is named with its line while the grade runs, and the grade does not continue under ' +
-      'another part',
-    async () => {
-      page = await site.openTab({ without: ['types.js'] });
-      await paste(page, 'standalone-storage.ts', `\n\nwhile (true) {}\n${SOLUTION['standalone-storage.ts']!}`);
-      await press('Run');
-      const place = results().getByRole('button', { name: 'labs/lab1/standalone-storage.ts:3' }).first();
-      const crosses = results().getByRole('listitem');
-      await place.or(crosses).first().waitFor();
-      expect(await place.isVisible()).toBe(true);
-      await crosses.first().waitFor();
-      expect(await page.getByRole('region', { name: 'Test', exact: true }).textContent()).toMatch(
-        /endless loop.*storage\.ts:3 does not end/s,
-      );
+  test('an endless loop is named with its line during the grade, which does not go on under another part', async () => {
+    page = await site.openTab({ without: ['types.js'] });
+    await paste(page, 'standalone-storage.ts', `\n\nwhile (true) {}\n${SOLUTION['standalone-storage.ts']!}`);
+    await press('Run');
+    const place = results().getByRole('button', { name: 'labs/lab1/standalone-storage.ts:3' }).first();
+    const crosses = results().getByRole('listitem');
+    await place.or(crosses).first().waitFor();
+    expect(await place.isVisible()).toBe(true);
+    await crosses.first().waitFor();
+    expect(await page.getByRole('region', { name: 'Test', exact: true }).textContent()).toMatch(
+      /endless loop.*storage\.ts:3 does not end/s,
+    );
 
-      await page.getByLabel('Part', { exact: true }).selectOption('lab2aa');
-      await page.getByRole('tab', { name: 'election.ts' }).waitFor();
-      expect(await crosses.count()).toBe(0);
-      expect(await page.getByRole('button', { name: 'Stop' }).isVisible()).toBe(false);
-    },
-  );
+    await page.getByLabel('Part', { exact: true }).selectOption('lab2aa');
+    await page.getByRole('tab', { name: 'election.ts' }).waitFor();
+    expect(await crosses.count()).toBe(0);
+    expect(await page.getByRole('button', { name: 'Stop' }).isVisible()).toBe(false);
+  });
 
   test('a syntax error is named as the reason for 0 points, with its line', async () => {
     page = await site.openTab();

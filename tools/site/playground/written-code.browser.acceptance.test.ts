@@ -83,19 +83,15 @@ describeInBrowser('written code in the playground', () => {
     expect(await codeIn(active)).toBe(`\n${SENTENCE}`);
   });
 
-  test(
-    'tabs that edit different files at the same time keep both, also after one is closed and the ' +
-      'other is reloaded',
-    async () => {
-      const [one, other] = await Promise.all([openTab(), openTab()]);
-      await Promise.all([paste(one, 'raw-api.ts', '// '), paste(other, 'standalone-storage.ts', '// ')]);
-      await Promise.all([one.keyboard.type('the first tab'), other.keyboard.type('the second tab')]);
-      await one.close();
-      await other.reload();
-      await untilShown(other, 'the first tab');
-      expect(await download(other)).toEqual({ [API]: '// the first tab', [STORAGE]: '// the second tab' });
-    },
-  );
+  test('tabs that edit different files at once keep both, also after one is closed and the other reloads', async () => {
+    const [one, other] = await Promise.all([openTab(), openTab()]);
+    await Promise.all([paste(one, 'raw-api.ts', '// '), paste(other, 'standalone-storage.ts', '// ')]);
+    await Promise.all([one.keyboard.type('the first tab'), other.keyboard.type('the second tab')]);
+    await one.close();
+    await other.reload();
+    await untilShown(other, 'the first tab');
+    expect(await download(other)).toEqual({ [API]: '// the first tab', [STORAGE]: '// the second tab' });
+  });
 
   test('if two tabs change the same file without knowing of each other, both versions survive the tabs', async () => {
     const [one, other] = await Promise.all([openTab({ prepare: MISS_EVENTS }), openTab({ prepare: MISS_EVENTS })]);

@@ -64,8 +64,8 @@ function box(entry: LogEntry, old: readonly LogEntry[] | undefined): HTMLElement
     old !== undefined &&
     (was?.term !== term || was.isCommitted !== isCommitted || was.isDurable !== isDurable || was.text !== text);
   const state = !isDurable ? ' volatile' : isCommitted ? '' : ' open';
-  const title =
-    `${index}, term ${term}: ` + `${text}${isCommitted ? ', committed' : ''}${isDurable ? '' : ', not on the disk'}`;
+  const notes = `${isCommitted ? ', committed' : ''}${isDurable ? '' : ', not on the disk'}`;
+  const title = `${index}, term ${term}: ${text}${notes}`;
   return element(
     'span',
     { class: `entry term-${term % COLORS}${state}${isChanged ? ' changed' : ''}`, title },

@@ -32,8 +32,8 @@ export class StorageWarnings {
   }
 
   private conflict(path: string): HTMLElement {
-    const text =
-      `Two tabs have changed labs/${path} at the same time. ` + 'You see, grade and export only one of the versions. ';
+    const consequence = 'You see, grade and export only one of the versions.';
+    const text = `Two tabs have changed labs/${path} at the same time. ${consequence} `;
     return element(
       'p',
       {},

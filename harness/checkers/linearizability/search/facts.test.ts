@@ -22,17 +22,13 @@ describe('chains of appends', () => {
     expect([0, 1, 2].map((rank) => derived(facts, rank))).toEqual([['=c'], ['=ca'], ['']]);
   });
 
-  test(
-    'an append with several possible positions, or one that a write or another append may have too, ' +
-      'requires nothing',
-    () => {
-      expect(derived(factsFrom('', append('a'), append('a'), read('=a')), 0)).toEqual([]);
-      expect(derived(factsFrom('', append('a'), append('ba'), read('=ba')), 0)).toEqual([]);
-      expect(derived(factsFrom('', append('a'), write('=ba'), read('=ba')), 0)).toEqual([]);
-      expect(derived(factsFrom('', append('a'), other('=ba'), read('=ba')), 0)).toEqual([]);
-      expect(derived(factsFrom('=ba', append('a'), read('=ba')), 0)).toEqual([]);
-    },
-  );
+  test('an append with several positions, or one that a write or other append may share, requires nothing', () => {
+    expect(derived(factsFrom('', append('a'), append('a'), read('=a')), 0)).toEqual([]);
+    expect(derived(factsFrom('', append('a'), append('ba'), read('=ba')), 0)).toEqual([]);
+    expect(derived(factsFrom('', append('a'), write('=ba'), read('=ba')), 0)).toEqual([]);
+    expect(derived(factsFrom('', append('a'), other('=ba'), read('=ba')), 0)).toEqual([]);
+    expect(derived(factsFrom('=ba', append('a'), read('=ba')), 0)).toEqual([]);
+  });
 
   test('the first append found an absent value, unless it may have found an empty one', () => {
     expect(derived(factsFrom('', append('a'), read('=a')), 0)).toEqual(['']);

@@ -50,17 +50,13 @@ test('a read that returned before its value was written is illegal, although no 
   expect(decide(read('a', 0, 1), write('a', 2, 3))).toBe('illegal');
 });
 
-test(
-  'if a value has two origins, or an operation does more than read or write, a history that is not illegal ' +
-    'is undecided',
-  () => {
-    expect(decide(write('a', 0, 1), write('a', 2, 3), read('a', 4, 5))).toBe('undecided');
-    const cas: Operation<CasRegisterInput, CasRegisterOutput> = {
-      ...write('b', 2, 3),
-      input: { kind: 'cas', from: 'a', to: 'b' },
-      output: { swapped: true },
-    };
-    expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas]))).toBe('undecided');
-    expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas, read('a', 4, 5)]))).toBe('illegal');
-  },
-);
+test('a history that is not illegal is undecided if a value has two origins or an operation is no read/write', () => {
+  expect(decide(write('a', 0, 1), write('a', 2, 3), read('a', 4, 5))).toBe('undecided');
+  const cas: Operation<CasRegisterInput, CasRegisterOutput> = {
+    ...write('b', 2, 3),
+    input: { kind: 'cas', from: 'a', to: 'b' },
+    output: { swapped: true },
+  };
+  expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas]))).toBe('undecided');
+  expect(decideByZones(compileHistory(casRegisterModel, [write('a', 0, 1), cas, read('a', 4, 5)]))).toBe('illegal');
+});

@@ -8,8 +8,8 @@ export class LeaderAppendOnly implements RaftInvariant {
       return;
     if (firstChanged > lastIndexOf(before)) return checkAppended(after, firstChanged);
     const what = firstChanged > lastIndexOf(after) ? 'deleted' : 'overwrote';
-    const message =
-      `Node ${after.node}, the leader of term ${after.term}, ${what} entry ${firstChanged} of ` + 'its own log.';
+    const leader = `Node ${after.node}, the leader of term ${after.term}`;
+    const message = `${leader}, ${what} entry ${firstChanged} of its own log.`;
     throw violated('leader append-only', 'figure 3; section 5.3', message);
   }
 }

@@ -42,10 +42,10 @@ function describeDependency(dependency: Dependency, from: Footprint, to: Footpri
   switch (dependency.kind) {
     case 'write-read':
       return `${second} read ${written(from, dependency.key)}, written by ${first}`;
-    case 'write-write':
-      return (
-        `${second} wrote ${written(to, dependency.key)} over ${written(from, dependency.key)}, ` + `written by ${first}`
-      );
+    case 'write-write': {
+      const overwritten = written(from, dependency.key);
+      return `${second} wrote ${written(to, dependency.key)} over ${overwritten}, written by ${first}`;
+    }
     case 'read-write':
       return `${first} read ${found(from, dependency.key)}, not ${written(to, dependency.key)}, written by ${second}`;
     case 'session':
