@@ -7,7 +7,7 @@ import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BothHosts } from './testing/both-hosts';
 
-/** Only one test in this many is run. The nightly test runs all. */
+/** One out of this many tests is run. The nightly test runs them all. */
 const SAMPLE = 8;
 
 /** A mutant whose failing run has three stores and gets shrunk. */

@@ -1,6 +1,6 @@
 /**
- * Goal: each solution has the same grade in a browser as on the command line, event by event. Method: the reference,
- * the stubs, and a sample of the zoo.
+ * Goal: each solution has the same grade in a browser as on the command line, event by event.
+ * Method: grade the reference, the stubs, and a sample of the mutants in both places, and compare.
  */
 import { join } from 'node:path';
 

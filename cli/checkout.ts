@@ -1,6 +1,7 @@
 /**
- * Some student commands have extra features in a checkout, whose code is not in the npm package. `cli/` must not import
- * the folders of that code. So this file declares the functions, and loads each one dynamically by its file name.
+ * Some student commands have extra features in a checkout of TypeKV. The code of these features is not in the npm
+ * package, so `cli/` must not import it. This file declares their functions, and loads each one dynamically by its file
+ * name.
  */
 import type { Edition } from '#grader/edition';
 import type { Selection } from '#grader/run/plan/plan';

@@ -1,10 +1,10 @@
 /** The exit codes of the command line. Only `cli/` knows them: the folders below return data or throw. */
 export const EXIT = {
-  /** All points; or the command did what it was asked to do. */
+  /** The solution earned all points, or the command succeeded. */
   pass: 0,
   /** `grade` and `soak`: points were lost. */
   pointsLost: 1,
-  /** The other commands: a check found something, or the request was not done. */
+  /** The other commands: a check found a problem, or the request failed. */
   failed: 1,
   /** Wrong usage of the command line. The message lists the valid values. */
   usage: 2,

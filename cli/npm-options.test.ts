@@ -1,6 +1,6 @@
 /**
- * Goal: options that npm keeps for itself are reported, and nothing else is. Method: the environment that npm 11 gives
- * a script.
+ * Goal: options that npm keeps for itself are reported, and nothing else is.
+ * Method: imitate the environment variables that npm 11 gives a script.
  */
 import { refuseSwallowedOptions } from './npm-options';
 import { makeProgram } from './program';

@@ -6,7 +6,7 @@ import { canRedraw } from '#grader/output/terminal';
 import type { ExitCode } from './exit-codes';
 import { print } from './print';
 
-/** Editors save in several steps. Changes within this time count as one save. Milliseconds. */
+/** The debounce time, in milliseconds. Editors save in several steps, so changes within this time count as one save. */
 const SETTLE_MS = 200;
 
 /**

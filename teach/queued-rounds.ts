@@ -23,12 +23,12 @@ export async function queuedRounds(
   });
 }
 
-/** Rounds on the workers of a shared queue: one job per test. */
+/** Runs the rounds of a soak on the workers of a shared queue, with one job per test. */
 class QueuedRounds implements Rounds {
   readonly problems: readonly string[] = [];
   private finished: TestResult[] = [];
 
-  /** @param job the solution; each round has tests and seeds of its own */
+  /** @param job the job with the solution's files. Each round adds its own tests and seeds to it */
   constructor(
     private readonly queue: JobQueue,
     private readonly job: GradeJob,

@@ -14,8 +14,8 @@ import { bundle } from './bundle';
 const SOURCES = ['browser', 'cli/debug', 'cluster', 'grader', 'harness', 'kit', 'releases', 'server', 'sql'];
 
 /**
- * The scripts of the debugger. They are built at first use, in a few seconds, and kept in `.cache/` under a hash of
- * their sources.
+ * The scripts of the debugger. They are built at first use, which takes a few seconds, and are cached in `.cache/`
+ * under a hash of their sources.
  */
 export async function debuggerPrograms(): Promise<DebuggerPrograms> {
   const folder = cacheFolder('debugger');

@@ -1,4 +1,7 @@
-/** Arrow keys move between the cells of a table, so that Tab does not stop at thousands of failures. */
+/**
+ * Lets the arrow keys move the focus between a table's cells, so that Tab does not have to stop at thousands of failure
+ * links.
+ */
 export function enableArrowKeys(table: HTMLTableElement): void {
   for (const link of table.tBodies[0]!.querySelectorAll('a')) link.tabIndex = -1;
   const first = (): HTMLElement | undefined =>

@@ -1,6 +1,6 @@
 /**
- * Goal: a student sees the wrong step of a failure, decides something else, and saves the run. Method: the page with
- * real runs, opened from disk.
+ * Goal: a student can find the step at which a failing run went wrong, choose a different event there, and save the
+ * run. Method: open the debugger's page from disk in a browser, with real runs.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * Goal: a figure of a page is a running system that a reader can change. Method: the page in a headless Chromium,
- * opened from disk.
+ * Goal: a figure in a page is a running system that the reader can change.
+ * Method: open the page from disk in a headless Chromium.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -106,7 +106,7 @@ describeInBrowser('the figures', () => {
     await figure.getByText('Faster').click();
     await figure.getByText('The end of the recording.').waitFor();
     await figure.getByText('Pause').click();
-    // Without a mouse, the text of a message is below the picture.
+    // For readers without a mouse, the text of a message is shown below the picture.
     await figure.getByText(/^(store|client) \d (sends to|receives)/).waitFor();
     await figure.getByText('Kill two stores').click();
     await figure.getByText('Pause').waitFor();

@@ -19,7 +19,7 @@ export interface LiveRunOptions {
 }
 
 /**
- * A running scene. It never ends, so it does not accumulate events: each frame takes the events since the previous
+ * A running scene. A scene never ends, so events are not accumulated: each frame takes the events since the previous
  * frame.
  */
 export class LiveRun implements Stage {

@@ -13,15 +13,20 @@ export interface Scene {
   /** The virtual time that the picture shows, in milliseconds. */
   readonly spanMs: number;
   readonly network: NetworkOptions;
-  /** The region whose peers' roles are shown. Without it, a store with several regions has no role. */
+  /**
+   * The region for which each store's Raft role is shown. Without it, no role is shown for a store with several
+   * regions.
+   */
   readonly region?: number;
   /** Selects messages that are not drawn, because they would clutter the picture. */
   readonly omits?: (message: SentMessage) => boolean;
-  /** The scripts of the recorded runs: one for each answer to the question beside the figure. */
+  /**
+   * The scripts of the recorded runs. The page asks a question beside the figure, and each possible answer has one run.
+   */
   readonly recordings: readonly [Script, ...Script[]];
   /** The time in the first recording at which the still picture is taken, in virtual milliseconds. */
   readonly pictureMs: number;
-  /** Starts the system, and offers what a reader can do with it. It may run without end. */
+  /** Starts the system, and adds the reader's buttons. It may run forever. */
   run(stage: Stage): Promise<void>;
 }
 
@@ -74,6 +79,6 @@ export interface Box {
   readonly text: string;
   /** Boxes with the same number have the same colour: a term, a region. */
   readonly color: number;
-  /** `open`: not committed. `volatile`: not on the disk yet. */
+  /** `open`: not committed yet. `volatile`: not on the disk yet. */
   readonly state?: 'open' | 'volatile';
 }

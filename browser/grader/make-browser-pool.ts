@@ -5,7 +5,7 @@ import { WorkerPool } from '#harness/workers/pool/worker-pool';
 import { WebWorker } from './web-worker';
 
 /**
- * The workers of a page, which grade as the processes of the command line do.
+ * A pool of web workers that grade in the same way as the command line's worker processes.
  *
  * @param script the address of the program of `browser/worker/worker.ts`
  * @param files the solution and the given code, by path

@@ -61,8 +61,8 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   }
 
   /**
-   * @param spinSeconds below the default if the grade has already found an endless loop. Then the task watches its
-   *   loops from the start
+   * @param spinSeconds the time limit for code that never yields. It is below the default if the grade has already
+   *   found an endless loop; the task then runs with instrumented loops from the start
    */
   run(
     task: GradeTask,

@@ -22,12 +22,12 @@ export function statSync(path: string): Status {
   return { size: files.get(path)?.length ?? 0, isFile: () => files.has(path) };
 }
 
-/** Whether there is a file, or a folder that has one. */
+/** Whether the path is a file, or a folder that contains a file. */
 export function existsSync(path: string): boolean {
   return files.has(path) || namesIn(path).size > 0;
 }
 
-/** There are no links. */
+/** Resolves nothing, because this file system has no symbolic links. */
 export function realpathSync(path: string): string {
   return path;
 }

@@ -1,4 +1,4 @@
-/** `harness/workers/loader/javascript.ts` for a browser. */
+/** The browser's replacement for `harness/workers/loader/javascript.ts`. */
 import { transform } from 'sucrase';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';

@@ -1,4 +1,4 @@
-/** Runs a script of the site. A page that was opened from disk cannot load anything else. */
+/** Loads and runs a script of the site. Scripts are the only files that a page opened from disk can load. */
 export function loadScript(address: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const script = document.createElement('script');

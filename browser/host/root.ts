@@ -1,4 +1,4 @@
-/** `grader/root.ts` for a browser. */
+/** The browser's replacement for `grader/root.ts`. */
 export const PROJECT_ROOT = process.cwd();
 
 export const IS_INSTALLED = false;

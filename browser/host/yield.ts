@@ -1,4 +1,7 @@
-/** `harness/simulation/yield.ts` for a browser. A browser delivers a message only when the microtask queue is empty. */
+/**
+ * The browser's replacement for `harness/simulation/yield.ts`. It relies on the fact that a browser delivers a message
+ * only when the microtask queue is empty.
+ */
 
 const { port1, port2 } = new MessageChannel();
 const waiting: (() => void)[] = [];
@@ -36,7 +39,8 @@ export function onUnhandledRejection(report: (reason: unknown) => void): void {
 }
 
 export async function hostTurn(): Promise<void> {
-  // The browser reports rejections in a separate task, which can come after one message but not after two.
+  // The browser reports rejections in a separate task. That task can run later than the first message, but always
+  // before the second.
   await message();
   await message();
   for (const reason of rejections.splice(0)) reportRejection(reason);

@@ -46,7 +46,7 @@ export function enableTheme(changed: () => void = () => undefined): void {
   show();
 }
 
-/** The tabs beside the picture, with their standard keys (WAI-ARIA Authoring Practices, Tabs). */
+/** Enables the tabs beside the picture, with their standard keyboard controls (WAI-ARIA Authoring Practices, Tabs). */
 export function enableTabs(): void {
   const tabs = [...document.querySelectorAll<HTMLElement>('[role="tab"]')];
   const show = (chosen: HTMLElement): void => {

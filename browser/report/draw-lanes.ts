@@ -8,7 +8,10 @@ import { END_KINDS } from '#harness/trace/vocabulary';
 import { fit, font, type Frame, GUTTER, inSight } from './frame';
 import { colorOfFault } from './palette';
 
-/** The background of the picture: lanes, faults, walls of partitions, and the time axis. */
+/**
+ * Draws the background of the picture: lanes, faults, the lines ("walls") that mark network partitions, and the time
+ * axis.
+ */
 export function drawBackground(frame: Frame): void {
   drawLanes(frame);
   frame.view.run.report.faults.forEach((fault, i) => drawFault(frame, fault, frame.layout.faultRows[i]!));
@@ -120,7 +123,7 @@ export function drawEnd(frame: Frame): void {
   context.fillText(label, left + 7, 16);
 }
 
-/** The names of the lanes, drawn over the parts of the picture that moved under them. */
+/** Draws the names of the lanes, covering the parts of the picture that have scrolled under them. */
 export function drawGutter({ context, layout, palette, height }: Frame): void {
   context.fillStyle = palette.color('surface');
   context.fillRect(0, 0, GUTTER, height);

@@ -5,7 +5,9 @@ import { DISK_KINDS } from '#harness/trace/vocabulary';
 
 import { fit, font, type Frame, GUTTER, inSight } from './frame';
 
-/** Marks above the band: lines of the solution's log and, if shown, its disk and timer events. */
+/**
+ * Draws tick marks above a lane's band: for the solution's log lines and, if they are shown, for disk and timer events.
+ */
 export function drawTicks(frame: Frame, times: readonly number[]): void {
   const { context, layout, palette, view, x } = frame;
   const { from, to } = view.window;
@@ -29,8 +31,8 @@ function markOf(event: ReportEvent, disk: boolean): { color: string; width: numb
 }
 
 /**
- * Draws labels above the marks of a scripted test's calls and, if they are shown, of disk writes, as far as there is
- * space.
+ * Draws labels where there is space: above the marks of a scripted test's calls, and above those of disk writes if
+ * these are shown.
  */
 export function drawLabels(frame: Frame, times: readonly number[]): void {
   const { context, layout, palette, view, width, x } = frame;

@@ -31,7 +31,7 @@ export function barOf(
 }
 
 export function drawOperations(frame: Frame, bars: readonly Bar[]): void {
-  // From right to left, so that the start of the next bar in the row limits the space for the text.
+  // Draw from right to left, so that the start of the next bar in the row is known and limits the space for the text.
   const nextLeft = new Map<number, number>();
   for (const bar of [...bars].reverse()) {
     if (!bar.operation.illegal) drawBar(frame, bar, nextLeft.get(bar.top) ?? frame.width);
@@ -61,7 +61,9 @@ function drawBar(frame: Frame, { operation, left, right, top, height }: Bar, nex
   context.globalAlpha = 1;
 }
 
-/** The text in the bar if it fits; beside the bar if there is space; else as much of it as fits. */
+/**
+ * Draws the text inside the bar if it fits, or else beside the bar if there is space. Otherwise the text is truncated.
+ */
 function drawText(
   { context, palette }: Frame,
   words: string,
@@ -77,7 +79,9 @@ function drawText(
   context.fillText(words, right + 5, top + 13);
 }
 
-/** The illegal operations, drawn over everything else and with their full text. */
+/**
+ * Draws the illegal operations (those that violate the checked property) over everything else, with their full text.
+ */
 export function drawIllegalOperations(frame: Frame, bars: readonly Bar[]): void {
   for (const bar of bars) {
     if (!bar.operation.illegal || !inSight(frame, bar.left, bar.right)) continue;
@@ -107,8 +111,8 @@ function drawIllegal(frame: Frame, bar: Bar, others: readonly Bar[]): void {
 }
 
 /**
- * The position of the text of a bar that is too narrow for it: before it, after it, or else under it, without covering
- * another bar.
+ * Places the text of a bar that is too narrow to hold it. The text goes before, after, or else under the bar, without
+ * covering another bar.
  */
 function flagPlace(
   { width }: Frame,
@@ -141,7 +145,7 @@ function drawFlag(
   context.fillText(text, box.left + 6, box.top + 13.5);
 }
 
-/** The time of the illegal operations, across all lanes, drawn under everything else. */
+/** Shades the time spans of the illegal operations across all lanes, under everything else. */
 export function drawIllegalTime({ context, palette, layout, width }: Frame, bars: readonly Bar[]): void {
   context.fillStyle = palette.color('bad-soft');
   for (const { operation, left, right } of bars) {

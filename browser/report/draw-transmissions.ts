@@ -10,7 +10,7 @@ const WITH_HEADS_MAX = 900;
 const IN_FULL_MAX = 400;
 /** Up to this many lines have labels, where there is space. */
 const WITH_LABELS_MAX = 100;
-/** The places of a label on its line, the best first: 0 is its start, 1 its end. */
+/** The possible positions of a label along its line, the best first: 0 is the line's start, 1 its end. */
 const LABEL_PLACES = [0.5, 0.28, 0.72];
 
 const HEAD = 7;
@@ -37,8 +37,8 @@ export function drawTransmissions(frame: Frame, transmissions: readonly Transmis
 }
 
 /**
- * The event that decides whether a transmission is in the causal past: its arrival, or its sending if it did not
- * arrive.
+ * The event that decides whether a transmission is in the selected event's causal past: the message's arrival, or its
+ * sending if it did not arrive.
  */
 function decisiveEvent({ end, endIndex, message }: Transmission): number {
   return end === 'received' ? endIndex! : message.sentIndex;

@@ -18,7 +18,7 @@ export interface Frame {
   /** In CSS pixels. */
   readonly width: number;
   readonly height: number;
-  /** The pixel of a virtual time in microseconds. */
+  /** Converts a virtual time in microseconds to an x coordinate in pixels. */
   x(at: number): number;
 }
 

@@ -4,7 +4,7 @@ import { byId } from './element';
 import type { TimeZoom } from './time-zoom';
 import type { View } from './view';
 
-/** The keys of the page, as listed in its “Keys” panel. */
+/** The keyboard shortcuts of the page, as listed in its “Keys” panel. */
 export class Keyboard {
   private readonly actions: Readonly<Record<string, () => void>> = {
     ArrowRight: () => this.step(1),
@@ -50,7 +50,8 @@ export class Keyboard {
   }
 
   /**
-   * From the selected event. Without a selection, the first step back selects the last event, at which the run failed.
+   * Selects the event before or after the selected one. Without a selection, the first step back selects the last
+   * event, at which the run failed.
    */
   private step(direction: 1 | -1, actor?: string): void {
     const { view } = this;

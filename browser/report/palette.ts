@@ -34,7 +34,7 @@ export function colorOfRole(role: string | undefined): string {
   return /candidate/i.test(role) ? 'candidate' : 'follower';
 }
 
-/** The name of a fault kind's colour; `-soft` after it gives the one for areas. */
+/** The name of a fault kind's colour. Append `-soft` to get the colour for filled areas. */
 export function colorOfFault(kind: string): string {
   if (/partition|stall/.test(kind)) return 'partition';
   return /crash|pause/.test(kind) ? 'crash' : 'slow';

@@ -14,7 +14,7 @@ import type { View } from './view';
 /** The number of listed events before and after the selected one. */
 const AROUND = 7;
 
-/** The maximum number of status fields with a column. The events show all fields. */
+/** The maximum number of status fields that get a table column. The list of events shows all fields. */
 const COLUMNS_MAX = 5;
 
 /** The selected event as text, the states of all actors directly after it, and the events around it. */
@@ -142,7 +142,7 @@ function table(title: string, heads: readonly string[], rows: readonly HTMLEleme
   return [element('h2', {}, title), element('table', {}, element('thead', {}, head), element('tbody', {}, ...rows))];
 }
 
-/** The internal state of the stores and nodes; of the event's actor first. */
+/** Lists the internal state of the stores and nodes, beginning with the actor of the selected event. */
 function detailLists(states: readonly ActorState[], current: string): HTMLElement[] {
   const stores = states.filter((state) => state.kind === 'store');
   const ordered = [

@@ -8,8 +8,8 @@ import type { View } from './view';
 const WINDOW_MIN = 40;
 
 /**
- * Synchronizes the window of time with d3's zoom: the pointer, the wheel and touch change the zoom, everything else
- * changes the window. A scale of 1 shows the whole run.
+ * Keeps the visible time window and d3's zoom in sync. The pointer, the wheel and touch gestures change d3's zoom; all
+ * other controls change the window. A scale of 1 shows the whole run.
  */
 export class TimeZoom {
   private readonly behavior: ZoomBehavior<HTMLCanvasElement, unknown>;
@@ -47,7 +47,7 @@ export class TimeZoom {
     this.show(this.view.window.from, this.view.window.to);
   }
 
-  /** Shows `from` to `to`, limited by the run and by the minimum length. */
+  /** Shows the time from `from` to `to`, clamped to the run and extended to the minimum window length. */
   show(from: number, to: number): void {
     const length = Math.min(this.whole, Math.max(WINDOW_MIN, to - from));
     const start = Math.min(Math.max(0, from - (length - (to - from)) / 2), this.whole - length);

@@ -37,7 +37,7 @@ function swatch(color: string): HTMLElement {
   return made;
 }
 
-/** Changes between virtual time and one step after the other. */
+/** The button that switches the axis between virtual time and step numbers. */
 function axisSwitch(view: View): HTMLButtonElement {
   const title = 'One step after the other, without idle time; or in virtual time';
   const made = button(

@@ -40,7 +40,8 @@ type Ends = Omit<TransmissionLine, 'transmission'>;
 const SHORT_OF_BAND = 7;
 
 /**
- * A lost message ends at the place of its loss: at the wall of a partition, near its sender, or before its receiver.
+ * Shortens the line of a lost message to where it was lost: at the line that marks a partition, near the sender, or
+ * just before the receiver.
  */
 function shortened({ end, endActor, endAt, message, why }: Transmission, ends: Ends, { walls }: Layout): Partial<Ends> {
   const { x1, y1, x2, y2 } = ends;

@@ -12,8 +12,8 @@ import { DISK_KINDS } from '#harness/trace/vocabulary';
 export type ViewChange = 'window' | 'selection' | 'filters' | 'axis' | 'theme';
 
 /**
- * The state of the page: the visible window, the filters and the selection. The parts of the page change it here, and
- * listen to all changes.
+ * The state of the page: the visible window, the filters and the selection. The page's components change the state
+ * through this class, and listen to all changes.
  */
 export class View {
   readonly routine: readonly (Routine | undefined)[];
@@ -57,7 +57,7 @@ export class View {
     this.changed('axis');
   }
 
-  /** A position on the axis for people: `12.300 ms`, or `step 7`. */
+  /** Formats a position on the axis for display: `12.300 ms`, or `step 7`. */
   place(at: number): string {
     return this.axis === 'step' ? `step ${Math.round(at / STEP_LENGTH)}` : time(at);
   }
@@ -98,7 +98,10 @@ export class View {
     this.changed('selection');
   }
 
-  /** The events that are not dimmed, by their index: 1 or 0. Undefined: no event is dimmed. */
+  /**
+   * The causal past of the selected event, by event index: 1 for an event in that past, 0 for an event to dim.
+   * `undefined` if no event is dimmed.
+   */
   get past(): Uint8Array | undefined {
     if (!this.onlyPast || this.selected === undefined || isSimulation(this.events[this.selected]!.actor))
       return undefined;
@@ -167,7 +170,7 @@ export class View {
   }
 }
 
-/** A virtual time in microseconds, for people: `12.300 ms`. */
+/** Formats a virtual time in microseconds for display: `12.300 ms`. */
 function time(micros: number): string {
   return `${(micros / 1000).toFixed(3)} ms`;
 }

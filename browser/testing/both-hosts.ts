@@ -39,7 +39,7 @@ export class BothHosts {
     const folders = Object.fromEntries(PART_FOLDERS.map((part) => [part, join(folder, part)]));
     const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id), ...seeds }));
     const runs = await runTests(this.node, folders, planned, { confirm });
-    // Clone the results, as happens to those that come from the browser.
+    // Clone the results, because the browser's results are cloned on their way here, too.
     return {
       node: runs.map((run) => structuredClone(resultOf(run))),
       browser: await this.browser.grade(folder, tests, { confirm }),

@@ -1,4 +1,4 @@
-/** The program of a page that grades tests, which is compared with the command line. */
+/** The script of a page that grades tests. Its results are compared with those of the command line. */
 import { testById } from '#grader/catalogue/suites';
 import { runTests } from '#grader/run/run-tests';
 

@@ -6,8 +6,8 @@ export type ToWorker<Task> =
   | { readonly kind: 'files'; readonly files: Readonly<Record<string, string>> }
   | { readonly kind: 'task'; readonly task: Task }
   /**
-   * Turns on loop instrumentation, which reports where code that never yields is, and makes it slower. Send it before
-   * the first task.
+   * Turns on loop instrumentation, which locates code that never yields but slows the code down. Send this message
+   * before the first task.
    */
   | { readonly kind: 'watch loops' }
   /** Stop the running task as soon as possible. Its answer is not needed any more. */

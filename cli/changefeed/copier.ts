@@ -6,7 +6,10 @@ import { findParts, loadModules } from '#cli/solution-code';
 import type { ResolvedChanges } from '#kit/changes/change';
 import { Unavailable } from '#kit/unavailable';
 
-/** While the source has no changes, its position is saved in the target only at this interval, in milliseconds. */
+/**
+ * While the source cluster has no changes, the feed's position is saved in the target cluster only at this interval, in
+ * milliseconds.
+ */
 const IDLE_MS = 5_000;
 const RETRY_MS = 500;
 

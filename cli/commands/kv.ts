@@ -105,7 +105,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
 
 type RawOperation = (client: KvClient, words: readonly string[], flags: KvFlags) => Promise<ExitCode>;
 
-/** An operation on the data outside of transactions. */
+/** Wraps an operation on raw (non-transactional) data. */
 function raw(operation: RawOperation): Operation['run'] {
   return (cluster, words, flags, times) => operation(cluster.keys(times), words, flags);
 }
@@ -124,8 +124,8 @@ async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
 }
 
 /**
- * The timeouts of an operation. A write is never retried, so its one attempt gets the whole timeout. A read retries at
- * another store sooner.
+ * The timeouts of an operation. A write is never retried, so its one attempt gets the whole timeout. A read gives up
+ * each attempt sooner, and retries at another store.
  */
 function timesOf({ isWrite = false }: Operation, { timeout }: KvFlags): Required<CallTimes> {
   const timeoutMs = timeout * 1_000;

@@ -68,8 +68,8 @@ async function update(install: boolean): Promise<ExitCode> {
   let changes = 0;
   for (const [path, given] of files) {
     const before = read(join(project, path));
-    // The older package is about to be removed, so its dependency must be replaced, whatever else the student has
-    // changed in package.json.
+    // The older TypeKV archive is about to be removed. So always point the dependency at the new archive, whatever else
+    // the student has changed in package.json.
     const [older, own] = [base.get(path), before].map((text) =>
       path === 'package.json' ? withOwnPackage(text, dependency) : text,
     );
@@ -98,8 +98,8 @@ function write(path: string, text: string): void {
 }
 
 /**
- * Handles merge conflicts in a file. The student's version stays, and the student is asked about the new version.
- * Without a terminal, there is no prompt.
+ * Handles merge conflicts in a file. It keeps the student's version, and asks whether to write the new version beside
+ * it. Without a terminal, there is no prompt.
  */
 async function offer(path: string, conflicts: readonly Conflict[], given: string): Promise<UnmergedFile> {
   const beside = `${path}.new`;

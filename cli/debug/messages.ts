@@ -34,7 +34,7 @@ export type Question =
   | ({ readonly kind: 'until'; readonly step: number; readonly goal: Goal } & Place)
   /**
    * Holds back the timers of other stores and all client requests until this store is a candidate or leader. Answer:
-   * `moment`, with the decisions that this took.
+   * `moment`, including the decisions that were needed.
    */
   | ({ readonly kind: 'election'; readonly step: number; readonly actor: string; readonly role: ElectedRole } & Place)
   /**
@@ -155,7 +155,8 @@ export interface StepEvent extends ReportEvent {
 
 /**
  * The line of the student's code that sent a message, made a write, or opened or closed a reader:
- * `labs/lab2b/peer.ts:81`. If it has no message or write number, the line tried to send the message that ended the run.
+ * `labs/lab2b/peer.ts:81`. An entry without any of the numbers below is for a line whose attempt to send a message
+ * ended the run.
  */
 export interface ActingLine {
   readonly actor: string;
@@ -177,8 +178,8 @@ export interface Offer {
 
 export interface PendingEvent {
   /**
-   * Names the event in decisions. Only the first event of each channel can be chosen: `store 1 → store 2`,
-   * `store 2 timer`.
+   * The id by which decisions name the event. It is the name of the event's channel, because only the first event of
+   * each channel can be chosen: `store 1 → store 2`, `store 2 timer`.
    */
   readonly id: string;
   /** The kind of event. `test` is a step of the test itself, and has no lane in the diagram. */

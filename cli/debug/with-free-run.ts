@@ -11,7 +11,8 @@ const SIZE_MAX = 9;
 const FIRST = PARTS.findIndex(({ name }) => name === 'lab2ac');
 
 /**
- * Replaces the selected test with a free run: just stores and clients, without a script.
+ * Replaces the selected test with a free run: stores and clients that the user steers in the debugger, without a test
+ * script.
  * @throws UsageError if the part has no stores
  */
 export function withFreeRun(selection: Selection, stores: number, clients = 2): Selection {

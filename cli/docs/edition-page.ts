@@ -1,6 +1,7 @@
 /**
- * The text of a page in one edition. The files in `docs/` have the text for a checkout. Comments mark the passages that
- * other editions must not have, because they would refuse the command:
+ * Produces the text of a page for one edition of the course. The files in `docs/` have the text for a checkout. HTML
+ * comments mark the passages that other editions must omit, because those editions lack the command that the passage
+ * describes:
  *
  *     <!-- if CONDITION -->a passage<!-- end -->
  *     <!-- if CONDITION -->a passage<!-- else: the text for other editions -->

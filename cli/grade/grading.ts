@@ -51,8 +51,8 @@ export interface GradeFlags {
 /**
  * Grades once, or with `--watch` after each change.
  *
- * @param takePool gives the workers of one grade, which closes them
- * @throws UsageError for names or files that are wrong
+ * @param takePool returns the worker pool for one grade. The grade closes the pool
+ * @throws UsageError for an invalid name or file
  */
 export async function gradeParts(
   parts: readonly string[],
@@ -193,8 +193,8 @@ class Grading {
   }
 
   /**
-   * Compares this grade with the best grade of the same folder, and saves it if it is at least as good. Skipped if the
-   * grade ran only some tests or other seeds.
+   * Compares this grade with the best earlier grade of the same folder, and saves this grade if it is at least as good.
+   * Skipped if the grade ran only some tests, or non-default seeds.
    */
   private difference(results: GradeResults): readonly GradeDifference[] {
     if (results.interrupted || this.flags.test !== undefined || !this.hasDefaultSeeds) return [];

@@ -48,7 +48,10 @@ export class KnownResults {
     return this.results.reduce((sum, { earned }) => sum + earned, 0);
   }
 
-  /** Saves the results of this grade in the cache. The failures of an interrupted grade are unconfirmed. */
+  /**
+   * Saves the results of this grade in the cache. The failures of an interrupted grade are not cached, because they
+   * were not confirmed.
+   */
   save({ parts, interrupted }: GradeResults, types: TypeCheck | undefined): void {
     const all = parts.flatMap(({ tests }) => tests);
     if (this.remembered !== undefined) this.failedSeeds.save(all);

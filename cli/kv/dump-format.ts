@@ -8,9 +8,9 @@
  * {"entries":2}
  * ```
  *
- * The first line has the version of the format, and the timestamp of the data of transactions; it is missing if the
- * cluster has no transactions. Entries with a column family are data outside of transactions. Bytes are text, or an
- * object with hexadecimal digits if they are not UTF-8. Without its last line, a file is incomplete.
+ * The first line has the format's version, and the timestamp at which the transactional data was read. The timestamp is
+ * missing if the cluster has no transactions. Entries with a column family are raw (non-transactional) data. Bytes are
+ * text, or an object with hexadecimal digits if they are not UTF-8. A file without the last line is incomplete.
  */
 import { UsageError } from '#grader/usage-error';
 import { bytesOf, toHex } from '#kit/bytes';
@@ -93,7 +93,7 @@ function bytesIn(value: unknown, name: string): Uint8Array {
 
 /**
  * Splits a stream of bytes into lines, without their newlines. Only a line feed ends a line.
- * @param ended whether the last line ends with a newline
+ * @param ended called with whether the last line ends with a newline
  */
 export async function* linesOf(
   source: AsyncIterable<Uint8Array>,

@@ -1,5 +1,6 @@
 /**
- * Goal: a person can type in the shell at any time. Method: keys are sent to a terminal that only records its output.
+ * Goal: a user can type in the shell at any time.
+ * Method: send key presses to a fake terminal that records its output.
  */
 import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
@@ -13,7 +14,7 @@ afterAll(() => void (process.env.TERM = TERM ?? ''));
 
 const [CTRL_C, CTRL_D] = ['\x03', '\x04'];
 
-/** A shell whose lines run until `finish` is called. */
+/** A shell in which each command keeps running until `finish` is called. */
 class TypedShell {
   readonly ran: string[] = [];
   readonly ended: Promise<boolean>;

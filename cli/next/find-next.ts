@@ -21,8 +21,8 @@ export interface FindNextOptions {
 }
 
 /**
- * The failure to work on now: the one that a grade of `parts` shows first. A test whose inputs have not changed since
- * its last run does not run again. In a part that has stubs, later tasks do not run.
+ * Finds the failure to work on now: the one that a grade of `parts` would show first. A test is not rerun if its inputs
+ * are unchanged. If a part still has stubs, the tests of the later tasks on its page are skipped.
  *
  * @returns `undefined` if all tests pass
  */

@@ -2,7 +2,9 @@ import { SolutionCache } from '#grader/remembered/solution-cache';
 import type { Solution } from '#grader/run/plan/solution';
 
 interface Shown {
-  /** Identifies the failure by its first hint. For another failure, the count starts again. */
+  /**
+   * The first hint of the failure, which identifies the failure. If it changes, the count of shown hints starts again.
+   */
   readonly first: string;
   readonly count: number;
 }

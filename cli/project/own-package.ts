@@ -8,9 +8,9 @@ import { VERSION } from '#grader/version';
 import { OWN_FOLDER } from './saved-base';
 
 /**
- * Copies the running TypeKV into a project, as a package archive. So everyone with the project can install it: the
- * student, the instructor, and the server that grades each push. The archive is the same edition, so it contains no
- * more of the reference than this TypeKV.
+ * Copies the running TypeKV into a project, as a package archive. So everyone with the project can install TypeKV: the
+ * student, the instructor, and the server that grades each push. The archive is the same edition as the running TypeKV,
+ * so it reveals no additional reference solutions.
  *
  * @returns the dependency for the project's `package.json`
  */

@@ -92,7 +92,7 @@ function packageFile(name: string, dependency: string): object {
 const LAYOUT_OPTIONS = ['rootDir', 'paths', 'incremental', 'tsBuildInfoFile'];
 
 /**
- * The paths of all packages except TypeKV, which has TypeScript files. pnpm puts it into
+ * Matches the paths of all packages except TypeKV, which has TypeScript files. pnpm installs TypeKV in
  * `node_modules/.pnpm/…/node_modules/typekv/`.
  */
 const OTHER_PACKAGES = '(?:^|/)node_modules/(?!\\.pnpm/|typekv/)';

@@ -1,6 +1,6 @@
 /**
- * Goal: on GitHub, students see their points. Method: run the step that grades as GitHub's runner does, with an `npx`
- * that only prints.
+ * Goal: on GitHub, students see their points.
+ * Method: run the workflow's grading step as GitHub's runner does, with a fake `npx` that only prints.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { type PlannedTest, isSeedless } from '#grader/run/plan/plan';
 
-/** A round of a soak runs this many times as many seeds as a grade, which runs few seeds to be fast. */
+/** The number of seeds in a round of a soak, as a multiple of those in a grade. A grade runs few seeds to be fast. */
 const GRADES_PER_ROUND = 10;
 
 /** The minimum number of seeds of a test in a full round. A test with few seeds by default gets more of them. */

@@ -22,7 +22,7 @@ export interface Rounds {
 export class LocalRounds implements Rounds {
   private readonly pool: GradePool;
   private readonly reports: Reports;
-  /** The tests of the round in flight, with the seeds that they have done. */
+  /** The tests of the current round, with the seeds that have run so far. */
   private inFlight = new Map<string, TestRun>();
 
   constructor(

@@ -1,4 +1,4 @@
-/** Keys are spread over the whole range, so that every region has some of each kind. */
+/** The number of slots over which keys are spread, so that every region has some keys of each kind. */
 const SLOTS = 256;
 
 /**

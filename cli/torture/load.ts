@@ -59,7 +59,7 @@ export class Load {
     await Promise.all(this.running);
   }
 
-  /** Reads everything, and checks all that the clients have seen. */
+  /** Reads all data, and checks everything that the clients have observed. */
   async check(): Promise<void> {
     const { newKeys, registers, transfers, findings } = this;
     await this.untilRead('the new keys', () => newKeys.checkAll());

@@ -1,4 +1,7 @@
-/** Goal: a lost write is found. Method: the answers of a store that loses writes, without processes. */
+/**
+ * Goal: a lost write is found.
+ * Method: run the workload against a fake store that loses writes, without processes.
+ */
 import type { KvClient } from '#cluster/client/kv-client';
 import type { CallResult } from '#cluster/client/store-connection';
 
@@ -7,7 +10,7 @@ import { NewKeys } from './new-keys';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-/** @param outcome of the next put, and whether it is applied */
+/** Creates a fake store. `next` sets the outcome of the next put, and whether that put is applied. */
 function setUp() {
   const data = new Map<string, { key: Uint8Array; value: Uint8Array }>();
   const next = { outcome: 'answered' as CallResult<undefined>['kind'], isApplied: true };

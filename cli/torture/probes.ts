@@ -32,7 +32,7 @@ export class Probes {
   }
 
   /**
-   * Completes when each probe has an answer to a request that it sent after the call.
+   * Completes when each probe has an answer to a request that it sent after this method was called.
    * @returns false if that takes longer than `timeoutMs`
    */
   async allAnswer(timeoutMs: number): Promise<boolean> {

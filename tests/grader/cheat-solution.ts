@@ -35,7 +35,7 @@ export interface Base {
   readonly test: string;
   /** Text replacements, by file. They inject a bug into the reference, and call the cheating code. */
   readonly changes: Readonly<Record<string, readonly (readonly [string, string])[]>>;
-  /** The default cheat files, whose code does nothing. */
+  /** Placeholders for the cheating code that do nothing. An attempt overwrites them with its own files. */
   readonly files: Readonly<Record<string, string>>;
 }
 

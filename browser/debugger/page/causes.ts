@@ -6,7 +6,7 @@ import { type Mark, causeAt } from './mark';
 import { standstill } from './standstill';
 
 /**
- * The steps that probably contain the mistake. They come before the step at which the failure is detected.
+ * The steps that probably contain the solution's bug. They come before the step at which the failure is detected.
  * @param trace the trace up to the end of the run
  * @param operations the client calls that violate the property
  */
@@ -31,8 +31,8 @@ export function causesOf(trace: readonly StepEvent[], operations: readonly Clien
 }
 
 /**
- * For a message that depends on state that is not durable: the sender's last write of its term, its vote and the end of
- * its log.
+ * If a store sent a message before persisting its state, marks the sender's last write of that state (its term, its
+ * vote and the end of its log).
  */
 function lastWriteOfState(trace: readonly StepEvent[]): Mark | undefined {
   const attempt = trace.findLast(({ kind }) => kind === 'attempt');
@@ -83,8 +83,9 @@ function describeSent({ actor, data: { to, type, summary } }: StepEvent): string
 }
 
 /**
- * Whether a message can be ruled out as the cause. Clients make no mistakes, and a store that sends before it persists
- * does so whichever message it received.
+ * Whether a message can be ruled out as the cause of the failure. That is so if a client sent it, because clients have
+ * no bugs. It is also so if a store sent before it persisted, because that bug does not depend on the message that the
+ * store received.
  */
 function isCorrect({ actor }: StepEvent, end: StepEvent): boolean {
   return isClientActor(actor) || end.data['property'] === 'persisted before sent';

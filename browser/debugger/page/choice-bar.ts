@@ -64,7 +64,7 @@ export class ChoiceBar {
     return offer !== undefined;
   }
 
-  /** Handles Enter: takes the first offer for the selected event. */
+  /** Handles Enter: runs the default action (the first offer) of the selected event. */
   confirm(): void {
     const offer = this.session.chosenEvent?.offers[0];
     if (offer !== undefined) this.session.take(offer);
@@ -143,7 +143,10 @@ export class ChoiceBar {
     ];
   }
 
-  /** The button for an offer. If the offer is not possible now, a click shows the reason. */
+  /**
+   * The button for an offer (an action that the user can choose). If the action is not possible now, a click shows the
+   * reason.
+   */
   private offer(offer: Offer): HTMLButtonElement {
     const made = button(
       `${offer.label} `,

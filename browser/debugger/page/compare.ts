@@ -18,8 +18,8 @@ interface Side {
 }
 
 /**
- * How the states of the stores differ, and since when. Both runs are replayed from their traces, one step of each after
- * the other.
+ * Finds how the stores' states differ between two branches, and since which step. Both runs are replayed from their
+ * traces in lockstep.
  */
 export function differencesOf(here: Side, there: Side): readonly Difference[] {
   const [left, right] = [new Replay(here), new Replay(there)];

@@ -6,7 +6,7 @@ import { firstAfter } from './window';
 
 /** The maximum number of cached moments. Each takes about 20 kB. */
 const KEPT_MAX = 300;
-/** When the user steps back, this many earlier steps are prefetched. */
+/** When the user steps back, the states of this many earlier steps are prefetched. */
 const READY = 8;
 
 /**
@@ -20,8 +20,8 @@ export class Moments {
 
   /** @param from the step that is shown now */
   async at(branch: Branch, step: number, from: number): Promise<Moment> {
-    // A cached moment has no trace, because its branch already had the trace. So use the cache only if this branch has
-    // the trace up to the step.
+    // A cached moment does not include the trace. So use the cache only if this branch already has the trace up to the
+    // step.
     const kept = step <= branch.steps ? this.kept.get(nameOf(branch, step)) : undefined;
     if (kept !== undefined) return kept;
     // When going back, use the same replay to prefetch the moments that the user will probably visit next.
@@ -48,7 +48,10 @@ function nameOf({ decisions }: Branch, step: number): string {
   return JSON.stringify([step, ...decisions.filter((one) => one.step <= step)]);
 }
 
-/** The target of "back": the step before the last one that had an effect. Most steps are timers without an effect. */
+/**
+ * The step to which "back" goes: the one just before the last step that had an effect. Most steps are timers without an
+ * effect.
+ */
 export function stepBefore({ trace, decisions }: Branch, step: number): number {
   const recorded = trace[firstAfter(trace, step) - 1]?.step ?? 0;
   const decided = decisions.findLast((one) => one.step <= step)?.step ?? 0;

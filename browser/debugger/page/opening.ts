@@ -3,8 +3,12 @@ import type { End } from '#cli/debug/messages';
 import type { Marks } from './marks';
 
 /**
- * The step at which the debugger opens. For a violation, it is the step that reveals it. For a stuck run, whose end
- * shows nothing, it is where progress stopped. For a passing run, it is when the stores are ready.
+ * The step that the debugger shows first:
+ *
+ * - for a violation, the step that reveals the violation;
+ * - for a stuck run, the step at which progress stopped, because the end shows nothing;
+ * - for a passing run, the step at which the stores are ready.
+ *
  * @param last the last step of the run
  */
 export function openingStep({ verdict, property }: End, marks: Marks, last: number): number {

@@ -21,14 +21,17 @@ import { firstAfter } from './window';
 export type Choice = { readonly kind: 'event' | 'store'; readonly id: string };
 
 /**
- * The maximum number of queued moves. Further moves are dropped, so that an auto-repeating key stops as soon as it is
- * released.
+ * The maximum number of queued moves (user actions). Further moves are dropped, so that an auto-repeating key stops as
+ * soon as it is released.
  */
 const WAITING_MAX = 2;
 
 const SEARCH_RUNS_MAX = 2_000;
 
-/** The user's position in the debugger: a branch, a step and a selection. Every move is a request to the worker. */
+/**
+ * The user's position in the debugger: a branch, a step and a selection. Every move (a user action that changes the
+ * position, such as stepping or injecting a fault) is a request to the worker.
+ */
 export class Session {
   branches: readonly Branch[] = [];
   branch!: Branch;
@@ -61,7 +64,10 @@ export class Session {
     return this.moment.step;
   }
 
-  /** The next decision on this branch: the one that the user made at this step, or else the earliest event. */
+  /**
+   * The decision for the next step on this branch: the user's earlier decision if there is one, or else to run the
+   * earliest pending event.
+   */
   get following(): Decision | undefined {
     const decided = this.branch.decisions.find(({ step }) => step === this.step + 1);
     if (decided !== undefined) return withoutStep(decided);
@@ -91,12 +97,12 @@ export class Session {
     });
   }
 
-  /** Goes back to before the last step that had an effect. */
+  /** Goes back just far enough to undo the last step that had an effect. */
   back(): void {
     this.go(() => stepBefore(this.branch, this.step));
   }
 
-  /** Goes forward to after the next step of this branch that has an effect. */
+  /** Goes forward on this branch until a step has had an effect. */
   forward(): void {
     this.go(() => {
       const { trace, steps } = this.branch;
@@ -110,8 +116,8 @@ export class Session {
 
   /** Carries out the user's decision. If it differs from how the branch continues, a new branch begins. */
   take({ decision, whyNot }: Offer): void {
-    // Refuse an impossible offer, unless it is what happens next anyway: a step of the test itself cannot be moved
-    // earlier, but can run in its turn.
+    // Refuse an impossible action, unless it is what happens next anyway. For example, a step of the test's own script
+    // cannot be run early, but can run when it is due.
     if (whyNot !== undefined && !same(decision, this.following)) return this.view.say(whyNot);
     this.move(() => this.decide(decision));
   }
@@ -179,7 +185,8 @@ export class Session {
   }
 
   /**
-   * Tries the orders of the next events. The shortest way to a violation becomes a branch.
+   * Searches for a violation by trying different orders of the next events. The shortest path to a violation becomes a
+   * branch.
    * @param progress called with the number of runs
    */
   search(progress: (runs: number) => void): void {
@@ -230,7 +237,8 @@ export class Session {
   }
 
   /**
-   * What to select after a move: the next event on this branch. After a fault of a store, that store stays selected.
+   * What to select after a user action: the next event on this branch. After a fault of a store, that store stays
+   * selected.
    */
   private nextChoice(): Choice | undefined {
     const next = this.following;
@@ -240,12 +248,12 @@ export class Session {
     return first && { kind: 'event', id: first.id };
   }
 
-  /** Completes when all moves are done. */
+  /** Completes when all queued user actions are done. */
   get settled(): Promise<void> {
     return this.work;
   }
 
-  /** Queues a move. Moves run one at a time, because each starts from the result of the previous one. */
+  /** Queues a user action. The actions run one at a time, because each starts from the result of the previous one. */
   private move(work: () => Promise<void>): void {
     if (this.waiting >= WAITING_MAX) return;
     this.waiting++;

@@ -7,8 +7,8 @@ import { type Mark, causeAt } from './mark';
 const MARKS_MAX = 3;
 
 /**
- * Marks where a stuck run stopped making progress: an answer that never came, a store that never got its entries, or
- * else the last progress.
+ * Marks where a stuck run stopped making progress: at an answer that never came, at a store that never got its entries,
+ * or else at the last step that made progress.
  */
 export function standstill(trace: readonly StepEvent[]): readonly Mark[] {
   const stores = behind(trace);

@@ -20,7 +20,7 @@ export class Travel {
   constructor(private readonly session: Session) {
     byId('back').addEventListener('click', () => session.back());
     byId('next').addEventListener('click', () => session.forward());
-    // Pass a function, so that a queued move uses the slider's latest position.
+    // Pass a function, so that a queued jump uses the slider's latest position.
     this.slider.addEventListener('input', () => session.go(() => this.slider.valueAsNumber));
     this.slider.addEventListener('pointerdown', () => (this.isDragged = true));
     this.slider.addEventListener('change', () => {

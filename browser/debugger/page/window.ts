@@ -3,7 +3,7 @@ import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import type { FailureReport } from '#harness/report/report-data';
 import { STEP_LENGTH } from '#harness/report/model/step-axis';
 
-/** Routine kinds of events. A step with only these gets no column; that is true of most steps. */
+/** Routine kinds of events. A step that has only such events, as most steps do, gets no column in the diagram. */
 const ROUTINE: ReadonlySet<string> = new Set(['timer', 'get', 'next', 'written', 'state', 'reader', 'log']);
 
 /** Empty values for the report fields that the debugger does not show. */
@@ -27,7 +27,10 @@ const NO_REPORT: FailureReport = {
   history: '',
 };
 
-/** The last steps before a moment. The cost depends on their number, not on the length of the run. */
+/**
+ * The last few steps before the current one. Computing them takes time proportional to their number, not to the length
+ * of the run.
+ */
 export interface Recent {
   /**
    * The model of these steps. An event's position is its column times `STEP_LENGTH`; events before the window are at 0.

@@ -1,16 +1,21 @@
 import type { ByHand } from './by-hand';
 
-/** A scenario that a user builds by hand in a free run, one decision at a time. */
+/**
+ * A scenario that a user builds by hand, one decision at a time, in a free run (stores and clients without a test
+ * script).
+ */
 export interface HandMadeScene {
   readonly name: string;
-  /** The id of the free run, as `typekv debug PART --stores N --clients M` starts it. */
+  /** The test id of the unscripted run that `typekv debug PART --stores N --clients M` starts. */
   readonly test: string;
   /** A mutant that fails in this scenario, and the property that it violates. */
   readonly mutant: { readonly id: string; readonly property: string };
   make(byHand: ByHand): Promise<void>;
 }
 
-/** The scenarios. A free run always starts in the same way, so they can rely on which store leads first. */
+/**
+ * The scenarios. An unscripted run always starts in the same way, so a scenario can rely on which store leads first.
+ */
 export const SCENES: readonly HandMadeScene[] = [
   {
     name: 'figure 8 of the Raft paper: an entry of an old term is on a majority, but it is not committed',

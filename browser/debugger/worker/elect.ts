@@ -48,8 +48,8 @@ function mayHappen({ subject }: Channel, actor: string, context: ScenarioContext
 }
 
 /**
- * Whether a store still refuses to vote. With PreVote, a follower refuses until it has not heard from its leader for
- * some ticks, so its timer must be allowed to run.
+ * Whether a store still refuses to vote. With PreVote, a follower votes only after some ticks without a message from
+ * its leader, so its timer must be allowed to run.
  */
 function refusesElections(actor: string, { nodes }: ScenarioContext): boolean {
   const node = [...nodes.values()].find((one) => one.actor === actor);

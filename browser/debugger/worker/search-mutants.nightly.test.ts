@@ -1,7 +1,7 @@
 /**
- * Goal: the search finds the mistake of a wrong solution from a state ten steps before it shows, and finds nothing in
- * the reference from the same state. Method: shrunk runs in which mutants of all labs fail. With `decisions`, the run
- * passes unless the search decides something else.
+ * Goal: starting ten steps before a wrong solution's bug shows, the search finds the bug. From the same state, it finds
+ * nothing in the reference. Method: start from shrunk runs in which mutants of all labs fail. A start with `decisions`
+ * passes by itself, so there the search must add a decision to make the run fail.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -84,7 +84,8 @@ const STARTS: readonly Start[] = [
 ];
 
 /**
- * The search budgets. That of the reference is smaller, because its search finds nothing and so uses the whole budget.
+ * The maximum number of runs of a search. The reference gets fewer, because its search finds nothing and so uses them
+ * all.
  */
 const RUNS = { mutant: 100, reference: 40 };
 

@@ -17,8 +17,8 @@ import type { SteppedRunOptions } from './stepped-run';
 const WINDOW = 80;
 
 /**
- * How long the search may postpone an event by running another one first, in virtual microseconds: for tests with delay
- * faults, and without.
+ * How long the search may postpone an event by running another event first, in virtual microseconds. Tests with delay
+ * faults allow more.
  */
 const LATENESS_MAX = { withDelays: 100_000, without: 3_000 };
 
@@ -29,7 +29,7 @@ export interface SearchOptions extends Pick<SteppedRunOptions, 'code' | 'seed' |
   readonly variation: RunVariation;
   /** The folders of the solution. */
   readonly solution?: readonly string[];
-  /** The search decides about the steps after this one. */
+  /** The search makes decisions only after this step. */
   readonly step: number;
   readonly maxRuns: number;
   /** Called after each run. */
@@ -41,9 +41,9 @@ export interface SearchOptions extends Pick<SteppedRunOptions, 'code' | 'seed' |
  * Searches for the smallest number of decisions after which a property is violated: first all runs with one more
  * decision, then those with two.
  *
- * Only the order of two events at the same store can make a difference, so a decision exchanges only such events
- * (partial-order reduction; Flanagan & Godefroid 2005). If the test has such faults, a message is lost, or a store
- * crashes and restarts.
+ * Only the order of two events at the same store can make a difference, so a decision swaps only such events
+ * (partial-order reduction; Flanagan & Godefroid 2005). A decision can also drop a message, or crash and restart a
+ * store, if the test has such faults.
  */
 export async function search(options: SearchOptions): Promise<Searched> {
   const { decisions, maxRuns, progressed, isInterrupted } = options;

@@ -1,4 +1,4 @@
-/** Goal: the debugger shows the run that is graded, and what a person decides makes a run that can be repeated. */
+/** Goal: the debugger shows the same run that is graded, and a run with the user's decisions can be reproduced. */
 import type { Goal, Moment, Opened } from '#cli/debug/messages';
 import { codeOf } from '#harness/testing/primary-backup/code-of';
 import { AnswersBeforeReplication } from '#harness/testing/primary-backup/mistaken-primaries';

@@ -44,7 +44,8 @@ export interface SessionOptions {
 }
 
 function nothingToDecide(id: string, end: End): string {
-  // A free run is not a graded test, so do not suggest `grade`. It has no events only if it failed at its start.
+  // A free run (stores and clients without a test script) is not graded, so do not suggest `grade`. Such a run has no
+  // events only if it failed at its start.
   if (id.includes('/free-run-')) return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
   return (
@@ -256,8 +257,8 @@ function traceAfter(run: SteppedRun, knownSteps: number): readonly StepEvent[] {
 const QUIET: ReadonlySet<string> = new Set(['timer', 'state', 'log']);
 
 /**
- * Whether the events of one step reach a goal. Two goals are not detected here: the end of the run stops every search
- * anyway, and a waiting request does not appear in the trace.
+ * Whether the events of one step reach a goal. Two goals are not detected here: the end of the run, which stops the run
+ * anyway, and a waiting client request, which does not appear in the trace.
  */
 function hasHappened(goal: Goal, events: readonly TraceEvent[]): boolean {
   switch (goal.kind) {

@@ -111,7 +111,8 @@ export class SteppedRun {
   }
 
   /**
-   * Whether this run can continue with `decisions`: they must agree with its own for all steps that have already run.
+   * Whether this run can continue with `decisions`: they must match the run's own decisions for all steps that have
+   * already run.
    */
   hasDecided(decisions: readonly DecisionAt[]): boolean {
     return JSON.stringify(this.happened) === JSON.stringify(decisions.filter(({ step }) => step <= this.step));

@@ -12,7 +12,9 @@ const BOX_HEIGHT = 17;
 const TOP = 38;
 /** Pixels for the names of the actors. */
 const GUTTER = 68;
-/** The text of a call is above its bar, which may be shorter. */
+/**
+ * The height of a call's bar, in pixels. The call's text is drawn above the bar, because it may be longer than the bar.
+ */
 const CALL_HEIGHT = 7;
 /** The width of bold text relative to normal text. */
 const BOLD = 1.12;
@@ -151,7 +153,7 @@ class Drawing {
     return `<rect class="${role}" x="${left}" y="${bandTop}" width="${wide}" height="${BAND_HEIGHT}" rx="3"/>${text}`;
   }
 
-  /** The pixels from the beginning of a call to that of the next one. */
+  /** The distance in pixels from the start of a call to the start of the same client's next call. */
   private roomOf({ actor, from }: Call): number {
     const later = [...this.picture.calls.values()]
       .filter((call) => call.actor === actor && call.from > from)

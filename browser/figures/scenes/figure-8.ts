@@ -8,7 +8,7 @@ import { type Step, offerSteps, until } from './steps';
 import { textOf } from './text-of';
 
 const SETTLE_MS = 60;
-/** The clocks of stores that must not start an election go at a tenth of the speed. */
+/** The clock drift of stores that must not start an election: their clocks run at a tenth of the normal speed. */
 const SLOW_CLOCK_PPM = -900_000;
 /** How long the rival store campaigns: long enough for two elections. */
 const RIVAL_TRIES_MS = 900;

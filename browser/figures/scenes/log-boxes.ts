@@ -2,7 +2,7 @@ import type { Box } from '#browser/figures/scene';
 import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
-/** A log as boxes: the colour is the term. */
+/** Converts a log to boxes, coloured by the term of each entry. */
 export function logBoxes(
   log: Pick<LogState, 'entries' | 'stable' | 'committed'>,
   describe: (entry: Entry) => string,

@@ -7,7 +7,7 @@ import { AdminCmdType } from '#kit/wire/raft-command';
 import { logBoxes } from './log-boxes';
 import { textOf } from './text-of';
 
-/** The logs of a region's peers as boxes: the text is the command. */
+/** The logs of a region's peers as boxes, each labelled with the entry's command. */
 export function logsOf({ stores }: StoreGroup, regionId = 1): Readonly<Record<string, readonly Box[]>> {
   return Object.fromEntries(
     stores.map(({ actor, service }) => {

@@ -78,8 +78,8 @@ export class Editor {
   }
 
   /**
-   * Changes a text from outside of the editor. The user can undo it.
-   * @param before the text, if the file was not open before
+   * Changes a file's text from outside of the editor. The user can undo the change.
+   * @param before the previous text, used only if the file has not been opened yet
    */
   replace(path: string, before: string, after: string): void {
     this.change(path, { before, after, canUndo: true });

@@ -8,8 +8,8 @@ import type { Assumed } from './assumed-parts';
 const HOME = '/typekv';
 
 /**
- * Opens the debugger at a failing run, with the code as it is now. Call it in the handler of a click: otherwise the
- * browser opens no page.
+ * Opens the debugger at a failing run, with the current code. Call it in a click handler: otherwise the browser blocks
+ * the new page.
  * @param assumed the parts that are taken from the reference
  */
 export async function openDebugger(failed: FailedRun, solution: Files, assumed: Promise<Assumed>): Promise<void> {

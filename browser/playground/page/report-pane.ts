@@ -25,7 +25,7 @@ export class ReportPane {
   }
 }
 
-/** A frame with the report of a failure, which has a style and keys of its own. */
+/** An iframe with the report of a failure. The report has its own style sheet and keyboard shortcuts. */
 function reportFrame(report: FailureReport): HTMLElement {
   const frame = element('iframe', { src: 'assets/playground/report.html', title: 'The shrunk run' });
   const send = ({ source }: MessageEvent): void => {

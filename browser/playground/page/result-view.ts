@@ -100,8 +100,8 @@ export class ResultView {
   }
 
   /**
-   * Handles a finished test. The first failure is shown immediately, because a grade with an endless loop takes long.
-   * An endless loop replaces that failure.
+   * Handles a finished test. The first failure is shown immediately, because a grade can take long if the code has an
+   * endless loop. If such a loop is found later, it is shown instead.
    */
   finished(test: TestResult): void {
     this.list(test);

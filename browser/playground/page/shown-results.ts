@@ -13,7 +13,7 @@ export function withNewResults(all: GradeOutcome, again: GradeOutcome): GradeOut
   };
 }
 
-/** The id of the test to work on now: the first one that fails, in the order of work. `undefined` if all pass. */
+/** The id of the test to work on now: the first failing test in the recommended order. `undefined` if all pass. */
 export function nextTest({ result, order }: GradeOutcome): string | undefined {
   const failed = new Set(result.tests.filter(({ verdict }) => verdict !== 'pass').map(({ id }) => id));
   return order.find((id) => failed.has(id));

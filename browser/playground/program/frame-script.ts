@@ -1,7 +1,7 @@
 /**
- * The script of the frame that hosts the workers. Its first message is the workers' program. Each later message is a
- * ping, or carries a port and starts a worker that is connected to it. The page's content security policy has the hash
- * of this script.
+ * The script of the frame that hosts the workers. The first message that the frame receives is the workers' program.
+ * Each later message is a ping, or carries a port and starts a worker that is connected to that port. The page's
+ * content security policy has the hash of this script.
  */
 export const FRAME_SCRIPT = `
 let program;

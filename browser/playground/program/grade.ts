@@ -130,8 +130,8 @@ function helpFor(failed: TestResult, { solution }: GradedCode): FailureHelp {
 }
 
 /**
- * The command that reproduces a failure. It uses the seed, because the command line has no replay file of the shrunk
- * run, and shrinks to the same run.
+ * The command that reproduces a failure. It names the seed, because the command line has no replay file of the shrunk
+ * run. Shrinking that seed's run on the command line gives the same result.
  */
 function seedCommand({ test, smallestFailure }: TestRun, code: GradedCode): string {
   return replayCommand({ kind: 'seed', testId: test.id, seed: smallestFailure!.seed }, code);

@@ -32,8 +32,8 @@ function below(folder: string, files: Files): Files {
 }
 
 /**
- * The location of the loop's start, as the failure message would name it first. `undefined` if the stack has no code of
- * the student.
+ * The source location of the loop: the first one that the failure message would name. `undefined` if the stack has no
+ * code of the student.
  */
 function placeOfLoop(stack: readonly StackFrame[]): string | undefined {
   const isSolution = (file: string): boolean => file.startsWith(`${HOME}/labs/`);

@@ -49,8 +49,8 @@ export class WorkerSupply {
   }
 
   /**
-   * Handles the death of all workers after one of them ran out of memory. If several had a task, each task is retried,
-   * in the end on its own.
+   * Handles the death of all workers after one of them ran out of memory. If several workers were busy, the culprit is
+   * unknown, so each task is retried, if necessary alone.
    */
   private lost(): void {
     const all = [...this.taken, ...this.ready];

@@ -56,7 +56,7 @@ class Merging {
     return [{ ...own, comment, code: own.name === IMPORTS ? own.code : this.mergeCode(own, base, given) }];
   }
 
-  /** A comment that the student has deleted stays deleted. */
+  /** Merges the comment of a declaration. A comment that the student has deleted stays deleted. */
   private mergeComment(own: Piece, base: Piece, given: Piece): string {
     if (own.comment.trim() === '' && base.comment.trim() !== '') return own.comment;
     return this.mergeText(own.name === IMPORTS ? 'the comment at the beginning' : `the comment above ${own.name}`, {

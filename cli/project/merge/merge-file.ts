@@ -14,8 +14,8 @@ export interface FileVersions {
 }
 
 /**
- * Three-way merge of a newer TypeKV's changes into a file that the student may have changed or deleted. A change of
- * only one side is accepted. A function that the student has written is never changed.
+ * Three-way merge of a newer TypeKV's changes into a file that the student may have changed or deleted. A change that
+ * only one side made is accepted. A function that the student has written is never changed.
  */
 export function mergeFile(path: string, { base, own, given }: FileVersions): Merge {
   if (own === given || base === given) return { text: own, conflicts: [] };

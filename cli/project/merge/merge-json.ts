@@ -11,10 +11,10 @@ interface Versions<Value> {
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Merges a JSON file field by field. A merge of lines could add a second field `scripts` to a `package.json`, and only
- * one of them would count.
+ * Merges a JSON file field by field. A line-based merge could add a second field `scripts` to a `package.json`, and
+ * only one of the two would count.
  *
- * @returns `undefined` if a version is no plain JSON, for example a `tsconfig.json` with comments
+ * @returns `undefined` if a version is not plain JSON, for example a `tsconfig.json` with comments
  */
 export function mergeJson(texts: Versions<string>): Merge | undefined {
   const [base, own, given] = [texts.base, texts.own, texts.given].map(parse);

@@ -22,8 +22,8 @@ interface Change {
 }
 
 /**
- * Takes the changes of both sides (as `diff3` does). Changes conflict if they have a line of the base in common, or add
- * at the same place.
+ * Merges the changes of both sides, as `diff3` does. Two changes conflict if they touch the same line of the base, or
+ * insert at the same place.
  */
 export function mergeLines(base: string, own: string, given: string): MergedLines {
   const [before, after, newer] = [base, own, given].map(linesOf) as [string[], string[], string[]];

@@ -1,10 +1,10 @@
 /**
- * The versions of one file, ordered by version vectors (Parker et al., Detection of Mutual Inconsistency in Distributed
- * Systems, 1983).
+ * A version of a file. Versions are ordered by version vectors (Parker et al., Detection of Mutual Inconsistency in
+ * Distributed Systems, 1983).
  *
- * Tabs share the storage of the browser, but a tab sees the writes of another one only later. So a tab cannot know that
- * it writes over the newest text. The vector of a version says which edits it includes. Two versions are concurrent if
- * neither includes the other.
+ * Tabs share the browser's storage, but a tab sees other tabs' writes only after a delay. So a tab cannot know whether
+ * the text that it edits is the newest. The vector of a version says which edits the version includes. Two versions are
+ * concurrent if neither includes the other.
  */
 export interface Version {
   /** The file's text, or `null` if the file was reset to its stub. It then follows updates of the site's stubs. */

@@ -18,7 +18,10 @@ export interface FilesMenuOptions {
   readonly say: (text: string) => void;
 }
 
-/** The menu that exchanges the solution with the command line. */
+/**
+ * The menu for importing and exporting the solution, to move it between the playground and a project on the command
+ * line.
+ */
 export function filesMenu({ stubs, edited, replace, say }: FilesMenuOptions): HTMLElement {
   const menu = element('details', { class: 'menu-of-files' });
 

@@ -18,7 +18,8 @@ export interface Copied {
 }
 
 /**
- * Copies files. It replaces written code only if the student agrees for that file, and never by a stub.
+ * Copies files. Code that the student has written is replaced only if the student agrees for that file, and is never
+ * replaced by a stub.
  *
  * @throws an `AbortError` if the student cancels. Then nothing has changed
  */

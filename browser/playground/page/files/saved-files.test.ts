@@ -1,6 +1,6 @@
 /**
- * Goal: no order of edits and messages between tabs loses a line. Method: tabs with delayed copies of one storage, in
- * all short orders.
+ * Goal: no order of edits and messages between tabs loses a line.
+ * Method: give each tab a delayed copy of one storage, and try all short sequences of edits and deliveries.
  */
 import { SavedFiles } from './saved-files';
 import { VersionStorage } from './version-storage';

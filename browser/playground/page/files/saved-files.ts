@@ -60,7 +60,8 @@ export class SavedFiles {
   }
 
   /**
-   * Loads what other tabs have saved. It writes nothing, and replaces a version only with one that includes it.
+   * Loads what other tabs have saved, without writing anything. A shown version is replaced only by a version that
+   * includes all its edits.
    *
    * @param paths default: all files
    * @returns the files whose text has changed

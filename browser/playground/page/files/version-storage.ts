@@ -37,7 +37,9 @@ export class VersionStorage {
     return [...this.entriesOf(path).values()];
   }
 
-  /** Adds a version, and then removes those that it includes. If the storage is full, nothing changes. */
+  /**
+   * Adds a version, and then removes the older versions that it supersedes. If the storage is full, nothing changes.
+   */
   add(path: string, version: Version): void {
     const replaced = [...this.entriesOf(path)].filter(
       ([key, stored]) => key.startsWith(PREFIX) && includes(version, stored),
