@@ -28,7 +28,7 @@ const KEYS = purpose('production: keys');
 const SIZE = purpose('production: size of a value');
 
 /** A store admits two commands of this size at a time, and the third one waits. */
-const LARGE_VALUE_BYTES = 12 * LARGE_COMMAND_BYTES;
+export const LARGE_VALUE_BYTES = 12 * LARGE_COMMAND_BYTES;
 
 export class KeyWorkloads {
   readonly raw: ClientWorkload;

@@ -35,6 +35,15 @@ export interface ProductionCluster extends TransactionCluster {
   readonly code: ModuleScope;
 }
 
+export interface ProductionOptions {
+  /** See `SchedulerConfig`. Default: one second. */
+  readonly timestampBatchMs?: number;
+  /** The capacity of the version cache, in keys. Default: each seed draws one. */
+  readonly cachedKeys?: number;
+  /** Draws the offset of a store's clock. Only a clock that was never read can get one. Default: no offsets. */
+  readonly clockOffsetMs?: () => number;
+}
+
 /** SQL needs the parts for rows and for schema changes. */
 export function hasSql(context: ScenarioContext): boolean {
   return context.hasPart('lab6a') && context.hasPart('lab6b');
@@ -50,7 +59,10 @@ export function covered(context: ScenarioContext, code: ModuleScope): ModuleScop
  * Starts the stores, and waits until the first region has a leader. Each seed draws the settings in which real clusters
  * and clients differ.
  */
-export async function startProduction(context: ScenarioContext): Promise<ProductionCluster> {
+export async function startProduction(
+  context: ScenarioContext,
+  { timestampBatchMs = 1_000, cachedKeys, clockOffsetMs }: ProductionOptions = {},
+): Promise<ProductionCluster> {
   let draws = 0;
   const oneOf = <Value>(...values: Value[]): Value =>
     values[context.simulation.choices.choose(SETTING, 0, ++draws, values.length)]!;
@@ -80,7 +92,7 @@ export async function startProduction(context: ScenarioContext): Promise<Product
         storeDownAfterMs: STORE_DOWN_AFTER_MS,
         operatorTimeoutMs: 3_000,
         idBatch: 20,
-        timestampBatchMs: 1_000,
+        timestampBatchMs,
       },
       raft,
       lifetimeMs: LIFETIME_MS,
@@ -91,9 +103,10 @@ export async function startProduction(context: ScenarioContext): Promise<Product
       coprocessor: (code) =>
         code.load<typeof CoprocessorFile>('#sql/coprocessor/coprocessor').sqlCoprocessor(SQL_PREFIX),
     }),
-    storage: { cachedKeys: oneOf(4, 16, 1_000) },
+    storage: { cachedKeys: cachedKeys ?? oneOf(4, 16, 1_000) },
     onReader: requests.onReader,
   });
+  if (clockOffsetMs !== undefined) for (const { clock } of group.stores) clock.set(clockOffsetMs(), 0);
   await startAll(context, group);
   const commits = { usesAsyncCommit: oneOf(true, false), usesOnePhaseCommit: oneOf(true, false) };
   const options = { keyPrefix: TRANSACTION_PREFIX, lockTtlMs: 300, lifetimeMs: LIFETIME_MS, ...commits };

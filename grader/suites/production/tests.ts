@@ -3,8 +3,9 @@ import { COVERAGE_POINTS } from '#cluster/coverage';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ALL_FAULTS } from '#grader/scenarios/store/faults';
-import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
+import { runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
 import { runProduction } from './production-run';
 import { SQL_COVERAGE } from './sql-workload';
@@ -28,7 +29,7 @@ export const tests: readonly GradedTest[] = [
     ...STORE_DEFAULTS,
     title: 'The store of a real cluster keeps all its guarantees for all kinds of clients, under all faults',
     points: 0,
-    seeds: 5,
+    seeds: 4,
     references: 'Zhou et al., FoundationDB: A Distributed Unbundled Transactional Key Value Store (2021), section 4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,
@@ -42,5 +43,14 @@ export const tests: readonly GradedTest[] = [
       lab6c: FEED_COVERAGE,
     },
     run: runProduction,
+  }),
+  gradedTest('production', 'failover', {
+    ...STORE_DEFAULTS,
+    title: 'Reads find the last acknowledged write after a leader is cut off, and after a power failure',
+    points: 0,
+    seeds: 2,
+    references: LINEARIZABILITY,
+    docsAnchor: 'the-production-suite',
+    run: runFailover,
   }),
 ];

@@ -1,0 +1,253 @@
+/**
+ * Situations that random faults rarely create, one after the other, on a small load. One client writes, so the expected
+ * result of every read is known.
+ */
+import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { COPIER_PREFIX, RAW_KEYS_END } from '#cluster/keys/key-ranges';
+import { Draws } from '#grader/scenarios/draws';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { clientClasses } from '#harness/scenario/store/client-classes';
+import { StoreClient } from '#harness/scenario/store/store-client';
+import type { KvStore } from '#harness/scenario/store/store-group';
+import { clientAddress } from '#harness/simulation/address';
+import { purpose } from '#harness/simulation/choices/choices';
+import { bytesOf, concatBytes, equalBytes, printBytes } from '#kit/bytes';
+import { lockKey } from '#kit/mvcc/keys';
+import { Unavailable } from '#kit/unavailable';
+
+import { LARGE_VALUE_BYTES, clientOptions } from './key-workloads';
+import { type ProductionCluster, startProduction } from './production-cluster';
+
+const CLOCKS = purpose('production: clocks');
+
+const CACHED_KEYS = 4;
+/** More keys than the version cache holds. */
+const FEW_KEYS = keysUpTo(20);
+/** More keys than one prefetch reads. */
+const MANY_KEYS = keysUpTo(140);
+const FIRST_KEY = FEW_KEYS[0]!;
+const RAW_KEY = bytesOf('raw');
+
+const FAST_COMMITS = { usesOnePhaseCommit: true, usesAsyncCommit: true };
+
+const HIBERNATED_AFTER_MS = 1_200;
+/** Longer than an election timeout, so that the deposed leader gives up its reads. */
+const DEPOSED_MS = 1_500;
+const CLOCK_OFFSET_MS_MAX = 20_000;
+/** Longer than a failover, so that only its lease stops a deposed scheduler, and not its durable bound. */
+const TIMESTAMP_BATCH_MS = 10_000;
+const READ_DELAYS_MS = [10, 15, 20, 25, 30, 40];
+const STEP_MS_MAX = 20_000;
+
+function keysUpTo(count: number): Uint8Array[] {
+  return Array.from({ length: count }, (_, i) => bytesOf(String(i).padStart(3, '0')));
+}
+
+export async function runFailover(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, CLOCKS);
+  const cluster = await startProduction(context, {
+    timestampBatchMs: TIMESTAMP_BATCH_MS,
+    cachedKeys: CACHED_KEYS,
+    clockOffsetMs: () => draws.below(CLOCK_OFFSET_MS_MAX),
+  });
+  const { group } = cluster;
+  context.describe = () => group.describe();
+  const steps = new Steps(context, cluster);
+  for (const role of ['region', 'scheduler'] as const)
+    await context.within(STEP_MS_MAX, 'A majority replaces a leader that is cut off', steps.deposeLeader(role));
+  await context.within(STEP_MS_MAX, 'A transaction reads after its leader has crashed', steps.crashLeader());
+  await context.within(STEP_MS_MAX, 'The cluster recovers from a power failure', steps.crashAll());
+  await context.within(STEP_MS_MAX, 'A long scan is answered', steps.scanManyKeys());
+  await context.within(STEP_MS_MAX, 'Reads during a commit are answered', steps.readDuringCommits());
+  await context.within(STEP_MS_MAX, 'Each large write is answered', steps.writeLargeValues());
+}
+
+/** The Raft group whose leader is deposed. */
+type Role = 'scheduler' | 'region';
+
+/** A client of both APIs, with one address. */
+interface Client {
+  readonly raw: StoreClient;
+  readonly transactions: TransactionClient;
+}
+
+class Steps {
+  private readonly writer: Client;
+  private readonly reader: Client;
+  private writes = 0;
+
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly cluster: ProductionCluster,
+  ) {
+    this.writer = this.newClient();
+    this.reader = this.newClient();
+  }
+
+  private newClient(): Client {
+    const { context, cluster } = this;
+    const { group, code } = cluster;
+    const client = context.client();
+    const options = { ...clientOptions(context, cluster, client), keyPrefix: COPIER_PREFIX, ...FAST_COMMITS };
+    return {
+      raw: new StoreClient(context.simulation, client, group, {}, { code, end: RAW_KEYS_END }),
+      transactions: new (clientClasses(code).TransactionClient)(options),
+    };
+  }
+
+  /**
+   * The leader of the scheduler or of a hibernating region is cut off together with the reader, and paused until the
+   * majority has accepted newer writes. It then still believes that it leads, but must not answer the reader.
+   */
+  async deposeLeader(role: Role): Promise<void> {
+    const { context, reader } = this;
+    await this.write([FIRST_KEY]);
+    // The reader learns the leader.
+    await Promise.all([reader.raw.get(RAW_KEY), retried(() => reader.transactions.getNewest(FIRST_KEY))]);
+    (await retried(() => reader.transactions.begin())).rollback();
+    await context.simulation.sleep(HIBERNATED_AFTER_MS);
+    const { stores, replicated } = this.cluster.group;
+    const scheduler = stores.find(({ id }) => id === replicated!.leader);
+    const leader = (role === 'scheduler' ? scheduler : undefined) ?? (await this.leader());
+    const reconnect = context.startFault({ kind: 'partition', side: [leader.id, clientAddress(reader.raw.id)] });
+    leader.pause();
+    const [value] = await Promise.all([this.write([FIRST_KEY]), this.putRaw(RAW_KEY, bytesOf(role))]);
+    leader.resume();
+    const reads = [
+      reader.raw.get(RAW_KEY).then((result) => {
+        if (result.kind === 'answered') checkValue(RAW_KEY, bytesOf(role), result.response ?? undefined);
+      }),
+      retried(() => reader.transactions.getNewest(FIRST_KEY)).then((found) => checkValue(FIRST_KEY, value, found)),
+      this.checkScan([FIRST_KEY], value),
+    ];
+    await Promise.all([...reads, context.simulation.sleep(DEPOSED_MS).then(reconnect)]);
+  }
+
+  /** The next leader answers an old snapshot from the version cache that it has built as a follower. */
+  async crashLeader(): Promise<void> {
+    const value = await this.write(FEW_KEYS);
+    await this.checkScan(FEW_KEYS, value);
+    const snapshot = await retried(() => this.reader.transactions.begin());
+    await this.write([FIRST_KEY]);
+    const leader = await this.leader();
+    leader.crash();
+    try {
+      checkValue(FIRST_KEY, value, await snapshot.get(FIRST_KEY));
+    } catch (error) {
+      // The election can take longer than the lifetime of the transaction.
+      if (!(error instanceof Unavailable)) throw error;
+    }
+    snapshot.rollback();
+    leader.restart();
+  }
+
+  /** All stores lose their unsynced writes and their caches, directly after a commit. */
+  async crashAll(): Promise<void> {
+    const { stores } = this.cluster.group;
+    const value = await this.write(FEW_KEYS);
+    for (const store of stores) store.crash('lost');
+    for (const store of stores) store.restart();
+    const found = await this.read((transaction) => transaction.batchGet(FEW_KEYS));
+    for (const [i, key] of FEW_KEYS.entries()) checkValue(key, value, found[i]);
+  }
+
+  /** The scan begins before the region splits. */
+  async scanManyKeys(): Promise<void> {
+    await this.checkScan(MANY_KEYS, await this.write(MANY_KEYS));
+  }
+
+  /** Snapshots are taken while a commit is in flight. Each must read the same value during the commit and after it. */
+  async readDuringCommits(): Promise<void> {
+    const lastKey = MANY_KEYS.at(-1)!;
+    for (const keys of [[lastKey], [FIRST_KEY, lastKey], [lastKey], [FIRST_KEY, lastKey], [lastKey]]) {
+      const written = this.write(keys);
+      await Promise.all(
+        READ_DELAYS_MS.map(async (delayMs) => {
+          await this.context.simulation.sleep(delayMs);
+          await this.read(async (transaction) => {
+            const first = await transaction.get(lastKey);
+            await written;
+            const second = await transaction.get(lastKey);
+            check(
+              printValue(first) === printValue(second),
+              'snapshot isolation',
+              () =>
+                `A transaction read ${printBytes(lastKey)} twice: ${printValue(first)}, then ${printValue(second)}.`,
+            );
+          });
+        }),
+      );
+    }
+  }
+
+  /** The second burst needs the capacity that the first one must have released. */
+  async writeLargeValues(): Promise<void> {
+    const value = new Uint8Array(LARGE_VALUE_BYTES);
+    for (let burst = 0; burst < 2; burst++)
+      await Promise.all(Array.from({ length: 5 }, () => this.putRaw(RAW_KEY, value)));
+  }
+
+  /** Waits for a leader of the region that has `FIRST_KEY`. */
+  private async leader(): Promise<KvStore> {
+    const { group } = this.cluster;
+    for (;;) {
+      const leader = group.leader(group.regionOf(lockKey(concatBytes(COPIER_PREFIX, FIRST_KEY))).id);
+      if (leader !== undefined) return leader;
+      await this.context.simulation.sleep(50);
+    }
+  }
+
+  /** Writes the keys in one transaction, and repeats it until it has committed. @returns their new value */
+  private async write(keys: readonly Uint8Array[]): Promise<Uint8Array> {
+    const value = bytesOf(`value ${++this.writes}`);
+    for (;;) {
+      const transaction = await retried(() => this.writer.transactions.begin());
+      for (const key of keys) transaction.put(key, value);
+      if ((await transaction.commit()).kind === 'committed') return value;
+    }
+  }
+
+  private async putRaw(key: Uint8Array, value: Uint8Array): Promise<void> {
+    while ((await this.writer.raw.put(key, value)).kind !== 'answered') continue;
+  }
+
+  private read<Result>(work: (transaction: ClientTransaction) => Promise<Result>): Promise<Result> {
+    return retried(async () => {
+      const transaction = await this.reader.transactions.begin();
+      return work(transaction).finally(() => transaction.rollback());
+    });
+  }
+
+  /** Checks that a scan from the first key finds each of `keys` with this value. */
+  private async checkScan(keys: readonly Uint8Array[], value: Uint8Array): Promise<void> {
+    const entries = await this.read((transaction) => transaction.scan({ limit: keys.length }));
+    for (const key of keys) checkValue(key, value, entries.find((entry) => equalBytes(entry.key, key))?.value);
+  }
+}
+
+/** Repeats a request until the cluster is available. */
+async function retried<Result>(request: () => Promise<Result>): Promise<Result> {
+  for (;;) {
+    try {
+      return await request();
+    } catch (error) {
+      if (!(error instanceof Unavailable)) throw error;
+    }
+  }
+}
+
+function checkValue(key: Uint8Array, expected: Uint8Array, found: Uint8Array | undefined): void {
+  check(
+    found !== undefined && equalBytes(found, expected),
+    'linearizability',
+    () =>
+      `A read of ${printBytes(key)}: expected ${printBytes(expected)}, the last value that was acknowledged before ` +
+      `the read began. Found ${printValue(found)}.`,
+  );
+}
+
+function printValue(value: Uint8Array | undefined): string {
+  return value === undefined ? 'no value' : printBytes(value);
+}
