@@ -31,19 +31,19 @@ export interface PartResult {
 export interface TestResult {
   /** The test's id, for example `lab1/acknowledged-survives-crash`. */
   readonly id: string;
-  /** The title. */
+  /** The test's title. */
   readonly name: string;
   readonly points: number;
   readonly earned: number;
   readonly verdict: Verdict;
   /**
-   * The number of seeds up to and including the smallest failing one, or of all seeds. The next fields refer to these
-   * seeds. 0 for a test on real sockets.
+   * The number of seeds up to and including the smallest failing one, or all seeds if none failed. 0 for a test on real
+   * sockets. `virtualSeconds`, `events` and `traceHash` cover the same seeds.
    */
   readonly seedsRun: number;
   readonly virtualSeconds: number;
   readonly events: number;
-  /** 16 hexadecimal digits; `null` for a test on real sockets. */
+  /** The hash of the runs' event traces, as 16 hexadecimal digits; `null` for a test on real sockets. */
   readonly traceHash: string | null;
   /** The CPU time of all runs of the test, including shrinking. It varies from grade to grade. */
   readonly cpuSeconds: number;

@@ -22,7 +22,7 @@ import { TestRun } from './test-run';
 export interface RunTestsOptions {
   /** Called when some seeds of a test are done. */
   readonly progressed?: (run: TestRun) => void;
-  /** Called when all seeds of a test are done. A failure is not confirmed yet. */
+  /** Called when all seeds of a test are done, before a failing seed is run again to confirm the failure. */
   readonly finished?: (run: TestRun) => void;
   /** Run failing seeds again in other processes, to confirm and explain the failures. Default: true. */
   readonly confirm?: boolean;
@@ -30,7 +30,7 @@ export interface RunTestsOptions {
   readonly keepsOutput?: boolean;
   /** Called with the number of failures that are not explained yet. */
   readonly explaining?: (left: number) => void;
-  /** The budget of the whole grade. Default: only each test has one. */
+  /** The CPU budget of all tests together. By default there is none, and only each test's own budget applies. */
   readonly budget?: CpuBudget;
   /**
    * Whether tests may also load the parts after their own. Default: false, so that a result does not depend on which
@@ -116,7 +116,8 @@ class RunningTest {
   }
 
   /**
-   * Whether a task may have been stopped by mistake: it had the short CPU limit, and was not in a known endless loop.
+   * Whether a task may have been stopped by mistake: it exceeded the shortened limit for CPU time without an event, but
+   * its stack matches no endless loop found earlier.
    */
   private isStoppedEarly(end: TaskEnd<TaskResult>, limitSeconds: number): boolean {
     if (end.kind !== 'died') return false;

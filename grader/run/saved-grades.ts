@@ -26,7 +26,7 @@ export class SavedGrades {
     this.assumed = [...assumed].sort().join();
   }
 
-  /** The best grade of a part, whatever has changed since. */
+  /** Returns the best saved grade of a part, even if the solution has changed since then. */
   best(part: string): PartResult | undefined {
     return this.grades[this.key(part)]?.result;
   }
@@ -37,7 +37,10 @@ export class SavedGrades {
     this.cache.write(this.grades);
   }
 
-  /** Only tests that both grades have are compared: a later release may have other tests. */
+  /**
+   * Whether this grade is at least as good as the saved one. Only tests that both grades have are compared, because a
+   * later release may have other tests.
+   */
   private isBest(part: PartResult): boolean {
     const best = this.best(part.part);
     if (best === undefined) return true;

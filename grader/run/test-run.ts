@@ -14,13 +14,13 @@ export class TestRun {
   private readonly runs = new Map<number, SeedResult>();
   /** Everything that the test's seeds covered, including its coverage points. */
   readonly covered = new Set<string>();
-  /** The files with mutated given code that the test's runs loaded. See `OVERLAY`. */
+  /** The files of the given code that the test's runs loaded in a deliberately modified version. See `OVERLAY`. */
   readonly overlaid = new Set<string>();
   private failedAt = Infinity;
   private failure: Failure | undefined;
   /** The failing run, for the report. */
   explanation: ExplainedFailure | undefined;
-  /** The output of the solution in the last run; empty unless the tasks keep it. */
+  /** The output of the solution in the last run; empty unless the option `keepsOutput` is set. */
   output = NO_OUTPUT;
   /** CPU time of confirming and shrinking the failure. */
   explainSeconds = 0;

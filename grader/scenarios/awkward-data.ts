@@ -9,7 +9,7 @@ import { crc32c } from '#kit/engines/level-files/crc32c';
 
 import type { Draws } from './draws';
 
-/** `printBytes` shows this many bytes. */
+/** The number of bytes that `printBytes` shows before it shortens a value. */
 const PRINTED_BYTES_MAX = 32;
 
 /** A length that does not fit into 16 bits. */

@@ -37,7 +37,7 @@ export interface ClassTest {
   /** The id of the test: `lab1/acknowledged-survives-crash`. */
   readonly id: string;
   readonly part: string;
-  /** The title. */
+  /** The test's title. */
   readonly name: string;
   readonly points: number;
   readonly references: string;

@@ -54,7 +54,7 @@ export function renameFolder(similar: string, part: string): string {
   return `It contains '${similar}'. Did you mean ${part}? Then rename that folder.`;
 }
 
-/** Whether a file of `part` is in the folder itself. */
+/** Whether a file of `part` lies directly in `path`, instead of in a subfolder for that part. */
 export function hasFilesOf(path: string, part: string): boolean {
   const folder = join(PROJECT_ROOT, 'labs', part);
   return existsSync(folder) && readdirSync(folder).some((file) => findFile(path, join(path, file)) !== undefined);

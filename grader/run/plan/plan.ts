@@ -15,9 +15,12 @@ export interface PlannedTest {
   readonly test: GradedTest;
   readonly firstSeed: number;
   readonly seeds: number;
-  /** The seed that failed in the last grade: it runs first. The result does not depend on it. */
+  /**
+   * The seed that failed in the last grade. It runs first, but the test's result does not depend on the order of the
+   * seeds.
+   */
   readonly failedSeed?: number;
-  /** The deviations from the seed's normal run. A replay file uses them to describe a shrunk run. */
+  /** How this run differs from the normal run of its seed. A replay file uses this to describe a shrunk run. */
   readonly variation?: RunVariation;
   /** A missing coverage point does not fail the test. Default: false. */
   readonly isCoverageOptional?: boolean;
@@ -42,7 +45,7 @@ export interface SelectOptions {
    * belongs.
    */
   readonly parts: readonly string[];
-  /** The path of a file that was written with a report. */
+  /** The path of a replay file. The grader writes such a file next to the report of a failure. */
   readonly replay?: string;
   /** Comma-separated names of parts. */
   readonly assume?: string;

@@ -78,7 +78,7 @@ function isFault(fault: unknown): boolean {
   const values = Object.entries(fault).filter(([key]) => key !== 'kind');
   if (!values.every(([, value]) => isValue(value))) return false;
   const { fromMs, toMs } = time(fault as unknown as Fault);
-  // A clock fault has no end. A missing field makes the end NaN.
+  // `toMs` may be Infinity, because a clock fault has no end. If a time field is missing, the comparison fails.
   return isCount(fromMs) && toMs >= fromMs;
 }
 

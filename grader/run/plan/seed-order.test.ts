@@ -12,7 +12,10 @@ const planned = (firstSeed: number, seeds: number, failedSeed?: number): Planned
   failedSeed,
 });
 
-/** Formats each chunk's seeds and its order, without the fraction that ranks the test. */
+/**
+ * Formats each chunk's seed range and the integer part of its priority. The fractional part only ranks tests against
+ * each other.
+ */
 const rangesOf = (plan: PlannedTest): string[] =>
   chunksOf(plan).map(({ firstSeed, seeds, order }) => `${firstSeed}-${firstSeed + seeds - 1}: ${Math.floor(order)}`);
 

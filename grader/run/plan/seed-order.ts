@@ -24,7 +24,7 @@ const MAX_SEEDS = 32;
  */
 export function chunksOf({ test, firstSeed, seeds, failedSeed }: PlannedTest): readonly Chunk[] {
   const chunks: Chunk[] = [];
-  // An exploration takes as long as many seeds of another test.
+  // An exhaustive exploration starts later than other tests, because its one run takes as long as many of their seeds.
   let order = (test.kind === 'simulated' && test.method === 'exploration' ? 2 : 1) + placeOf(test.id);
   let size = 1;
   for (let done = 0; done < seeds; done += size, size = Math.min(MAX_SEEDS, size * 4)) {
@@ -43,7 +43,7 @@ function placeOf(id: string): number {
   return (index < 0 ? FIRST_TESTS.length : index) / (FIRST_TESTS.length + 1);
 }
 
-/** Runs this seed first, if it is in one of the chunks. */
+/** Rearranges the chunks so that `seed` runs first. They stay unchanged if none contains it. */
 function beginWith(seed: number, chunks: readonly Chunk[]): readonly Chunk[] {
   const at = chunks.findIndex(({ firstSeed, seeds }) => seed >= firstSeed && seed < firstSeed + seeds);
   if (at < 0) return chunks;

@@ -12,7 +12,10 @@ let home: string;
 beforeEach(() => (home = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-solution-')))));
 afterEach(() => rmSync(home, { recursive: true }));
 
-/** The result of `--solution` for a folder with these files: the folder of lab1, or the message. */
+/**
+ * Creates a folder with these files and resolves it as `--solution` does. Returns the folder found for lab1, or the
+ * error message.
+ */
 function find(...files: readonly string[]): string {
   for (const file of files) {
     mkdirSync(dirname(join(home, file)), { recursive: true });

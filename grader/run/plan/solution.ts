@@ -14,7 +14,7 @@ import { adviceFor, partsHome, renameFolder, similarFolder } from './parts-home'
 
 /** The solution that is graded. */
 export interface Solution {
-  /** As the user named it: `labs`, `reference` or a path. */
+  /** The solution's name as the user gave it: `labs`, `reference` or a path. */
   readonly name: string;
   /** The folder that has a folder for each part. */
   readonly folder: string;

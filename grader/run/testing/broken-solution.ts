@@ -33,7 +33,10 @@ function changed(text: string, change: (text: string) => string): string {
 
 const IN_DELETE = "    await storage.write([{ type: 'delete',";
 
-/** Adds statements at the beginning of `rawDelete`: the test lab1/delete runs them, others do not. */
+/**
+ * Returns a copy of the reference with `statements` added at the beginning of `rawDelete`. The test lab1/delete runs
+ * them; others do not.
+ */
 export function inDelete(statements: string): BrokenSolution {
   return breakReference({ 'raw-api.ts': (text) => text.replace(IN_DELETE, `${statements}\n${IN_DELETE}`) });
 }

@@ -32,8 +32,8 @@ export interface Expected {
 }
 
 /**
- * `read()` first takes the applied batches, and then opens a reader. A batch that is applied in between is visible to
- * the reader, but is returned only by the next `read()`.
+ * The point inside the host's `read()` between taking the applied batches and opening a reader. A batch that is applied
+ * at this point is visible to the reader, but is returned only by the next `read()`.
  */
 const BEFORE_READER = 'after read() has taken its batches, and before it has opened the reader';
 
@@ -46,7 +46,10 @@ const ANSWERS = [
 /** A point during a call of `next` at which the test can run an action. */
 export type Moment = (typeof ANSWERS)[number] | typeof BEFORE_READER;
 
-/** An injected fault: either a call to the host fails, or the n-th access through a reader. */
+/**
+ * An injected fault: either a call to the host that fails with `error`, or a number n, which makes the n-th access
+ * through a reader fail.
+ */
 export type HostFault = { readonly call: HostCall; readonly error: Error } | number;
 
 type HostCall = 'timestamp()' | 'read()';
@@ -106,7 +109,7 @@ export class FeedRegion {
     this.answers = 0;
   }
 
-  /** Runs the scheduled work now if the call never reached its point. */
+  /** Runs the work scheduled by `plan` now, if the feed's call never reached the planned point. */
   async endPlan(): Promise<void> {
     const { planned } = this;
     this.planned = undefined;
@@ -129,8 +132,8 @@ export class FeedRegion {
     const { runtime, engine } = this.store.service!;
     let taken: number | undefined;
     return {
-      // Getting a timestamp is slower than a read, so a solution that starts both concurrently gets them in the wrong
-      // order.
+      // Make getting a timestamp slower than a read. A solution that starts both concurrently then gets a timestamp
+      // that is later than its read, which exposes the mistake.
       timestamp: async () => {
         await runtime.sleep(5);
         this.failIf('timestamp()');
@@ -259,7 +262,8 @@ export class CheckedFeed {
   }
 
   /**
-   * Expects a resolved timestamp of `max`, the greatest safe one. `max - 1` is accepted too, because it adds no delay.
+   * Calls `next` and expects the resolved timestamp `max`, the greatest safe one. `max - 1` is accepted too, because it
+   * delays no change.
    */
   async expectResolved(max: bigint, why: string): Promise<void> {
     const { resolved } = await this.next(why);

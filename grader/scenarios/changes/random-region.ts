@@ -24,7 +24,10 @@ const KEY_COUNT = 6;
 const TTL_MS = 3_000;
 const LONGER_THAN_TTL = composeTimestamp({ physicalMs: 10 * TTL_MS, logical: 0 });
 
-/** The features that a test checks in addition to the changes. The tasks of the lab page add them one by one. */
+/**
+ * The optional features of the feed that a test checks: resolved timestamps, and skipping changes that were copied from
+ * another cluster. Students add them one by one.
+ */
 export interface Subjects {
   readonly resolved?: boolean;
   readonly copies?: boolean;
@@ -164,7 +167,7 @@ class RandomRegion {
     if (mutation === undefined) return this.region.apply(unlocked(key));
     if (this.draws.oneIn(3))
       return this.region.apply(lockOf({ ...mutation, lock: { ...mutation.lock, ttlMs: 2 * TTL_MS } }));
-    // Another transaction has found the key locked.
+    // Write the rollback record of another transaction that found the key locked. The existing lock stays.
     await this.region.apply(rolledBack(key, this.region.allocate()));
   }
 

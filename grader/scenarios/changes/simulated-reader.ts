@@ -32,7 +32,7 @@ export class SimulatedReader {
   constructor(
     private readonly context: ScenarioContext,
     private readonly cluster: TransactionCluster,
-    /** The reader crashes in a round with probability 1 / `crashOneOf`. 0 means never. */
+    /** The reader crashes in a round of requests to the regions with probability 1 / `crashOneOf`. 0 means never. */
     private readonly crashOneOf = 0,
   ) {
     this.client = context.client();

@@ -5,5 +5,5 @@ export interface FreeRunSize {
   readonly clients: number;
 }
 
-/** The default behaviour of stores and clients in the debugger, when the user does not intervene. */
+/** A scenario for the debugger: what stores and clients do when the user does not intervene. */
 export type FreeRun = (context: ScenarioContext, size: FreeRunSize) => Promise<void>;

@@ -14,11 +14,11 @@ export function freeRunId(part: string, { stores, clients }: FreeRunSize): strin
 }
 
 /**
- * Creates a free run: stores and clients that the user experiments with in the debugger. It is not a graded test and
- * has no score. All invariants are checked, and the history is checked after each answer.
+ * Creates an ungraded scenario (a "free run") with stores and clients that the user experiments with in the debugger.
+ * All invariants are checked, and the history is checked after each answer.
  *
  * @param own the part's own scenario for the debugger, if it defines one
- * @returns `undefined` if `id` does not name a free run
+ * @returns `undefined` if `id` does not have the form `<part>/free-run-<stores>-<clients>`
  */
 export function freeRunById(id: string, own?: FreeRun): SimulatedTest | undefined {
   const [, part, stores, clients] = /^(\w+)\/free-run-([1-9])-([1-9])$/.exec(id) ?? [];

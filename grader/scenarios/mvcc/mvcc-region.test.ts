@@ -1,6 +1,6 @@
 /**
- * Goal: the region of the tests answers the requests of transactions, directly and through the network, and reports
- * show them in words.
+ * Goal: `MvccRegion` answers transaction requests, both directly and through the simulated network, and reports
+ * describe these requests in words.
  */
 import { runScenario } from '#harness/scenario/run-scenario';
 import { bytesOf } from '#kit/bytes';

@@ -45,7 +45,7 @@ export interface ObservedRequest {
   answered(response: unknown): void;
 }
 
-/** A store with the data of one region, without Raft. Requests have latches, as on a replicated store. */
+/** A store with the data of one region, without Raft. Requests take latches on their keys, as on a replicated store. */
 export class MvccRegion {
   /** Calls the solution's handlers directly, without the network. */
   readonly requests: TransactionRequests;
@@ -116,7 +116,10 @@ export class MvccRegion {
     });
   }
 
-  /** Adds a lane to the report for an object that the test creates. `name` identifies the object in messages. */
+  /**
+   * Adds a lane to the failure report's timeline for an object that the test creates. `name` identifies the object in
+   * messages.
+   */
   subject(name: string): SubjectNotes {
     return new SubjectNotes(this.context.simulation, `${this.store.actor}, subject ${++this.subjects}`, name);
   }

@@ -44,7 +44,7 @@ export function writesOf({ writes }: RegionModel, key: Uint8Array): readonly Com
   return ofKey.sort((left, right) => (left.commitTimestamp < right.commitTimestamp ? 1 : -1));
 }
 
-/** The record of a transaction for a key. */
+/** Returns the commit or rollback record that the transaction with this start timestamp left for a key. */
 export function writeOf(region: RegionModel, key: Uint8Array, startTimestamp: bigint): CommittedWrite | undefined {
   return writesOf(region, key).find((write) => write.startTimestamp === startTimestamp);
 }

@@ -56,7 +56,7 @@ export async function explore(
   });
 }
 
-/** Each node has its own instance of the code, in a store of its own. */
+/** Loads a separate instance of the solution's code for each node, each in its own simulated store. */
 async function loadCode(context: ScenarioContext): Promise<readonly (typeof RaftNode)[]> {
   const stores = MEMBERS.map(() =>
     context.store(async (_, scope) => scope.load<{ RaftNode: typeof RaftNode }>('#cluster/raft-node')),

@@ -26,7 +26,7 @@ export function heartbeatResponse({ from, to, term }: Envelope): Message {
   return makeMessage(MessageType.MsgHeartbeatResponse, to, { from, term });
 }
 
-/** `entries` follow the entry `index` of term `logTerm`. */
+/** The fields of an append. `index` and `logTerm` identify the entry that precedes `entries`. */
 export interface AppendFields {
   readonly index: number;
   readonly logTerm: number;

@@ -19,13 +19,13 @@ import { addNode, foundersStorage, removeNode } from '#grader/scenarios/raft/cha
 export interface MemberGroupOptions extends Omit<GroupOptions, 'size' | 'storage'> {
   /** The members at the start. */
   readonly founders: readonly number[];
-  /** Nodes without members and without a log. */
+  /** The ids of nodes that can be added later. They start with an empty log and know no members. */
   readonly newPeers?: readonly number[];
 }
 
 /**
- * A group whose members change. Its nodes handle readies at once, and so apply a change as soon as they know that it is
- * committed. The test decides which messages are delivered.
+ * A Raft group whose members change. Its nodes handle each ready immediately, and so apply a change as soon as they
+ * know that it is committed. The test decides which messages are delivered.
  */
 export class MemberGroup extends ScriptedGroup {
   static async found(
@@ -86,8 +86,8 @@ export class MemberGroup extends ScriptedGroup {
   }
 
   /**
-   * Blames a membership rule if the candidate requested no votes or no node responded. Otherwise blames a rule of
-   * lab2a.
+   * Returns the property to report for a failed election: a membership property if the candidate requested no votes or
+   * no node responded, and otherwise the election property of lab2a.
    */
   protected override failedElection(id: number, since: number): Property {
     const sent = this.sent.slice(since);

@@ -32,10 +32,16 @@ export interface GroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members
   readonly storage?: (id: number) => MemoryRaftStorage | undefined;
 }
 
-/** How many elections a node starts before a test gives up. The other nodes tick once in between. */
+/**
+ * How many elections a node may start before a test gives up making it the leader. The other nodes tick once between
+ * two attempts.
+ */
 const ATTEMPTS_MAX = 4 * ELECTION_TICKS;
 
-/** Without ticks and proposals, a group must stop sending within this many rounds and messages. */
+/**
+ * Without ticks and proposals, a group must stop sending messages within this many delivery rounds and this many
+ * messages.
+ */
 const ROUNDS_MAX = 2_000;
 const MESSAGES_MAX = 20_000;
 
@@ -179,7 +185,10 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     }
   }
 
-  /** @param before the number of messages that had been sent before the first round */
+  /**
+   * Fails the test if the nodes keep sending messages beyond `ROUNDS_MAX` or `MESSAGES_MAX`.
+   * @param before the number of messages that had been sent before the first delivery round
+   */
   private checkEnds(rounds: number, before: number): void {
     const count = this.sent.length - before;
     if (rounds !== ROUNDS_MAX && count <= MESSAGES_MAX) return;

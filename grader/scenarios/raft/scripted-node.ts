@@ -23,7 +23,8 @@ import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 import { ELECTION_TICKS } from './scripted-group';
 
 /**
- * The solution's code, in a store of its own. The objects that the test creates with it appear in reports as actors.
+ * The solution's code, loaded in its own simulated store. Reports show each object that the test creates with this code
+ * as a separate participant.
  */
 export class ScriptedCode implements ModuleScope {
   private subjects = 0;
@@ -43,7 +44,10 @@ export class ScriptedCode implements ModuleScope {
     return this.store.service!.load<Exports>(name);
   }
 
-  /** Returns the report notes for an object that the test creates. `name` identifies the object in messages. */
+  /**
+   * Returns a recorder that adds the calls and state of an object that the test creates to the failure report. `name`
+   * identifies the object in messages.
+   */
   subject(name: string): SubjectNotes {
     return new SubjectNotes(this.simulation, `${this.store.actor}, subject ${++this.subjects}`, name);
   }

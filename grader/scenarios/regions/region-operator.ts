@@ -64,7 +64,10 @@ export class RegionOperator {
     await this.orders.send(this.storeFor(region, number), region, order);
   }
 
-  /** Stores rely on ascending peer ids. If a real scheduler adds peers too, all ids must therefore come from it. */
+  /**
+   * Adds a peer with an id allocated by the scheduler. Stores rely on ascending peer ids, so if a real scheduler adds
+   * peers too, all ids must come from it.
+   */
   private async addWithIdOfScheduler(region: Region, storeId: number, number: number): Promise<void> {
     const scheduler = this.group.replicated!.clientFor(this.orders.client);
     const id = await scheduler.allocateId().catch(ifUnknown(undefined));

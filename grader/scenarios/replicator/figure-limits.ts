@@ -14,8 +14,8 @@ export interface FigureLimit {
   readonly figure: FigureName;
   readonly max: number;
   /**
-   * The metric's value for the lab page's naive solution, which handles commands one at a time. `reference` is the
-   * value for the reference solution.
+   * The metric's value for the naive solution in the lab instructions, which handles commands one at a time.
+   * `reference` is the value for the reference solution.
    */
   readonly naive: number;
   readonly reference: number;

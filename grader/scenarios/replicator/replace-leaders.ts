@@ -14,11 +14,14 @@ import { CmdType } from '#kit/wire/raft-command';
 
 const REPLACEMENTS = purpose('replicators: replaced leaders');
 
-/** Two rounds, so that a store whose entries were replaced in the first can lead in the second. */
+/**
+ * How many times the leader is replaced. With two times, a store whose entries were overwritten the first time can be
+ * the leader the second time.
+ */
 const ROUNDS = 2;
 /**
- * More commands than the next two leaders append, so that the old leader's log becomes shorter when its entries are
- * replaced.
+ * The number of commands that the old leader accepts but cannot commit. It is more than the next two leaders append, so
+ * that the old leader's log becomes shorter when its entries are replaced.
  */
 const LOST_COMMANDS = 8;
 /** The pause between two commands, and a wait that covers several heartbeats, in virtual milliseconds. */

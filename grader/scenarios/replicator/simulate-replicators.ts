@@ -36,7 +36,7 @@ export interface ReplicatorSimulation {
   readonly untilMs: number;
   /** The maximum duration of a fault, in virtual milliseconds. Default: a third of `untilMs`. */
   readonly longestFaultMs?: number;
-  /** Whether `replaceLeaders` follows the random faults. Default: false. */
+  /** Whether to run the scenario `replaceLeaders` after the random faults. Default: false. */
   readonly replacesLeaders?: boolean;
 }
 

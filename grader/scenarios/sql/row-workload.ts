@@ -14,8 +14,8 @@ import { neighbouringTables } from './neighbouring-tables';
 const WRITES = purpose('sql: writes of a client');
 
 /**
- * The first of the client ids that identify these transactions for shrinking, which can remove them. No other client
- * uses these ids.
+ * The first client id of this workload. Shrinking identifies a transaction by client id and number in order to remove
+ * it, so no other client may use these ids.
  */
 const FIRST_CLIENT = 2_000;
 
@@ -28,7 +28,10 @@ const TRANSACTIONS_MAX = 100_000;
  */
 export const ROW_IDS = [0, 1, 0x80, 0x81, 0xff, 0x100, 0xff00, 0xfffe, 0xffff];
 
-/** Column values. The index keys of the last two can be equal when decoded as text. */
+/**
+ * The values of the indexed column. The index keys of 128 and 129 can be equal if a solution wrongly decodes them as
+ * text.
+ */
 const VALUES = [null, 0, 128, 129];
 
 export interface RowWorkloadOptions {

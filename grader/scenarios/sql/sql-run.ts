@@ -15,7 +15,7 @@ export async function startSql(context: ScenarioContext, ...times: readonly Part
   return new SqlRun(context, await SqlCluster.start(context, { scheduler, times }));
 }
 
-/** Scripted writes on SQL nodes. */
+/** Helpers with which a test writes rows and checks the index on the SQL nodes of a cluster. */
 export class SqlRun {
   constructor(
     private readonly context: ScenarioContext,

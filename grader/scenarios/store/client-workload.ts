@@ -63,7 +63,7 @@ export interface ClientWorkloadOptions {
 /** A client that the workload can use. */
 export type WorkloadClient = Pick<StoreClient, 'id' | 'get' | 'put' | 'delete' | 'scan'>;
 
-/** The stores that the workload uses if they are not a `StoreGroup`. */
+/** The interface through which the workload uses a cluster that is not a `StoreGroup`. */
 export interface OtherStores {
   newClient(): WorkloadClient;
   describe(): string;

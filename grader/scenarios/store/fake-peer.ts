@@ -25,11 +25,11 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
   readonly sent: Message[] = [];
   /** Is called at each message that is sent. */
   onSend: (message: Message) => void = () => undefined;
-  /** Stands in for the check of lab3b that decides whether a command may take effect. */
+  /** A stub for `checkApply`, which lab3b implements. It returns an error if a command must not take effect. */
   onCheck: (command: RaftCmdRequest) => RegionError | undefined = () => undefined;
   /** Is called while a snapshot is installed. */
   onInstall: () => void = () => undefined;
-  /** Stands in for the later part that applies admin commands. */
+  /** A stub for `applyAdmin`, which applies admin commands and is implemented in later labs. */
   onAdmin: (entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]) => AppliedAdmin = () => {
     assert(false, 'applyAdmin was called, but no admin command was proposed');
   };

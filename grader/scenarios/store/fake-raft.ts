@@ -72,7 +72,8 @@ export class FakeRaft implements PeerRaft {
   }
 
   /**
-   * The snapshot of a leader replaces the log up to `last`. Here, entries without data represent the discarded ones.
+   * Simulates receiving a leader's snapshot, which replaces the log up to `last`. Entries without data are placeholders
+   * for the discarded ones.
    */
   restore(leader: number, term: number, last: { readonly index: number; readonly term: number }): void {
     this.follow(leader, term);

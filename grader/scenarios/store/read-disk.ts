@@ -93,7 +93,10 @@ export function printEntriesOf(tree: MemTree, regionId: number): string {
 
 const ENTRIES_MAX = 20;
 
-/** Each record of a region by its name, so that two disks can be compared and a message can name the difference. */
+/**
+ * Formats each record of a region, keyed by the record's name, so that two disks can be compared and a message can name
+ * the difference.
+ */
 export function printRecords(tree: MemTree, regionId: number): Readonly<Record<string, string>> {
   const { raftState, applyState } = readRegion(tree, regionId);
   const { appliedIndex, truncatedIndex, truncatedTerm } = applyState;

@@ -32,7 +32,7 @@ export class RecordedEngine implements Engine {
     const write = { batch: ownBatch(batch), sync };
     this.writes.push(write);
     await this.engine.write(write.batch, { sync });
-    // The write has taken effect, but the caller cannot know that.
+    // Inject the error after the write has taken effect. The caller cannot know whether it has.
     if (this.failing?.which(write) === true) throw this.failing.error;
     this.onWritten();
   }

@@ -11,8 +11,8 @@ import type { FakeCallback } from './fake-callback';
 import type { FakePeer } from './fake-peer';
 
 /**
- * Records for reports how a test uses a scripted store: each fake peer has a lane, with its calls, their effects and
- * its state.
+ * Records for failure reports how a test uses a scripted store. Each fake peer has a lane in the report's timeline,
+ * with its calls, their effects and its state.
  */
 export class ScriptedStoreNotes {
   private readonly lanes = new Map<FakePeer, SubjectNotes>();

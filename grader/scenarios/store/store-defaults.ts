@@ -9,7 +9,8 @@ export const STORE_DEFAULTS = {
 } satisfies Partial<TestDefinition>;
 
 /**
- * A scripted test calls the functions of the solution on fake peers. Only the latency of the disk depends on the seed.
+ * Defaults for tests that call the solution's functions on fake peers. They need few seeds, because only the disk
+ * latency depends on the seed.
  */
 export const SCRIPTED_DEFAULTS = { ...STORE_DEFAULTS, seeds: 2, recordsName: true } satisfies Partial<TestDefinition>;
 

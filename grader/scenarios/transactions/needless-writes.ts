@@ -16,7 +16,7 @@ export function needlessWrites(before: MemTree, after: MemTree): readonly string
     const cursor = before.cursor(cf);
     for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) {
       const value = after.shared(cf, entry.key);
-      // The two versions of the disk share the same array for a value unless a batch has written it.
+      // If no batch has written a value, both versions of the disk hold the same array object for it.
       if (value === before.shared(cf, entry.key)) kept++;
       else if (value !== undefined && equalBytes(value, entry.value))
         again.push(`written again, unchanged: ${describeRecord(cf, entry.key, entry.value)}`);

@@ -14,7 +14,10 @@ import type { Region } from '#kit/wire/meta';
 /** The stores that hold the peers of the initial regions. Stores that do not exist are skipped. */
 const FOUNDERS = [1, 2, 3];
 
-/** A pseudo client id under which shrinking can remove region bounds, as it removes a client's operations. */
+/**
+ * A pseudo client id. Each region bound counts as an operation of this client, so that shrinking can remove bounds from
+ * a failing run.
+ */
 const REGION_BOUNDS = 1_000;
 
 /** A short lock TTL, so that the locks of crashed clients do not block a short run for long. */

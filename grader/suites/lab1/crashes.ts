@@ -120,7 +120,10 @@ class SingleWriter {
     this.possible = [found];
   }
 
-  /** The property that a wrong value violates. It is durability only if the store has crashed since the last write. */
+  /**
+   * The property to report if a read returns a wrong value. It is durability only if the store has crashed since the
+   * last write.
+   */
   private get property(): Property {
     if (this.store.incarnations !== this.writtenIn) return 'durability';
     return this.possible.some(({ value }) => value !== undefined) ? 'last put' : 'delete';

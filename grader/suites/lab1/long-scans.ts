@@ -63,7 +63,10 @@ function isNotStarted(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'NotStarted';
 }
 
-/** Puts `round n` to every `stride`-th key, and to keys of another column family in between. */
+/**
+ * Builds a batch that writes the value `round <number>` to every `stride`-th key. Unless `stride` is 1, each of these
+ * puts is followed by filler puts in another column family.
+ */
 function round(number: number, stride: number): WriteBatch {
   const value = bytesOf(`round ${number}`);
   const put = (cf: string, key: string): WriteOperation => ({ type: 'put', cf, key: bytesOf(key), value });

@@ -71,7 +71,7 @@ async function ignoresNonMembers(context: ScenarioContext): Promise<void> {
   respond(group, 2);
   respond(group, 3);
   expectRole(group, 'leader', 'of members 1 to 5 with votes of 1, 2 and 3');
-  // A removed member may still respond.
+  // Responses from a non-member must not disturb the leader. They can come from a removed member.
   group.step(1, heartbeatResponse({ from: 99, to: 1, term: group.status(1).term }));
   respond(group, 99);
   expectRole(

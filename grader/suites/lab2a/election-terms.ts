@@ -20,7 +20,10 @@ import { groupWith, ROLES } from './roles';
 
 const PROPERTY = 'terms';
 
-/** The message types of part 2aa, plus one type of part 2ab. Only the term of that last message matters here. */
+/**
+ * Builders for each message type of part 2aa, and for the append response of part 2ab. Only the term of the append
+ * response matters here.
+ */
 const MESSAGES: readonly ((envelope: Envelope) => Message)[] = [
   (envelope) => voteRequest(envelope),
   (envelope) => vote(envelope),
@@ -46,7 +49,7 @@ async function followsHigherTerm(
   role: Role,
   make: (envelope: Envelope) => Message,
 ): Promise<void> {
-  // This also holds with `checkQuorum`: a leader has no lease during which it could ignore later terms.
+  // A node adopts a later term even with `checkQuorum`: a leader has no lease during which it could ignore later terms.
   const group = await groupWith(context, role, { size: 3, replicates: false, checkQuorum: true });
   const message = make({ from: 3, to: 1, term: group.status(1).term + 3 });
   group.step(1, message);

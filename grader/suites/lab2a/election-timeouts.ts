@@ -74,7 +74,7 @@ async function candidatesToo(context: ScenarioContext): Promise<void> {
       PROPERTY,
       () => `Expected a candidate without responses to request votes again within ${ticks} ticks, found no request.`,
     );
-    // With pre-vote, the node does not enter a new term, so there is nothing more to check.
+    // If the term is unchanged, the solution uses pre-vote, and there is nothing more to check.
     if (group.status(1).term === term) return;
     expectInRange(ticks, 'a candidate without responses');
     all.push(ticks);

@@ -3,7 +3,10 @@ import { type ExploredGroup, NO_INPUTS, explore } from '#grader/scenarios/raft/e
 
 const REFERENCES = 'Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm (2014)';
 
-/** tests/grader/two-sided.acceptance.test.ts records how many states the reference reaches in each exploration. */
+/**
+ * The groups and bounds for the exhaustive exploration of elections. tests/grader/two-sided.acceptance.test.ts records
+ * how many states the reference reaches in each.
+ */
 export const EXPLORED_ELECTIONS: readonly ExploredGroup[] = [
   { replicates: false, led: false, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 2, duplicates: 1, restarts: 1 } },
   { replicates: false, led: false, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 3, restarts: 1 } },

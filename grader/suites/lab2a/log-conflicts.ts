@@ -16,12 +16,12 @@ const PROPERTY = 'log matching';
 /** An append to node 3, and the expected result. */
 interface Step {
   readonly what: string;
-  /** Node 1 leads term 1, node 2 term 2. */
+  /** The term of the append, which also identifies the sender: node 1 leads term 1, and node 2 leads term 2. */
   readonly term: 1 | 2;
   /** Index and term of the previous entry. */
   readonly after: readonly [number, number];
   readonly terms: readonly number[];
-  /** The index in the response; `undefined`: rejected. */
+  /** The match index expected in the response; `undefined` if the append must be rejected. */
   readonly matches: number | undefined;
   readonly lastIndex: number;
 }
@@ -90,7 +90,8 @@ export const conflicts = gradedTest('lab2ab', 'conflicts', {
 });
 
 function append(group: ScriptedGroup, { what, term, after: [index, logTerm], terms, matches, lastIndex }: Step): void {
-  // Entry 1 is the same in the logs of both leaders.
+  // Mark the data of entries from leader 2, so that they differ from those of leader 1. Only entry 1 is the same in
+  // both logs.
   const entries = entriesOf(terms, index + 1, term === 2 ? ' of 2' : '');
   const responses = group.responsesTo(3, appendMessage({ from: term, to: 3, term }, { index, logTerm, entries }));
   const response = responses.find(({ msgType, to }) => msgType === MessageType.MsgAppendResponse && to === term);

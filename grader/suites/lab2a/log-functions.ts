@@ -125,7 +125,7 @@ class LogCalls {
       (same.at(-1)?.term ?? term) + this.draw(2),
       next > model.committed ? this.draw(4) : 0,
     );
-    // Index and term identify an entry.
+    // If the log already has an entry with the same index and term, reuse its data: in Raft such entries are identical.
     const entries = [...same, ...others].map((entry) => ({ ...(model.find(entry) ?? entry) }));
     this.begin(`maybeAppend of ${print(entries)} after ${index}@${term}`, 'appends');
     this.keep('passed to maybeAppend', entries);
@@ -191,7 +191,8 @@ class LogCalls {
     const found = { snapshotIndex, snapshotTerm, entries: print(entries), committed, applied, stable };
     const property = this.property;
     for (const [field, expected] of Object.entries(this.model.describe())) {
-      // An entry that an append replaces must be persisted again.
+      // An entry that an append replaces must be persisted again, so a wrong `stable` index after an append violates
+      // log matching.
       this.property = field === 'stable' && property === 'appends' ? 'log matching' : property;
       this.expectEqual(found[field as keyof typeof found], expected, `${field} of the log`);
     }

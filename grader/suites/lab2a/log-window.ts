@@ -94,7 +94,7 @@ function compacts(log: LogModule): void {
   compactsAll(log);
 }
 
-/** The whole log is compacted, and then appended to. */
+/** Compacts the whole log, and then appends entries to it. */
 function compactsAll(log: LogModule): void {
   const state: LogState = {
     snapshotIndex: 0,
@@ -141,8 +141,8 @@ function resets(log: LogModule): void {
 }
 
 /**
- * Checks backtracking in a compacted log. If the term of the snapshot's last entry is too high to match, only a
- * compacted entry can match.
+ * Checks conflict hints in a compacted log. If even the last compacted entry has too high a term to match the other
+ * log, the hint must point before that entry.
  */
 function backtracks(log: LogModule): void {
   const state: LogState = {

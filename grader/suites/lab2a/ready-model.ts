@@ -2,7 +2,10 @@ import type { Ready } from '#kit/raft/ready';
 import type { RaftStatus } from '#kit/raft/state';
 import type { Entry, HardState } from '#kit/wire/raft';
 
-/** A model of the readies of a follower (figure 2, "persistent state", and the section "Ready" of the page). */
+/**
+ * A model of the readies of a follower. See "persistent state" in figure 2 of the Raft paper, and the section "Ready"
+ * of the lab instructions.
+ */
 export class ReadyModel {
   log: Entry[] = [];
   /** The durable state. */

@@ -15,8 +15,8 @@ import { READY_TEST, entries, expectEntries as expectEntriesOf } from './ready-e
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 
 /**
- * These tests start from the state after lab2c has received a snapshot at this index: the snapshot is pending, and the
- * log begins after it.
+ * The index of the snapshot. These tests start as if the code of lab2c had just received it: the snapshot is pending,
+ * and the log begins after it.
  */
 const INDEX = 10;
 const TERM = 3;

@@ -18,7 +18,7 @@ const COMMON = repeated(1, 10);
 
 interface Logs {
   readonly what: string;
-  /** The terms of the entries. */
+  /** The terms of the entries in the follower's log and in the leader's log. */
   readonly follower: readonly number[];
   readonly leader: readonly number[];
 }

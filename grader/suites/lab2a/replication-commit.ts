@@ -101,7 +101,10 @@ async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Messages to and from one follower per entry: the append and its response, and the same for the commit index. */
+/**
+ * The number of messages between the leader and one follower per entry: an append with the entry, an append with the
+ * new commit index, and a response to each.
+ */
 const MESSAGES_PER_ENTRY = 4;
 
 const PROPOSALS = 50;
@@ -141,7 +144,10 @@ async function learnByAppend(context: ScenarioContext, size: number): Promise<vo
   expectLearned(group, index, 'the next entry');
 }
 
-/** No message is lost, so without a tick all nodes receive the entry, and the leader commits it. */
+/**
+ * Proposes an entry and delivers all messages. Checks that all nodes receive the entry and the leader commits it,
+ * without any tick.
+ */
 async function proposed(group: ScriptedGroup, text: string): Promise<number> {
   const { index } = group.propose(1, bytesOf(text));
   const before = group.status(1).commit;

@@ -29,7 +29,7 @@ async function partC(context: ScenarioContext): Promise<ScriptedGroup> {
     const terms = id === 1 ? [1, 2] : id === 5 ? [1, 3] : [1];
     return storageWith(terms, { term: id <= 2 ? 2 : 3, commit: 1 });
   };
-  // An entry with data fills an append, so that the entry of term 2 is sent without the entry of term 4.
+  // Limit each append to one entry with data, so that the entry of term 2 is sent without the entry of term 4.
   const group = await ScriptedGroup.start(context, { size: 5, maxAppendBytes: 1, storage });
   group.isDropped = (message) => [message.from, message.to].includes(5) || isDroppedInPartC(group, message);
   await group.elect(1);
@@ -46,15 +46,18 @@ async function partC(context: ScenarioContext): Promise<ScriptedGroup> {
 }
 
 /**
- * Drops all appends to S4. The other nodes receive entries of the leader's own term only in appends that they will
- * reject.
+ * Whether to drop a message to produce figure 8 (c). All appends to S4 are dropped. An append with an entry of the
+ * leader's own term is dropped too, unless the receiver's log is too short to accept it.
  */
 function isDroppedInPartC(group: ScriptedGroup, { msgType, to, index, entries, term }: Message): boolean {
   if (msgType !== MessageType.MsgAppend) return false;
   return to === 4 || (entries.some((entry) => entry.term === term) && group.status(to).lastIndex >= index);
 }
 
-/** Figure 8 (c) and (d). */
+/**
+ * Figure 8 (c) and (d) of the Raft paper: the entry of term 2 is on a majority but must not be committed, because it
+ * can still be overwritten.
+ */
 async function overwritten(context: ScenarioContext): Promise<void> {
   const group = await partC(context);
   for (const id of [1, 2, 3, 4]) {

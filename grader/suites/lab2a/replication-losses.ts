@@ -82,7 +82,8 @@ async function leaderAgainProbes(context: ScenarioContext): Promise<void> {
   await group.elect(3);
   await group.elect(1);
   await group.run(3 * HEARTBEAT_TICKS, [1]);
-  // Elect node 2 last and then isolate it. With pre-vote, a reachable leader would refuse its vote.
+  // Make node 2 the leader and then isolate it, so that node 1 can be elected again. With pre-vote, a reachable leader
+  // would refuse to vote for node 1.
   await group.elect(2);
   group.isolate(2);
   const before = group.sent.length;
@@ -251,8 +252,8 @@ async function oldRefusalIsIgnored(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A rejection at `match` has a conflict hint that points to earlier entries. The leader must not resend entries that
- * node 2 has acknowledged.
+ * The leader receives a stale rejection at node 2's match index, whose conflict hint points to earlier entries. It must
+ * not resend entries that node 2 has acknowledged.
  */
 async function refusalOfEarlierTerm(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, storage: () => storageWith([1, 1, 1]), ...ONE_ENTRY });

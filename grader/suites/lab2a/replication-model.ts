@@ -59,7 +59,7 @@ export class FollowerModel {
   commit = 0;
   /** The follower's log before the last message, for failure messages: `1@1 2@1 3@4`. */
   before = '';
-  /** Whether the last message showed that its last entry conflicts. */
+  /** Whether the last message showed that the follower's last entry conflicts with the leader's log. */
   private isLastInConflict = false;
 
   constructor(log: readonly Entry[]) {
@@ -98,7 +98,10 @@ export class FollowerModel {
     this.commit = Math.max(this.commit, index);
   }
 
-  /** A follower may remove an entry as soon as it knows that it conflicts. */
+  /**
+   * Removes the conflicting last entry from the model if the real follower has removed it. A follower may do so as soon
+   * as it knows of the conflict.
+   */
   mayHaveRemovedConflict(lastIndex: number): void {
     if (this.isLastInConflict && lastIndex === this.terms.length - 1) this.terms.pop();
   }

@@ -73,7 +73,7 @@ function rejection(group: ScriptedGroup, from: number, index: number): Message {
 
 interface LateResponse {
   readonly what: string;
-  /** The response of node 2, which has acknowledged `last`. */
+  /** Builds the late response of node 2. `last` is the index that node 2 has already acknowledged. */
   readonly make: (group: ScriptedGroup, last: number) => Message;
 }
 

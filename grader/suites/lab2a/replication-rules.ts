@@ -262,7 +262,7 @@ class ReplicationRun {
     );
   }
 
-  /** From now on, no message is lost. */
+  /** Stops losing messages, and checks that all nodes receive and commit the leader's whole log. */
   async converge(): Promise<void> {
     const { group, leader } = this;
     const last = leader.log.length;

@@ -53,7 +53,9 @@ function simulated(
   });
 }
 
-/** Waits until the entry is committed on every node and, with `ready`, applied. */
+/**
+ * Waits until the entry is committed on every node. If the group's nodes apply entries, also waits until it is applied.
+ */
 async function expectEverywhere(
   { context, group }: RaftSimulation,
   { index, term }: { index: number; term: number },

@@ -38,7 +38,7 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
     const commands = COMMANDS.map((command) => new Command(store, peer, command));
     // Handle the ready, so that these entries are sent. A later read then cannot share one of them.
     await store.handle(peer);
-    // When the entries are applied, the node is in a later term, in which another leader replaced the last read.
+    // Propose one more read. A leader of a later term overwrites its entry before the entries are applied.
     const lost = new Command(store, peer, {
       what: 'A read whose entry was replaced',
       request: readRequest(),

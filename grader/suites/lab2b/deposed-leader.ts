@@ -117,8 +117,8 @@ async function lostBeforeItsIndex(store: ScriptedStore): Promise<void> {
 }
 
 /**
- * A command of a later term has a lower index than two pending commands. It must be answered when the entry at its
- * index is applied.
+ * A command proposed in a later term gets a lower index than two earlier commands that are still pending. It must be
+ * answered as soon as the entry at its index is applied, without waiting for those two.
  */
 async function lostBehindOthersThatWait(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(5);

@@ -69,8 +69,8 @@ async function failsOnce(store: ScriptedStore, what: string, which: (write: Reco
     APPLIED_STATE,
   );
   await store.handle(peer);
-  // The failing apply batch contains the command of entry 1, and also shows that the command at index 2 was
-  // overwritten.
+  // Let another leader overwrite entry 2. The apply batch that fails then decides both commands: the first succeeded,
+  // and the second was lost.
   peer.raft.follow(peer.on(2), 2, [makeEntry(2, 2)]);
   peer.raft.commit();
   let failedAt = 0;

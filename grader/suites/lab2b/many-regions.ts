@@ -15,7 +15,10 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 const PROPERTY = 'group commit';
 const REGIONS = 50;
-/** Enough regions, and messages per region, to exceed any limit that a solution is likely to have for one round. */
+/**
+ * Enough regions, and messages per region, to exceed any limit that a solution is likely to have for one call of
+ * `handleReadies`.
+ */
 const MANY = 1_100;
 
 /** One region and the callbacks of its two commands. */
@@ -110,8 +113,8 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
 }
 
 /**
- * One round must handle all readies completely, because the next ready does not repeat their content. The last region
- * has many messages; the others have one each.
+ * One call of `handleReadies` must handle all readies completely, because the next ready does not repeat their content.
+ * The last region has many messages; the others have one each.
  */
 async function handleMany(store: ScriptedStore): Promise<void> {
   const peers = Array.from({ length: MANY }, (_, i) => new FakePeer(i + 1));
@@ -143,8 +146,8 @@ async function handleMany(store: ScriptedStore): Promise<void> {
 }
 
 /**
- * The Raft node does not wait for a write. Messages and proposals that it accepts during a write belong to the next
- * round, not to this ready.
+ * The Raft node keeps running during a disk write. Messages and proposals that it accepts meanwhile belong to the next
+ * ready, not to the one being written.
  */
 async function proposeDuringWrites(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);

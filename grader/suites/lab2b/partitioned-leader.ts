@@ -22,7 +22,10 @@ const MAJORITY_CLIENTS = [4, 5];
 const STORES = [3, 5] as const;
 
 const BEFORE_MS = 500;
-/** Some leaders step down before the partition ends, others do not. */
+/**
+ * The range of the partition's duration. It is wide enough that the leader steps down before the partition ends in some
+ * runs, but not in all.
+ */
 const PARTITION_MIN_MS = 300;
 const PARTITION_MAX_MS = 2_000;
 

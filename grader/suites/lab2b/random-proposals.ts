@@ -25,7 +25,10 @@ interface Proposed {
   decidedBy: Entry | undefined;
 }
 
-/** After each round, each command has exactly the answer that the model gives. At the end, all commands are decided. */
+/**
+ * Runs random steps, and checks after each round of readies that every command has exactly the answer that the model
+ * gives. At the end, all commands must be answered.
+ */
 export async function answerLikeTheModel(context: ScenarioContext): Promise<void> {
   const run = new RandomProposals(context, await ScriptedStore.start(context));
   for (let step = 1; step <= STEPS; step++) await run.step(step);
@@ -103,7 +106,10 @@ class RandomProposals {
     ];
   }
 
-  /** Entries that were overwritten here, and that another store still had (figure 8). */
+  /**
+   * Chooses entries that were overwritten on this peer, but that another store still has and can commit as leader
+   * (figure 8 of the Raft paper).
+   */
   private oldEntries(how: (bound: number) => number): readonly Entry[] {
     const { entries, hardState } = this.peer.raft;
     const { commit } = hardState;

@@ -72,7 +72,9 @@ export const allFaults = linearizabilityTest('everything', {
   coveragePoints: ['a store crashed', 'a node restarted', 'a leader was deposed', 'an outcome was unknown'],
 });
 
-/** Longer than a run, so that most faults are still in effect when everything heals. */
+/**
+ * The maximum duration of a fault. It is longer than a run, so that most faults last until the test ends all faults.
+ */
 const LONG_FAULT_MS = 6_000;
 
 export const answersAfterHealing = gradedTest('lab2b', 'answers-after-healing', {

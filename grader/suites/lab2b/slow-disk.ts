@@ -16,7 +16,7 @@ const PUTS = 10;
 const SLOW_DISK_FACTOR = 100;
 /** The maximum ratio between the durations with and without the slow disk. Random variation stays below it. */
 const DURATION_RATIO_MAX = 3;
-/** About twenty syncs of the slow disk. */
+/** The time limit for the slow store to catch up. It allows about twenty syncs of its disk. */
 const CAUGHT_UP_WITHIN_MS = 4_000;
 
 export const slowDisk = gradedTest('lab2b', 'slow-disk', {
@@ -54,7 +54,10 @@ async function putAll(context: ScenarioContext, clients: readonly LeaderClient[]
   return Math.round((simulation.now - start) / MICROSECONDS_PER_MILLISECOND);
 }
 
-/** A shrunk run leaves out the same puts with and without the slow disk. */
+/**
+ * Sends one client's puts. If shrinking removes a put, it is skipped in both measurements, with and without the slow
+ * disk.
+ */
 async function putSome(context: ScenarioContext, client: LeaderClient, id: number): Promise<void> {
   for (let number = 1; number <= PUTS; number++)
     if (context.shouldRun(id, number)) await client.put(`client ${id}`, `${number}`);

@@ -59,8 +59,8 @@ export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follo
 });
 
 /**
- * A case of `snapshot-when-log-is-gone`: the appends in flight are lost, and the later entries, which did not fit into
- * the window, are compacted.
+ * Part of the test `snapshot-when-log-is-gone`. The appends in flight to a follower are lost, and the leader compacts
+ * later entries that it has not sent yet, so it must send a snapshot.
  */
 export async function snapshotReplacesAppends(context: ScenarioContext): Promise<void> {
   const options = { sendsSnapshots: true, maxInflightAppends: WINDOW, maxAppendBytes: 1 };
@@ -73,7 +73,7 @@ export async function snapshotReplacesAppends(context: ScenarioContext): Promise
   applyAndCompact(group);
   const snapshots = (): number =>
     group.sent.filter(({ msgType, to }) => msgType === MessageType.MsgSnapshot && to === SLOW).length;
-  // A leader may wait until no append is in flight any more.
+  // Allow several heartbeats for the first snapshot: a leader may wait until no append is in flight.
   for (let tick = 0; tick < (WINDOW + 2) * HEARTBEAT_TICKS && snapshots() === 0; tick++) await group.run(1, [1]);
   const first = snapshots();
   await group.run((1 + AGAIN) * HEARTBEAT_TICKS, [1]);

@@ -136,7 +136,10 @@ export const crashWhileInstalling = awayTest('crash-while-installing', {
   },
 });
 
-/** Longer than the election of another leader, and shorter than the time limit of a transfer. */
+/**
+ * The delay of the old leader's messages. It is longer than the election of another leader, and shorter than the time
+ * limit of a snapshot transfer.
+ */
 const DELAY_MS = 1_600;
 
 export const twoLeaders = awayTest('two-leaders', {

@@ -80,7 +80,7 @@ class Installation {
     private readonly fields: SnapshotFields,
   ) {
     const store = (this.store = context.store((interfaces, code) => this.boot(interfaces, code)));
-    // A report shows only the last installation.
+    // Register this store as an object under test, so that a failure report shows only the last installation.
     context.simulation.note(store.actor, 'subject', () => ({ name: store.actor, kind: 'store' }));
   }
 

@@ -121,7 +121,8 @@ function expectRecords(tree: MemTree, peer: Peer, { index, term }: SnapshotField
     'the truncated entry': `${index}@${term}`,
     'the last entry in RaftLocalState': `${index}@${term}`,
     'the entries': 'none',
-    // This is still the old hard state. The new one comes with the ready that contains the snapshot.
+    // The disk must still have the old hard state. The new one is persisted later, with the ready that contains the
+    // snapshot.
     'term and vote in RaftLocalState': '3 and 2',
     'the region': printRegion(NEW_REGION),
   };

@@ -28,9 +28,9 @@ export class PendingProposals {
     };
     const first = peer.applyState.appliedIndex + 1;
     const earlier = Array.from({ length: Math.max(0, index - 2 - first) }, (_, i) => first + i);
-    // The first proposal is lost. Its index is higher than those of later proposals, because this peer's log was
-    // truncated after it was made. The snapshot may include the next three proposals, even the one from an earlier
-    // term: only the snapshot's last entry is known to have `term`.
+    // The first proposal is certainly lost: this peer's log was truncated after it was made, which is why later
+    // proposals have lower indexes. The outcome of the next three is unknown, because the snapshot may include them.
+    // That holds even for the one from an earlier term, since only the snapshot's last entry is known to have `term`.
     this.pending = [
       pending(index + 2, term - 1),
       pending(index - 2, term - 1),

@@ -195,7 +195,10 @@ async function continuesAfterSnapshot(context: ScenarioContext, index: number): 
   expectEqualLogs(group, what);
 }
 
-/** The follower's log must end with the snapshot's entry, so that the next entries fit. */
+/**
+ * Checks that the follower's log ends at the snapshot's last entry and is committed up to it, so that the next append
+ * can follow.
+ */
 function expectRestored(
   group: ScriptedGroup,
   { index, term }: Pick<SnapshotMetadata, 'index' | 'term'>,

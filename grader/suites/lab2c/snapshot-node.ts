@@ -44,7 +44,7 @@ export class SnapshotNode extends ScriptedNode {
     this.check(this.log() === log, () => `${what}. Expected the log ${log}, found ${this.log()}.`);
   }
 
-  /** The last response to the leader says that the logs match up to `index`, the commit index. */
+  /** Checks that the node's last response to the leader acknowledges the log up to `index`, the node's commit index. */
   expectResponse(readies: readonly Ready[], index: number, what: string): void {
     const expected = `Expected a response to the leader that the log matches up to ${index}`;
     const response = messagesOf(readies).findLast(

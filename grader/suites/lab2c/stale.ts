@@ -10,7 +10,7 @@ import { SnapshotNode, installed, messagesOf } from './snapshot-node';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
 const PROPERTY = 'stale snapshots';
-/** The property that is violated if a snapshot has new entries. */
+/** The property to report if a node mishandles a snapshot that is not stale, i.e. that goes beyond its commit index. */
 const RECEIVING = 'receiving snapshots';
 
 /** Node 1's log. The entries up to 12 are committed and applied. */

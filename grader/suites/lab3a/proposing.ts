@@ -95,7 +95,8 @@ async function possibleChanges(context: ScenarioContext): Promise<void> {
   const next = [addNode(4), addNode(7), removeNode(7), removeNode(3)];
   const own = removeNode(1);
   for (const change of [first, ...next, own]) {
-    // The previous change has been applied, so it must not block this one.
+    // If one of the `next` changes is rejected, the likely cause is that the previous change still blocks it, although
+    // it was applied.
     const property = next.includes(change) ? 'one change at a time' : PROPERTY;
     const after = change === first ? '' : ', and has applied the change before this one';
     expectChangeAccepted(

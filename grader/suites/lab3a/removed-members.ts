@@ -11,7 +11,10 @@ import { MemberGroup } from '#grader/scenarios/raft/member-group';
 
 const PROPERTY = 'removed members';
 const CAMPAIGNS = 10;
-/** A last entry that makes a log at least as up to date as the log of every node. */
+/**
+ * The last log entry that the vote requests claim. It is so high that no node can refuse its vote because of the
+ * candidate's log.
+ */
 const LOG = { index: 1000, logTerm: 1000 };
 
 export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
@@ -50,7 +53,10 @@ async function keepsLeader(context: ScenarioContext): Promise<void> {
     );
 }
 
-/** Sends requests to the leader, and to a follower up to the last tick before the minimum election timeout. */
+/**
+ * Checks that vote requests of non-members are ignored by the leader, and by a follower that has heard from the leader
+ * within the minimum election timeout.
+ */
 async function requestsOfNonMember(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   const { term } = group.status(1);

@@ -28,7 +28,7 @@ export const tests: readonly GradedTest[] = [
   // Leadership transfer. The target's handling of MsgTimeoutNow comes first, because every transfer needs it.
   timeoutNow,
   transferring,
-  // This test comes early, because the tests of other targets rely on the transfer's timeout.
+  // This test comes before `transferTargets`, which relies on the transfer timeout that it checks.
   transferPauses,
   transferTargets,
   // This test follows the transfers, because it also starts elections with MsgTimeoutNow.

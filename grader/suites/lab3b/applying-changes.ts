@@ -213,7 +213,7 @@ async function afterSplit(context: ScenarioContext): Promise<void> {
   const peer = await store.peer(makeRegion());
   await store.apply(peer, splitAt('g', 8)).finish();
   const [right, before] = [peer.startedRegions[0], peer.started[0]?.region];
-  // If the right half is missing, other tests report it.
+  // Skip the check if the split started no peer for the right half. Other tests report that.
   if (before === undefined) return;
   await store.apply(peer, addPeer(peerOf(7, 4))).finish();
   expectRegion(right, before, PROPERTY, 'A split created region 8, and then peer 74 was added to region 7. Region 8');

@@ -34,7 +34,8 @@ const CASES: readonly {
   },
   { early: { term: 60, vote: 83, commit: 0 }, expected: { term: 60, vote: 83 }, what: 'a vote in a higher term' },
   { early: { term: 60, vote: 0, commit: 0 }, expected: { term: 60, vote: 0 }, what: 'no vote in a higher term' },
-  // The right half can have added peers since the split, so the candidate need not be one of the peers 81 to 83.
+  // The vote can be for a peer other than 81 to 83, which the split creates: the right half may have added peers since
+  // the split.
   {
     early: { term: 3, vote: 95, commit: 0 },
     expected: { term: 5, vote: 0 },

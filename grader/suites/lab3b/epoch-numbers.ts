@@ -81,7 +81,10 @@ async function withoutEpoch(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Version 0 is compared like any other version. Only this test has a region with version 0. */
+/**
+ * Checks that a command without an epoch is accepted by a region whose version and confVer are 0. No other test has
+ * such a region.
+ */
 async function initialEpoch(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion({ version: 0, confVer: 0 });

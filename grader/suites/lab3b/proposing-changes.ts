@@ -182,7 +182,10 @@ async function refusedByRaft(context: ScenarioContext): Promise<void> {
   later.expectDone('its entry is applied');
 }
 
-/** A change is rejected during a leadership transfer. The next leader can make it, but is not known yet. */
+/**
+ * During a leadership transfer, a change of peers is rejected with `NotLeader`. The error names no leader, because the
+ * next one is not known yet.
+ */
 async function whileTransferring(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

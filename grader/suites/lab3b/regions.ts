@@ -13,10 +13,7 @@ export interface RegionOptions {
   readonly end?: Data;
   readonly version?: number;
   readonly confVer?: number;
-  /**
-   * The stores with a peer. The id of the peer on a store is ten times the region's id plus the store's id. Default 1
-   * to 3.
-   */
+  /** The stores that have a peer of the region. Default: 1 to 3. A peer's id is 10 * region id + store id. */
   readonly stores?: readonly number[];
 }
 

@@ -45,7 +45,7 @@ async function putAll(client: StoreClient, first: number, step: number): Promise
   for (let i = first; i < KEYS; i += step) await put(client, i);
 }
 
-/** Without faults, only a change of leader can leave an outcome unknown. */
+/** Retries a put until it is answered. Even without faults, a change of leader can leave its outcome unknown. */
 async function put(client: StoreClient, i: number): Promise<void> {
   while ((await client.put(keyOf(i), new Uint8Array(VALUE_BYTES).fill(i))).kind !== 'answered') continue;
 }

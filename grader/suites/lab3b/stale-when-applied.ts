@@ -42,7 +42,7 @@ function expectData(store: RegionStore, expected: string, when: string): void {
   check(found === expected, PROPERTY, () => `${when}. Expected the data ${expected}, found ${found}.`);
 }
 
-/** The region ends at the split key, and has the next version. */
+/** Returns the left half after a split at `endKey`: the same region with that end key and the next version. */
 function leftHalf(region: Region, endKey: Uint8Array): Region {
   const { confVer, version } = region.regionEpoch!;
   return { ...copyRegion(region), endKey, regionEpoch: { confVer, version: version + 1 } };

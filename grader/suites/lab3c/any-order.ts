@@ -56,8 +56,8 @@ const TWO_SPLITS: History = {
 };
 
 /**
- * Context for failure messages. Earlier tests have checked single heartbeats, so wrong counters after one heartbeat
- * must be state left over from another scheduler.
+ * The start of the failure message for wrong counters after the first heartbeat. Earlier tests have checked single
+ * heartbeats, so the cause must be module-level state left over from another scheduler instance.
  */
 const NEW = 'A scheduler has started with nothing in its `cluster`, after others that are loaded from the same files';
 

@@ -49,7 +49,10 @@ async function groups(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Only the role of the peer on the source store counts, not a pending peer on another store. */
+/**
+ * Regions are ranked only by the role of their peer on the source store. A pending peer on another store must not
+ * affect the choice.
+ */
 async function pendingElsewhere(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const led = { ...LED, pending: [2, 3] };

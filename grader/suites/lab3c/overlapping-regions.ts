@@ -23,7 +23,10 @@ const G = { id: 1, range: ['', 'g'], version: 2 } as const;
 const P = { id: 2, range: ['g', 'p'], version: 2, stores: [2, 3, 4] } as const;
 const Z = { id: 3, range: ['p', ''], version: 2, stores: [3, 4, 5] } as const;
 
-/** Handles a heartbeat, after which the scheduler knows these regions. */
+/**
+ * Starts a scheduler that knows the regions `known`, sends it the heartbeat `next`, and checks that it then knows
+ * exactly `expected`.
+ */
 async function after(
   context: ScenarioContext,
   known: readonly HeartbeatOptions[],

@@ -21,7 +21,8 @@ async function lowerVersion(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { range: ['', 'm'], version: 3, confVer: 3 });
   const why = 'its version is lower';
   cluster.expectRefused({ version: 2, confVer: 3, size: 99 }, PROPERTY, why);
-  // Raise one field at a time, so that a failure shows which field the solution relied on.
+  // These stale heartbeats look newer in other fields, such as the term or confVer. A failure shows which field the
+  // solution wrongly relied on.
   cluster.expectRefused({ version: 2, confVer: 3, term: 9 }, PROPERTY, why);
   cluster.expectRefused({ version: 2, confVer: 4, stores: [1, 2, 4] }, PROPERTY, why);
   cluster.expectRefused({ range: ['', 'm'], version: 1, confVer: 9, stores: [4, 5, 6], pending: [5] }, PROPERTY, why);

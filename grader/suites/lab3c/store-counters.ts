@@ -79,7 +79,10 @@ async function splitSizes(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** The replaced regions have peers on stores that the new one does not have. */
+/**
+ * A heartbeat replaces regions that had peers on other stores than the new region. The counters of those stores must be
+ * updated too.
+ */
 async function replacedRegions(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(
     context,

@@ -20,7 +20,7 @@ export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
     for (const base of [0n, LARGE]) {
       const versions = [
         ...committedPut('k', 'first', base + 3n, base + 5n),
-        // The transaction with the later start timestamp has written the earlier version.
+        // A second and a third version of the key. The third has an empty value.
         ...committedPut('k', 'second', base + 7n, base + 10n),
         ...committedPut('k', '', base + 11n, base + 12n),
       ];

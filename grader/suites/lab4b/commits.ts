@@ -131,7 +131,7 @@ export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
       lockedBy('d', 7n),
     ]);
     for (const key of ['a', 'b', 'c']) await region.expectCommit(commitOf(7n, 9n, key), [], 'repeated requests');
-    // The first attempt has committed some of the keys.
+    // A repeated commit must finish key "d", although the first attempt has already committed the other keys.
     const rest = [unlocked('d'), committed('d', WriteKind.Put, 7n, 9n)];
     await region.expectCommit(commitOf(7n, 9n, 'a', 'b', 'c', 'd'), rest, 'repeated requests');
   },

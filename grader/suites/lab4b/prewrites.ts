@@ -198,7 +198,8 @@ export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {
     const region = await CheckedRegion.start(context, records);
     const mutations = [put('a', 'v'), remove('b')];
     await region.expectPrewrite(prewriteOf(7n, mutations), [], 'repeated requests');
-    // Another attempt can have more keys, if a region was merged or the first attempt was split.
+    // A repeated prewrite can have more keys than the first attempt, if regions were merged in between or the first
+    // attempt was sent in several requests.
     const more = [lockedBy('c', 7n, { primary: 'a' }), storedValue('c', 'v', 7n)];
     await region.expectPrewrite(prewriteOf(7n, [...mutations, put('c', 'v')]), more, 'repeated requests');
     const done = await CheckedRegion.start(context, committedPut('a', 'v', 7n, 9n));

@@ -11,7 +11,7 @@ interface RandomTransaction {
   readonly mutations: readonly Mutation[];
 }
 
-/** How many transactions have requests at the same time. */
+/** The number of transactions that are in progress at the same time. */
 const OPEN = 4;
 
 /** Generates the requests of a few transactions on a few keys, including duplicated, late and reordered ones. */

@@ -21,7 +21,9 @@ export const committedStays = gradedTest('lab4c', 'committed-stays', {
   },
 });
 
-/** The rollback of transaction 20 must be refused. */
+/**
+ * Checks that a request to roll back transaction 20 on `keys` is refused. `before` holds the region's initial records.
+ */
 async function expectRefused(
   context: ScenarioContext,
   before: WriteBatch,

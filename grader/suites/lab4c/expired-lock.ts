@@ -51,7 +51,10 @@ async function logicalParts(context: ScenarioContext, startMs: number): Promise<
   await expectStatus(context, { startMs, ttlMs: 10, passedMs: 11, logical: [LAST, 0] });
 }
 
-/** The caller got its timestamp before the transaction started, and met the lock later. */
+/**
+ * The client that asks for the status got its timestamp before the lock's transaction started. The lock's age is then
+ * negative, and it must not count as expired.
+ */
 async function earlierCaller(context: ScenarioContext, startMs: number): Promise<void> {
   for (const passedMs of [-1, -999]) await expectStatus(context, { startMs, ttlMs: 10, passedMs });
   await expectStatus(context, { startMs, ttlMs: 10, passedMs: 0, logical: [LAST, 0] });

@@ -34,14 +34,20 @@ export const skewed: ExploredPair = {
   ],
 };
 
-/** The second region has two keys, which are locked and resolved together. */
+/**
+ * One transaction writes all keys, while the other reads them. The second region has two keys, which are locked and
+ * resolved together.
+ */
 export const readAndWrite: ExploredPair = {
   keys: [['x'], ['y', 'z']],
   before: { x: '1', y: '1', z: '1' },
   programs: [{ name: 'writes 2 to all keys', writes: () => ({ x: '2', y: '2', z: '2' }) }, readAll],
 };
 
-/** The scan must continue after the deleted key, and must see the lock of the new key, which is alone in its region. */
+/**
+ * One transaction deletes x and creates z, while the other scans all keys. The scan must continue past the deleted key,
+ * and must see the lock on z, although z's region has no other key.
+ */
 export const scanAndMove: ExploredPair = {
   keys: [['x', 'y'], ['z']],
   before: { x: '1', y: '1', z: null },

@@ -1,4 +1,7 @@
-/** tests/grader/two-sided.acceptance.test.ts records how many states the reference reaches with all disturbances. */
+/**
+ * tests/grader/two-sided.acceptance.test.ts records how many states the reference reaches when locks can also expire
+ * and requests can be duplicated.
+ */
 import type { TransactionExploration } from '#harness/exploration/transactions/explore-transactions';
 import type { Disturbances } from '#harness/exploration/transactions/group-steps';
 import { printPath } from '#harness/exploration/transactions/step';
@@ -11,8 +14,7 @@ import { DISTURBANCES, explorePair } from './explored-transactions';
 
 const [NOTHING] = DISTURBANCES as [Disturbances, Disturbances];
 
-// An exploration takes about a second of CPU time. The default limit counts real time, and is too short on a busy
-// machine.
+// The exports of modules, keyed by module name.
 type Modules = Readonly<Record<string, object>>;
 
 /** @param replaced buggy modules that replace those of the reference */
@@ -36,7 +38,8 @@ async function explore(
 test('the number of states equals a count by hand', async () => {
   const program = { name: 'reads x', writes: () => ({}) };
   const { states } = await explore({ programs: [program, program], keys: [['x']], before: { x: '1' } }, NOTHING);
-  // Each client has not started, has a timestamp, or has read x. If both have started, either can have the earlier
+  // Each client is in one of three states: not started, has a timestamp, or has read x. The sum counts the states in
+  // which neither, only the first, only the second, or both have started. If both have, either can have the earlier
   // timestamp.
   expect(states).toBe(1 + 2 + 2 + 2 * 2 * 2);
 });

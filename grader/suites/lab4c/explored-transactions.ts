@@ -21,7 +21,10 @@ import { regionRunner, regionWith } from './explored-regions';
 /** The state limit. The reference reaches fewer states: see tests/grader/two-sided.acceptance.test.ts. */
 const STATES_MAX = 50_000;
 
-/** The first exploration has no disturbances, because its failures are the easiest to understand. */
+/**
+ * The limits on lock expirations and duplicated requests in each exploration. The first allows none, because its
+ * failures are the easiest to understand.
+ */
 export const DISTURBANCES: readonly Disturbances[] = [
   { expirations: 0, copies: 0 },
   { expirations: 1, copies: 1 },

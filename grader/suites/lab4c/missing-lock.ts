@@ -19,7 +19,7 @@ const CASES: readonly (readonly [records: WriteBatch, why: string])[] = [
     [lockedBy('a', 30n), storedValue('a', 'a3', 30n)],
     'The lock of "a" belongs to transaction 30. It says nothing about transaction 20, and must stay.',
   ],
-  // A secondary key of the transaction.
+  // The transaction has locked only a secondary key.
   [
     [lockedBy('b', 20n, { primary: 'a' })],
     'Transaction 20 has locked "b", but not its primary key "a". Only the primary key decides.',

@@ -36,7 +36,7 @@ export const randomScans = gradedTest('lab4c', 'random-scans', {
   },
 });
 
-/** Up to three transactions that have ended, and sometimes a lock. */
+/** Draws the records of one key: those of up to three finished transactions, and sometimes a lock. */
 function randomHistory(draws: Draws, key: string): WriteBatch {
   const batch: WriteBatch[number][] = [];
   let now = 0;

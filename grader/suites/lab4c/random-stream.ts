@@ -47,7 +47,8 @@ class RandomRequest {
     private readonly transaction: number,
   ) {
     this.start = BigInt(10 * transaction);
-    // The last digit makes the commit timestamp unique. Some transactions commit after the next ones have started.
+    // Add the transaction's number, so that commit timestamps are unique. The middle term makes some transactions
+    // commit after the next ones have started.
     this.commit = BigInt(10 * transaction + 10 * (transaction % 3) + transaction);
   }
 

@@ -19,7 +19,7 @@ import type { ResolveLockRequest } from '#kit/wire/kvrpc';
 import { lockedKeys, resolveKeys } from './recovery-model';
 
 /**
- * Returns the expected writes of a resolve request, given which keys have lost the transaction's lock.
+ * Returns the model's result of a resolve request, restricted to the keys that the real request has unlocked.
  * @param after the data after the request's write
  */
 export function resolveWritten(before: RegionModel, after: MemTree, request: ResolveLockRequest): Executed {
