@@ -46,13 +46,17 @@ function callsIn(node: Node): readonly CallExpression[] {
 }
 
 /**
- * Returns the position that a stack frame reports for a call. In `storage.write(…)` it is that of the method's name.
+ * Returns the source position that a stack frame reports for a call. For `storage.write(…)`, this is the position of
+ * `write`.
  */
 function placeOf({ callee }: CallExpression): CodePlace {
   return (callee.type === 'MemberExpression' ? (callee as MemberExpression).property : callee).loc!.start;
 }
 
-/** @param around the nodes around the name of the function, the outermost first */
+/**
+ * Whether the result of a call is unused.
+ * @param around the syntax nodes that enclose the called function's name, the outermost first
+ */
 function isDropped(around: readonly Node[]): boolean {
   const call = around.findLastIndex(({ type }) => type === 'CallExpression');
   const user = around.slice(0, call).findLast(({ type }) => type !== 'UnaryExpression' && type !== 'ChainExpression');

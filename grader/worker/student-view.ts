@@ -19,7 +19,7 @@ export interface StudentViewOptions {
   readonly earlyAnswer?: EarlyAnswer | undefined;
   /** The stacks of the last interface calls of a run that did not end, or crashed; the last one first. */
   readonly lastCalls?: readonly string[];
-  /** See `lastCallOf`. */
+  /** A description of the test's last call to the solution, and of its result. See `lastCallOf`. */
   readonly lastCall?: string | undefined;
 }
 
@@ -53,8 +53,8 @@ export function studentView(message: string, options: StudentViewOptions): strin
 }
 
 /**
- * Locates the likely cause if given code threw because of a value from the solution: the solution's last call, or else
- * the test's last call to it.
+ * Returns a hint for an error that TypeKV's own code threw, probably because the solution gave it a wrong value. The
+ * hint names the test's last call to the solution or, if there is none, the last call that the solution made.
  */
 function nearestPlace({ solution, lastCalls = [], lastCall }: StudentViewOptions): string[] {
   if (lastCall !== undefined)
@@ -113,8 +113,9 @@ function missingAwait(early: EarlyAnswer | undefined, solution: readonly string[
 }
 
 /**
- * Returns the solution's lines that made the failed call whose error the message quotes. If the message quotes no
- * error, uses the run's last call, provided that this call failed and the solution hid the error.
+ * Finds the lines of the solution that made a failed interface call. It picks the call whose error is quoted in
+ * `message`. If no error is quoted, it picks the run's last call, provided that this call failed and the solution hid
+ * the error.
  */
 function callSite(message: string, refused: readonly RefusedCall[], solution: readonly string[]): string[] {
   const quoted = refused.find(({ error }) => quotes(message, error));

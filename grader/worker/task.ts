@@ -97,6 +97,6 @@ export interface ExplainedFailure extends Failure {
   readonly description: string;
   /** The events that a report shows. */
   readonly part: FailingPart;
-  /** See `countEvents`. */
+  /** The size of the shrunk run, in events as `countEvents` counts them. */
   readonly eventsShrunk: number;
 }

@@ -6,7 +6,7 @@ import { type StructuredPatch, applyPatch as applyDiff, parsePatch } from 'diff'
 
 import { awayFromRepositories, git } from './git';
 
-/** Text by path, relative to the project's root: `reference/lab1/raw-api.ts`. */
+/** The contents of files, keyed by their path relative to the project's root, such as `reference/lab1/raw-api.ts`. */
 export type Files = ReadonlyMap<string, string>;
 
 /** The lines above the first diff, with the empty line that ends them. */
@@ -14,7 +14,7 @@ function descriptionOf(patch: string): string {
   return patch.slice(0, patch.search(/^(?:diff|---) /m));
 }
 
-/** The paths that a patch changes, as they are before it. */
+/** The paths of the files that a patch changes. For a renamed file, this is the old path. */
 export function pathsOf(patch: string): readonly string[] {
   return [...patch.matchAll(/^diff --git a\/(\S+) b\/\S+$/gm)].map(([, path]) => path!);
 }

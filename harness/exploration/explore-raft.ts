@@ -80,7 +80,7 @@ class RaftSearch {
    * paired with.
    */
   private readonly compared: (Set<number> | undefined)[] = [];
-  /** The local states that lead to the initial state of the search. */
+  /** The node states on the path that leads to the start of the search, if the search starts with an elected leader. */
   private readonly prefix: LocalState[] = [];
   private failure: RaftExploration['failure'];
   /** The first violation that was found, even if the solution has caught it. */
@@ -188,7 +188,9 @@ class RaftSearch {
     return deliverable;
   }
 
-  /** The state after `input` happens to the `i`-th node. */
+  /**
+   * Gives `input` to the `i`-th node, checks the invariants, and adds the resulting state of the group to the search.
+   */
   private follow(group: readonly LocalState[], i: number, input: Input): void {
     if (this.failure !== undefined || this.hitLimit) return;
     let next: LocalState | undefined;

@@ -26,7 +26,7 @@ const OTHERS: WriteBatch = [
 
 const VALUES: WriteBatch = [storedValue('', 'first', 20n), storedValue('a', 'a2', 20n), storedValue('g', 'g2', 20n)];
 
-/** Transaction 20 has locked five keys, including the first and the last key of the region. */
+/** The five locks of transaction 20. The locked keys include the first and the last key of the region. */
 const LOCKS: WriteBatch = [
   lockedBy('', 20n, { primary: 'f' }),
   lockedBy('a', 20n, { primary: 'f' }),

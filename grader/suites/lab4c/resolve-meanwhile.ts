@@ -40,7 +40,10 @@ export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
 
 interface Meanwhile {
   readonly commitVersion: bigint;
-  /** The writes to "a" that another request makes in between. They remove the lock. */
+  /**
+   * The writes to key "a" that another request makes after the resolve request has read the locks. These writes remove
+   * the key's lock.
+   */
   readonly changes: WriteBatch;
   readonly why: string;
 }

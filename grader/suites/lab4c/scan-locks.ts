@@ -24,7 +24,7 @@ const LOCKS: WriteBatch = [
   committed('e', WriteKind.Delete, 3n, 4n),
   lockedBy('e', 12n, { kind: WriteKind.Lock }),
   ...committedPut('f', 'f1', 1n, 2n),
-  // The last key of the region, and no key has a record after it.
+  // The last key of the region has only a lock, and no column family has a record after it.
   lockedBy('g', 15n, { primary: 'b' }),
 ];
 
@@ -98,8 +98,8 @@ export const scanLocks = gradedTest('lab4c', 'scan-locks', {
 });
 
 /**
- * Every second key has only a lock, and the others have only a version. So the scan has to compare similar keys of two
- * column families.
+ * Scans keys that are easy to confuse. Every second key has only a lock, and the others have only a committed version,
+ * so the scan has to merge two column families in key order.
  */
 async function similarKeysInOrder(context: ScenarioContext, parity: number): Promise<void> {
   const keys = awkwardUserKeys();

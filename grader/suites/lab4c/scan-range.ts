@@ -12,7 +12,7 @@ import { expectRequest } from './expect-request';
 
 const ENTRIES = awkwardEntries();
 const KEYS = ENTRIES.map(({ key }) => key);
-/** Keys that do not exist: before, between and after the others. */
+/** Start keys for scans that do not exist in the region. They lie before, between and after the existing keys. */
 const OTHER_STARTS = ['\0\0\0', 'aa', 'abcdefg', 'c', Uint8Array.of(0xff, 0xff, 0)] as const;
 
 export const scanRange = gradedTest('lab4c', 'scan-range', {

@@ -25,7 +25,7 @@ interface Running {
   readonly request: never;
   readonly what: string;
   readonly beganAt: number;
-  /** The index of the first version of the region that the request may have read. */
+  /** The earliest state of the region that the request may have read, as an index into `SerialCheck.versions`. */
   readonly firstVersion: number;
   /** The requests that ran at the same time. */
   readonly others: Set<string>;
@@ -127,7 +127,7 @@ export class SerialCheck implements RequestObserver {
   }
 }
 
-/** Whether the disk has exactly the records that `puts` writes to an empty one. */
+/** Whether `tree` contains exactly the records in `puts`, and no others. */
 function hasRecords(tree: MemTree, puts: WriteBatch): boolean {
   const isThere = (operation: WriteOperation): boolean => {
     const value = tree.shared(operation.cf, operation.key);
@@ -137,8 +137,8 @@ function hasRecords(tree: MemTree, puts: WriteBatch): boolean {
 }
 
 /**
- * The legal responses of a request that wrote nothing: the model's responses in those states in which it writes nothing
- * either.
+ * The responses that are legal for a request that wrote nothing. The model runs the request on each region state in
+ * `seen`; its response counts only if the model writes nothing either.
  */
 function responsesWithoutWrite(seen: readonly RegionModel[], { name, request }: Running): string[] {
   return seen.flatMap((before) => {
@@ -147,7 +147,10 @@ function responsesWithoutWrite(seen: readonly RegionModel[], { name, request }: 
   });
 }
 
-/** @param seen the states of the region while the request ran; there are several if other requests wrote meanwhile */
+/**
+ * Describes, for a failure message, which other requests ran at the same time and what the region contained.
+ * @param seen the states of the region while the request ran; there are several if other requests wrote meanwhile
+ */
 function circumstances({ others }: Running, seen: readonly RegionModel[]): string {
   const list = (region: RegionModel): string => indented(describeModel(region).join('\n') || 'nothing');
   return [

@@ -56,7 +56,7 @@ export async function runTransactions(
   context: ScenarioContext,
   { workload: clients, changesRegions = false, options, storage, background }: TransactionsRun,
 ): Promise<TransactionCluster> {
-  // Peers can change only if there is another store.
+  // Moving a region needs a spare store, so a run that changes regions has one store more.
   const stores = changesRegions ? context.storeCount(4, 2) : context.storeCount(3, 1);
   const cluster = await startTransactions(context, {
     stores,

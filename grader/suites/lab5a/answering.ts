@@ -112,8 +112,8 @@ async function severalAgreements(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A pre-vote request must not reset the election timer. Otherwise nodes that cannot win could prevent the only possible
- * winner from campaigning. Node 1 campaigns without a pre-vote here.
+ * A pre-vote request must not reset the receiver's election timer. Otherwise nodes that cannot win could keep the only
+ * possible winner from campaigning. In this test, node 1 is configured to start elections without a pre-vote.
  */
 async function timerContinues(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random: () => 0 });

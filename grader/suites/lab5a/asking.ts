@@ -167,7 +167,10 @@ async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Each pre-vote round resets the election timer. A granted pre-vote that completes no majority does not. */
+/**
+ * Checks that a node resets its election timer when it starts a pre-vote round, but not when it receives a granted
+ * pre-vote that leaves it short of a majority.
+ */
 async function onTime(context: ScenarioContext): Promise<void> {
   for (const random of [() => 0, (bound: number) => bound - 1]) {
     const group = await PreVoteGroup.start(context, { size: 5, random });

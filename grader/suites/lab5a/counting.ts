@@ -108,7 +108,7 @@ async function earlierIncarnation(context: ScenarioContext): Promise<void> {
 
 async function leaderHeard(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
-  // A leader has a term of at least 1.
+  // Move node 1 to term 1 first, because no leader can exist in term 0.
   group.step(1, heartbeat({ from: 3, to: 1, term: 1 }));
   group.takeInFlight();
   const [two] = ask(group) as [Message];
@@ -149,8 +149,8 @@ async function lateAnswers(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Between its pre-vote request and the responses, the node learns that a membership change is committed. Part 3a
- * forbids an election until it is applied.
+ * After a node has requested pre-votes, it learns that a membership change is committed. It must not start an election
+ * until it has applied that change, as lab3a requires.
  */
 async function unappliedChange(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);

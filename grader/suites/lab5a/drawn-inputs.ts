@@ -49,7 +49,8 @@ const PROPERTIES = {
 export function checkDrawnInputs(context: ScenarioContext, subject: Subject): Promise<void> {
   return drawnRuns(context, INPUTS, RUNS, async (draws) => {
     const members = draws.some(NODE_IDS, draws.between(2, 6));
-    // Only the test that counts pre-votes needs the node to request them.
+    // Whether the node requests pre-votes itself: always in the test of counting them, never in the test of ignoring
+    // requests, and otherwise at random.
     const asks = subject === 'counting' || (subject !== 'ignoring' && draws.oneIn(2));
     const ticks = { electionTicks: draws.oneOf([3, 5, 12]), heartbeatTicks: draws.between(1, 2) };
     const config = {

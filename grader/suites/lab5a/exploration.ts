@@ -7,7 +7,10 @@ import { PRE_VOTE_CONFIG } from './pre-vote-group';
 const ALL_ASK = () => PRE_VOTE_CONFIG;
 const NODE_3_ANSWERS = (node: number) => ({ ...PRE_VOTE_CONFIG, preVote: node === 3 ? 'answers' : 'asks' }) as const;
 
-/** tests/grader/two-sided.acceptance.test.ts records how many states the reference reaches in each exploration. */
+/**
+ * The groups to explore. The number of states that the reference reaches in each is recorded in
+ * tests/grader/two-sided.acceptance.test.ts.
+ */
 const GROUPS: readonly ExploredGroup[] = [
   { replicates: true, led: false, config: ALL_ASK, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 2, restarts: 1 } },
   {

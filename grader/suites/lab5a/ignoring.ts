@@ -11,7 +11,10 @@ import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, type PreVoteOptions, preVote } from './pre-vote-group';
 
 const PROPERTY = 'ignored vote requests';
-/** A last entry that makes a log at least as up to date as the log of every node. */
+/**
+ * The index and term of a fake candidate's last log entry. They are so high that no node can reject its log as
+ * outdated.
+ */
 const LOG = { index: 1000, logTerm: 1000 };
 
 export const ignoring = gradedTest('lab5a', 'ignore-requests', {

@@ -15,7 +15,7 @@ import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import type { CommittedEntry } from '#kit/wire/raft-server';
 
-/** The configuration of a node that has all parts up to this one. */
+/** The configuration of a node with PreVote and the Raft features of the earlier labs. */
 export const PRE_VOTE_CONFIG = { checkQuorum: true, changesMembers: true, preVote: 'asks' } as const;
 
 export interface PreVoteOptions extends GroupOptions {
@@ -110,7 +110,7 @@ export class PreVoteGroup extends ScriptedGroup {
   }
 }
 
-/** Starts a group in which entry 1 of node 1 adds a member. */
+/** Starts a group in which node 1 has one log entry, not yet committed: a membership change that adds node 4. */
 export function withChange(context: ScenarioContext): Promise<PreVoteGroup> {
   const storage = new MemoryRaftStorage();
   const data = ConfChange.encode(addNode(4)).finish();
@@ -131,7 +131,7 @@ export function preVote(
   return makeMessage(MessageType.MsgPreVote, to, { from, term, ...log, context });
 }
 
-/** The context of fake pre-votes. */
+/** The `context` field of the pre-vote requests that tests build. It identifies the pre-vote round. */
 export const ROUND: Uint8Array = Uint8Array.of(7, 0, 255);
 
 /** Builds the response that grants a pre-vote. */

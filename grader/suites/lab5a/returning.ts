@@ -21,7 +21,9 @@ export const returning = gradedTest('lab5a', 'node-returns', {
   },
 });
 
-/** Partitions away the `away` nodes with the highest ids while the group continues, and then lets them return. */
+/**
+ * Cuts a minority of the nodes (those with the highest ids) off from the group for a while, and then reconnects them.
+ */
 async function cutOff(context: ScenarioContext): Promise<void> {
   for (const [size, away] of [
     [3, 1],
@@ -55,8 +57,8 @@ async function restarts(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Runs with the fault, ends it, and checks that all nodes still follow the same leader. Entries are appended before and
- * after.
+ * Runs the group first with its current network fault and then without it, appending entries in both phases. Checks
+ * that the leader and the term stay the same.
  */
 async function expectUndisturbed(group: PreVoteGroup, what: string): Promise<void> {
   const { term } = group.status(1);

@@ -67,7 +67,10 @@ async function marksRequests(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Only the vote requests of a transfer may be marked as such. Otherwise any election could depose a leader. */
+/**
+ * Only the vote requests of a leadership transfer may carry `TRANSFER_CONTEXT`, which makes voters answer although they
+ * have a leader. Otherwise any election could depose a leader.
+ */
 async function marksNoOther(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3 });
   const requests = ofType(group.becomeCandidate(1), MessageType.MsgRequestVote);
@@ -82,8 +85,8 @@ async function marksNoOther(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A transfer must not mark messages that are already queued: here a response, an earlier vote request and a heartbeat
- * response that the host has not taken yet.
+ * A leadership transfer marks its vote requests with `TRANSFER_CONTEXT`. It must not mark older messages that are still
+ * in the node's outbox: here a pre-vote response, an earlier vote request and a heartbeat response.
  */
 async function marksNoWaiting(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [2] });

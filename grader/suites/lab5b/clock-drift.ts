@@ -76,7 +76,10 @@ async function leaseFails(context: ScenarioContext): Promise<void> {
 interface Replacement {
   /** Whether node 1 answered a read after the next leader had committed an entry that node 1 does not have. */
   readonly isOld: boolean;
-  /** When the new leader committed that entry: milliseconds since the lease's round began, on the clock of node 1. */
+  /**
+   * The time at which the new leader committed its entry, in milliseconds on the clock of node 1. It is measured from
+   * the start of the heartbeat round that gave node 1 its lease.
+   */
   readonly leaderMs: number;
   readonly what: string;
 }

@@ -13,11 +13,13 @@ export class DrawnClock {
   readonly electionTicks: number;
   readonly lease: LeaseClock;
   readonly promiseMs: number;
-  /** A time after the start of a round at which every correct lease is still valid. */
+  /**
+   * Every correct lease is still valid this many milliseconds after the start of the heartbeat round that granted it.
+   */
   readonly leaseLastsMs: number;
   /**
-   * A time after the start of a round at which every correct lease has expired. Without drift, the followers' promises
-   * end exactly then.
+   * Every correct lease has expired this many milliseconds after the start of the heartbeat round that granted it.
+   * Without clock drift, the followers' promises not to vote end exactly then.
    */
   readonly leaseOverMs: number;
 

@@ -224,8 +224,8 @@ const OTHER_MESSAGES = [
 ];
 
 /**
- * Checks a follower's promises by calling `ignoresForPromise` directly, because delivering pre-votes would need part
- * 5a.
+ * Checks that a follower keeps its promise not to vote while the leader may hold a lease. The test calls
+ * `ignoresForPromise` directly, because delivering pre-vote requests would need lab5a.
  */
 export function checkDrawnPromises(context: ScenarioContext, property: Property): Promise<void> {
   return drawnRuns(context, PROMISES, RUNS, async (draws) => {
@@ -271,7 +271,10 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
   });
 }
 
-/** Draws a message, possibly of the node's own term: the node may have entered that term after it gave its promise. */
+/**
+ * Draws a message for the follower. It may carry the follower's current term, because the follower may have entered
+ * that term after it promised not to vote.
+ */
 function drawMessage(follower: DrawnFollower, draws: Draws): Message {
   const { id, state } = follower.node;
   const msgType = draws.oneOf(draws.oneIn(4) ? OTHER_MESSAGES : REQUESTS);

@@ -74,11 +74,11 @@ interface Round {
   readonly commit: number;
   readonly beganAt: number;
   readonly answered: Set<number>;
-  /** The context of the round's heartbeats; `undefined` if the leader is the only member. */
+  /** The context that the heartbeats of this round carry; `undefined` if the leader is the only member. */
   context?: Uint8Array | undefined;
 }
 
-/** A read that must get its index now. */
+/** A read for which the leader must now provide a read index, which must be at least `indexMin`. */
 interface Due extends ReadRequest {
   readonly indexMin: number;
 }
@@ -183,7 +183,10 @@ class DrawnLeader {
       if (clock.ms > beganAt + clock.leaseLastsMs) clock.ms = Math.max(clock.ms, beganAt + clock.leaseOverMs);
   }
 
-  /** Ticks the leader. Responses without a context let it pass its quorum check without completing a round. */
+  /**
+   * Ticks the leader. Before a quorum check, all peers send heartbeat responses without a context. These keep the
+   * leader in office, but confirm no reads.
+   */
   private tick(): void {
     const { node } = this;
     const { electionElapsed, config, term } = node.state;
@@ -227,7 +230,8 @@ class DrawnLeader {
     node.handle(`applyConfChange: ${describeConfChange(change)}`, this.property, (raft) =>
       raft.applyConfChange(change),
     );
-    // A removal can complete a round. The leader notices it at its next event.
+    // After a member is removed, the responses so far may be a majority for the current heartbeat round. Tick the
+    // leader, so that it notices this.
     this.tick();
   }
 

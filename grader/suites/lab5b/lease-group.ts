@@ -11,7 +11,10 @@ export const MAX_DRIFT = 0.1;
 export const PROMISE_MS = (ELECTION_TICKS - 1) * TICK_MS;
 /** The longest safe lease, on the leader's clock: a little more than 73 ms. */
 export const LEASE_MS_MAX = (PROMISE_MS / (1 + MAX_DRIFT)) * (1 - MAX_DRIFT);
-/** A shorter lease is safe, too. The page allows a margin of one tick. */
+/**
+ * The shortest lease that the tests accept. The lab page allows a lease to be one tick shorter than the longest safe
+ * one.
+ */
 export const LEASE_MS_MIN = LEASE_MS_MAX - TICK_MS;
 
 export interface LeaseOptions extends ReadGroupOptions {

@@ -12,9 +12,12 @@ import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
 
 const PROPERTY = 'leases';
 
-/** A time after the start of a round at which every correct lease is still valid. */
+/** Every correct lease is still valid this many milliseconds after the start of the heartbeat round that granted it. */
 const LAST_MS = Math.ceil(LEASE_MS_MIN) - 1;
-/** A time at which every correct lease has expired. It is fractional, to expose a solution that rounds its lease up. */
+/**
+ * Every correct lease has expired this many milliseconds after the start of its heartbeat round. The number is
+ * fractional, to expose a solution that rounds its lease up.
+ */
 const OVER_MS = Math.ceil(10 * LEASE_MS_MAX) / 10;
 const LENGTH = `A lease must last between ${LEASE_MS_MIN.toFixed(2)} and ${LEASE_MS_MAX.toFixed(2)} ms`;
 
@@ -85,7 +88,10 @@ async function slowResponses(context: ScenarioContext): Promise<void> {
   expectLeaseUntil(group, halfMs, what);
 }
 
-/** Lost heartbeats do not renew the followers' promises, so the lease counts from the round's first heartbeats. */
+/**
+ * A lease must be measured from the first heartbeats of a round, not from repeated ones: those may be lost, and then do
+ * not extend the followers' promises not to vote.
+ */
 async function repeatedHeartbeats(context: ScenarioContext): Promise<void> {
   for (const repetitions of [1, 3]) {
     const group = await LeaseGroup.led(context, { size: 3 });

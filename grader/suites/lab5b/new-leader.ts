@@ -10,8 +10,8 @@ import { ReadGroup } from './read-group';
 const PROPERTY = 'reads of a new leader';
 
 /**
- * The sequences of nodes that read; node 2 is the new leader. Each node also reads alone, because a read that correctly
- * waits could hide a second read that fails to wait.
+ * Which nodes start a read, and in which order; node 2 is the new leader. Each node is also tested as the only reader,
+ * because a read that correctly waits could hide a second read that fails to wait.
  */
 const READERS: readonly (readonly number[])[] = [[2], [3], [2, 3], [3, 2]];
 

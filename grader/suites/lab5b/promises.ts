@@ -34,7 +34,7 @@ function asksForVote(group: LeaseGroup): boolean {
   return responses.some(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
 }
 
-/** Checks that node 2 keeps a promise that has just begun. */
+/** Checks that node 2, which has just promised not to vote, grants no vote until that promise expires. */
 function expectPromise(group: LeaseGroup, what: string): void {
   const steps = [0, Math.round(PROMISE_MS / 2), PROMISE_MS - 1];
   for (const [i, ms] of steps.entries()) {
@@ -70,7 +70,7 @@ async function latestHeartbeat(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A late response of a node in a later term makes node 2 forget its leader. */
+/** Node 2 must keep its promise not to vote even after a message of a later term has made it forget its leader. */
 async function afterLaterTerm(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
   await group.extendLease('a');

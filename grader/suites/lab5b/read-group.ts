@@ -13,7 +13,10 @@ import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import { describeConfChange } from '#kit/raft/message';
 import { type ConfChange, type Message, MessageType } from '#kit/wire/raft';
 
-/** The configuration of a node that reads without the log, and uses no other part from lab3 onwards. */
+/**
+ * The configuration of a node that serves reads without log entries. The features of the other parts from lab3 onwards
+ * are off.
+ */
 export const READ_CONFIG = { checkQuorum: true, readsWithoutLog: true } as const;
 
 export interface ReadGroupOptions extends GroupOptions {

@@ -37,8 +37,8 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
 });
 
 /**
- * Reads that arrive during a round need the next round: responses to the first do not prove that node 1 still led when
- * they began.
+ * A read that arrives during a heartbeat round must wait for the next round. Responses to the current round do not
+ * prove that node 1 was still the leader when the read began.
  */
 async function nextRound(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
@@ -86,7 +86,10 @@ async function earlierRound(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['b'], PROPERTY, `${what}. Then nodes 2 and 3 answered in this round`);
 }
 
-/** Each host chooses the contexts of its own reads. So the context of a read does not identify a round. */
+/**
+ * Two reads may have the same context, because each node chooses its own. So a leader must not use a read's context to
+ * identify a heartbeat round.
+ */
 async function repeatedContext(context: ScenarioContext): Promise<void> {
   for (const [first, second] of [
     [2, 1],

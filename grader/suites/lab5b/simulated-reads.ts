@@ -96,7 +96,7 @@ function startGroup(context: ScenarioContext, hasLeases: boolean): SimulatedRaft
   return group;
 }
 
-/** Repeats an action of a client. */
+/** Lets a client send one request after another until the virtual time `untilMs`. */
 async function repeat(
   context: ScenarioContext,
   client: SimulatedClient,
@@ -120,7 +120,10 @@ interface Run {
   readonly hasLeases: boolean;
 }
 
-/** @returns whether the node has answered */
+/**
+ * Reads from a store, and checks that it sees all entries that any store had applied before the read began.
+ * @returns whether the store has answered
+ */
 async function read({ context, group, hasLeases }: Run, client: SimulatedClient, store: RaftStore): Promise<boolean> {
   const [newest, ...others] = group.stores.map(({ id }) => ({ id, index: group.disk(id).appliedIndex }));
   const before = others.reduce((best, other) => (other.index > best.index ? other : best), newest!);

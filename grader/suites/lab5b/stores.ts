@@ -17,7 +17,7 @@ const LEASES = purpose('reads of stores: with leases');
 const REPLACED_WITHIN_MS = 60_000;
 
 const READ_INDEX = { readsWithoutLog: true } as const;
-/** The fault `clock` has the same maximum drift. */
+/** The store configuration with leases. Its `maxClockDrift` equals the largest drift that the `clock` fault injects. */
 const WITH_LEASES = { ...READ_INDEX, maxClockDrift: 0.01 } as const;
 
 /** Half of the runs have leases. */

@@ -121,7 +121,8 @@ class DrawnLeader {
       node.step(node.id, vote({ from, to: node.id, term }, !isGranted));
     }
     if (!this.leads()) return;
-    // Take the index from the solution: lab3a allows both the last entry before the term and the term's first entry.
+    // Take `pendingConfIndex` from the solution, because lab3a allows two values: the index of the new leader's first
+    // entry, or the index before it.
     this.pending = { index: node.state.pendingConfIndex };
     this.lastIndex = node.status(node.id).lastIndex;
     this.compare('was elected');

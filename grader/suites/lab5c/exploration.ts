@@ -20,9 +20,10 @@ function groupOf(
 }
 
 /**
- * In the first group, the new configuration can be committed while a node with the old configuration is elected; twelve
- * steps are enough to show the result. In the second group, a leader leaves. tests/grader/two-sided.acceptance.test.ts
- * records how many states the reference reaches.
+ * The groups to explore. In the first, a node that still has the old configuration can be elected while the new
+ * configuration is committed; twelve inputs are enough to reach that state. In the second, node 1 is removed, even if
+ * it is the leader. The number of states that the reference reaches is recorded in
+ * tests/grader/two-sided.acceptance.test.ts.
  */
 const GROUPS: readonly ExploredGroup[] = [
   {

@@ -59,8 +59,9 @@ async function commits(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * The old voters lag behind the new ones, so the commit index must be the match index of an old voter, which no other
- * node shares.
+ * In a joint configuration, the old voters have acknowledged fewer entries than the new voters. The commit index must
+ * advance only as far as a majority of the old voters has acknowledged. Here that is the match index of node 2, which
+ * no other node has.
  */
 async function slowOldVoters(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: CONFIGURATION });

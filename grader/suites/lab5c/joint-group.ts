@@ -22,7 +22,7 @@ import {
 
 import { changeOf } from './joint-changes';
 
-/** The configuration of a node that has this part. */
+/** The configuration of a node that uses joint consensus. */
 export const JOINT_CONFIG = { checkQuorum: true, changesMembers: true, jointConsensus: true } as const;
 
 const SNAPSHOTS: Property = 'restored configurations';
@@ -145,7 +145,10 @@ export class JointGroup extends MemberGroup {
     checkAccepted(property, `${when}: a proposal to node ${leader}`, () => this.propose(leader, bytesOf('accepted')));
   }
 
-  /** Attributes a failed election to this part if it concerns the rule that any old or new voter may campaign. */
+  /**
+   * Chooses the property to blame for a failed election. A violation of the rule about who may campaign is blamed on
+   * joint consensus, where any old or new voter may campaign.
+   */
   protected override failedElection(id: number, since: number): Property {
     const property = super.failedElection(id, since);
     return property === 'campaigns of members' ? 'joint majorities' : property;

@@ -13,7 +13,10 @@ import { JointGroup, confStateOf } from './joint-group';
 
 const PROPERTY = 'learners';
 
-/** More learners than voters: a solution that counts them finds a majority among them. */
+/**
+ * A configuration with more learners than voters. A solution that wrongly counts learners would find a majority among
+ * the learners alone.
+ */
 const CONFIGURATION = confStateOf({ voters: [1, 2, 3], learners: [4, 5, 6, 7] });
 const LEARNERS = CONFIGURATION.learners;
 

@@ -35,7 +35,10 @@ export const lostLeaders = gradedTest('lab5c', 'lost-leader', {
   },
 });
 
-/** @returns whether the change was still in progress */
+/**
+ * Starts a membership change, and cuts off the leader after `messages` messages have been delivered.
+ * @returns whether the change was still in progress at that moment
+ */
 async function loseLeaderAfter(context: ScenarioContext, messages: number): Promise<boolean> {
   const group = await JointGroup.ledBy(1, context, { confState: BEFORE });
   group.change(1, add(4), learn(1));
@@ -62,7 +65,10 @@ async function loseLeaderAfter(context: ScenarioContext, messages: number): Prom
   return isInProgress;
 }
 
-/** Node 2 has restarted, and knows that the change is committed. Its own configuration is outdated. */
+/**
+ * Node 2 starts with a membership change in its log that is committed but not applied. It must not campaign until it
+ * has applied the change.
+ */
 async function waitsForChange(context: ScenarioContext): Promise<void> {
   const index = START.index + 1;
   const data = ConfChangeV2.encode(changeOf([add(4), learn(1)])).finish();
@@ -112,7 +118,8 @@ const NO_DATA = { ...DATA, [EntryType.EntryNormal]: EMPTY_BYTES, [EntryType.Entr
 
 async function waitsOnlyForChanges(context: ScenarioContext): Promise<void> {
   await campaignsWithUnapplied(context, BEFORE, DATA, UNAPPLIED);
-  // A joint configuration can only be left, and only once.
+  // In a joint configuration, the only valid change is the one that leaves it. So keep only the cases with at most one
+  // such change.
   const leaving = UNAPPLIED.filter(([types]) =>
     isAtMostOneLeave(types.filter((type) => type !== EntryType.EntryNormal)),
   );

@@ -34,7 +34,10 @@ export const restoring = gradedTest('lab5c', 'restore-configuration', {
   },
 });
 
-/** Nodes 4 and 5 need a snapshot, because the logs of the others begin later. Node 3 was away. */
+/**
+ * Nodes must learn the configuration from a snapshot. The new nodes 4 and 5 need one, because the other nodes' logs do
+ * not begin at entry 1. Node 3 is cut off during the change.
+ */
 async function bySnapshot(context: ScenarioContext): Promise<void> {
   const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1, 2, 3] }), size: 5 });
   group.isolate(3);

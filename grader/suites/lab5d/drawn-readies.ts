@@ -186,7 +186,7 @@ class DrawnStore {
 
   private send(message: Message): void {
     this.note(() => `send to store ${message.to}: ${describeMessage(message)}`);
-    // An append response does not promise entries that a later leader has replaced meanwhile.
+    // Entries that a later leader has replaced since this append response was created need not be on the disk.
     const present = basisOf(message, this.node.inspect());
     const basis = this.bases.get(message) ?? present;
     const isReplaced = basis.matchTerm !== present.matchTerm;

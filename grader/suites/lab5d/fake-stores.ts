@@ -44,7 +44,10 @@ export class FakeStores {
     return makeMessage(MessageType.MsgAppendResponse, 1, { ...fields, index });
   }
 
-  /** The candidate can have an empty log. Then store 1 learns a term without voting, and can vote in it later. */
+  /**
+   * Draws a vote request. Sometimes the candidate has an empty log. Store 1 then enters the candidate's term without
+   * voting, and can grant a later request of that term.
+   */
   voteRequest(): Message {
     const { term, vote, lastIndex } = this.node.status();
     const isOpen = term > this.leader.term && vote === 0;

@@ -5,7 +5,10 @@ import { SPEED, newReplicators } from '#grader/scenarios/replicator/simulate-rep
 import { keyValueMapModel } from '#harness/checkers/linearizability/models/key-value-map';
 import { History } from '#harness/scenario/history';
 
-/** In the debugger: stores with the solution's replicator, and clients that put and get. */
+/**
+ * What the debugger runs as long as the user does not intervene: stores with the solution's replicator, and clients
+ * that put and get.
+ */
 export const freeRun: FreeRun = async (context, { stores, clients }) => {
   const group = newReplicators(context, stores, SPEED);
   const history = new History(context, keyValueMapModel);

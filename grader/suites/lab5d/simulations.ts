@@ -18,7 +18,7 @@ type Definition = Pick<
 >;
 
 interface Options extends Omit<ReplicatorSimulation, 'untilMs'> {
-  /** A scripted part that follows the simulation. */
+  /** A scripted scenario to run after the random simulation. */
   readonly afterwards?: (context: ScenarioContext) => Promise<void>;
 }
 

@@ -14,7 +14,7 @@ import { PEOPLE, sampleTable } from './sample-table';
 type Definition = Pick<SimulatedTest, 'title' | 'points' | 'docsAnchor'>;
 type Part = (table: CheckedTable) => Promise<void>;
 
-/** A table whose prices and marks are objects, so equal values need not be identical. */
+/** A table whose `price` and `mark` values are JavaScript objects, so `===` can be false for equal values. */
 const GOODS = sampleTable({
   name: 'goods',
   columns: {

@@ -120,7 +120,7 @@ export class CheckedTable {
     const expected = this.model.expectedKeys();
     const needless = this.transaction.written
       .map(toHex)
-      // Rewriting the row's own key is always allowed, even if it is unchanged.
+      // Only index entries count as needless writes. The row itself may be written again even if it is unchanged.
       .find((key) => old.get(key) === now.get(key) && expected.get(key)?.value !== undefined);
     check(
       needless === undefined,
@@ -184,7 +184,7 @@ export function compareKeys(code: RowCode, model: TableModel, entries: readonly 
         ? []
         : `wrong: ${wanted.what} leads to ${printKey(value)} instead of ${printKey(wanted.value)}`;
     const [row, decoded] = [wanted.stored.row, code.decodeRow(value)];
-    // Dropped columns at the end may be missing.
+    // The decoded row may be shorter than the expected one if the last columns were dropped.
     const isSame = [...(decoded.length > row.length ? decoded : row).keys()].every((id) =>
       isSameValue(row[id], decoded[id]),
     );

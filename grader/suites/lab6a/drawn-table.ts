@@ -74,7 +74,7 @@ function drawIndex(draws: Draws, id: number, shown: readonly number[]): Index {
 }
 
 function valuesOf({ state, isNullable }: Column, values: readonly Value[]): readonly Value[] {
-  // The server leaves the place of a dropped column empty.
+  // In the rows that the server passes to the solution, a dropped column is `undefined`.
   if (state === 'dropped') return [undefined as unknown as Value];
   return isNullable ? [null, ...values] : values;
 }

@@ -131,7 +131,7 @@ function expectConcatenation(code: RowCode, draws: Draws): void {
   );
 }
 
-/** Draws one position in each list of `CHOICES`. */
+/** Draws a value for each key column, as an index into that column's list in `CHOICES`. */
 function drawPlaces(draws: Draws): readonly number[] {
   return CHOICES.map((choices, i) => (draws.oneIn(2) ? Math.min(2, i) : draws.below(choices.length)));
 }

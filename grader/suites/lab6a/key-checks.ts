@@ -16,8 +16,8 @@ interface KeyCodec {
 }
 
 /**
- * Worst-case suffixes, standing for the next column or a handle: the greatest bytes after the smaller value, and the
- * smallest after the greater one.
+ * Bytes to append to the keys of two values before comparing them, in place of a further column or a row handle. They
+ * are the worst case: the greatest bytes follow the smaller value, and the smallest follow the greater value.
  */
 const AFTER_SMALLER = Uint8Array.of(0xff, 0xff, 0xff);
 const AFTER_GREATER = Uint8Array.of(0);

@@ -37,7 +37,7 @@ export class MemoryTransaction implements SqlTransaction {
     this.reads = 0;
   }
 
-  /** The n-th read from now on fails, as if its store did not answer. 0: none. */
+  /** Makes the `read`-th read from now on fail, as if its store did not answer. With 0, no read fails. */
   failAt(read: number): void {
     this.readsLeft = read === 0 ? Infinity : read;
   }

@@ -14,7 +14,7 @@ import type { Value } from '#kit/sql/value';
 import { withCheckedResults } from './check-results';
 import { printKey, printRow } from './print-values';
 
-/** The functions of the part. */
+/** The solution's functions that the tests of lab6a call. */
 export interface RowCode {
   readonly encodeKeyValue: typeof encodeKeyValue;
   readonly encodeColumns: typeof encodeColumns;

@@ -5,7 +5,7 @@ import type { Column, Index, Table } from '#kit/sql/table';
 export interface SampleTable {
   readonly name: string;
   readonly columns: Readonly<Record<string, ColumnType>>;
-  /** The names of the columns. Default: the first one. */
+  /** The names of the primary key's columns. Default: the table's first column. */
   readonly primaryKey?: readonly string[];
   /** The column names of each index, keyed by index name. An index is unique if its name begins with `unique`. */
   readonly indexes?: Readonly<Record<string, readonly string[]>>;

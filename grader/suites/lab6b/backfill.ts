@@ -120,8 +120,8 @@ async function busy(table: BackfilledTable): Promise<void> {
 }
 
 /**
- * Even a batch with one row can fail many times. The other transactions do not change `v`, and leave the entry as it
- * is.
+ * A batch must be retried even if it has only one row and conflicts many times. The conflicting transactions write that
+ * row, but change neither its indexed column `v` nor its index entry.
  */
 async function repeatedConflicts(table: BackfilledTable): Promise<void> {
   const id = 0;
@@ -133,7 +133,10 @@ async function repeatedConflicts(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** Several busy rows together cause more conflicts than the limit for consecutive conflicts. */
+/**
+ * Each of 40 rows causes four conflicts. The total exceeds the limit on consecutive conflicts, so the backfill must
+ * reset its count after each commit.
+ */
 async function busyNeighbours(table: BackfilledTable): Promise<void> {
   const conflicts = new Map<number, number>();
   table.insertOld(range(40));
@@ -145,7 +148,7 @@ async function busyNeighbours(table: BackfilledTable): Promise<void> {
   await table.backfill();
 }
 
-/** All rows of the first batch are deleted, so the next one begins with other rows. */
+/** Other transactions delete all rows of the first batch before it commits, so its retry must begin with other rows. */
 async function deletedBatch(table: BackfilledTable): Promise<void> {
   table.insertOld(range(300));
   table.meanwhile = (ids) => {

@@ -91,7 +91,7 @@ export const returningOwner = gradedTest('lab6b', 'returning-owner', {
   references: f1('section 3'),
   docsAnchor: 'nodes-that-die',
   async run(context) {
-    // The test drives the jobs of the first node itself.
+    // The first node looks for jobs to adopt only once a minute, so that the test controls when it works on a job.
     const [first, ...others] = TIMES;
     const run = await startSql(context, { ...first, adoptMs: 60_000 }, ...others);
     const [owner, other] = run.cluster.nodes;
@@ -110,7 +110,10 @@ export const returningOwner = gradedTest('lab6b', 'returning-owner', {
   },
 });
 
-/** Another node has found that the index cannot be built. So it has replaced the job by one that drops the index. */
+/**
+ * While the job's owner is paused in the backfill state, another node replaces the job with one that drops the index,
+ * as if the index could not be built. When the owner continues, it must not make the index public.
+ */
 async function dropMeanwhile({ cluster }: SqlRun): Promise<void> {
   const { host, upkeep } = cluster.nodes[1]!.service!;
   let removal: IndexJob;

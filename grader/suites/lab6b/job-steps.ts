@@ -25,8 +25,8 @@ function finish(schema: SharedSchema): void {
 }
 
 /**
- * Lets another node finish the job and start to drop the index, until the index is back in its earlier state if
- * possible.
+ * Lets another node finish the job. If the index is then public, that node starts to drop it, and stops when the index
+ * is back in the state that it had before this call.
  */
 function dropAfterwards(schema: SharedSchema): void {
   const state = stateIn(schema.current);
@@ -135,7 +135,7 @@ async function complete(
 ): Promise<SharedSchema> {
   const schema = new SharedSchema(job, code.subject('job'), disturbance, failure);
   await work(code, schema, job);
-  // A node continues all jobs that it finds.
+  // Run the jobs that are left in the schema, as a real node would.
   for (const kind of jobsIn(schema.current)) await work(code, schema, { ...INDEX, kind });
   return schema;
 }

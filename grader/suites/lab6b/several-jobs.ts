@@ -64,7 +64,7 @@ class SeveralJobs {
   private readonly entries = new Map(JOBS.map((job) => [nameOf(job), new Set<string>()]));
   private readonly history: string[] = [];
   private calls = 0;
-  /** The error for the next batch that adds entries to an index which already has some. */
+  /** The error to inject into a backfill. It is thrown by the next batch that adds entries to a non-empty index. */
   private failure: Error | undefined;
 
   private readonly host: SchemaHost = {

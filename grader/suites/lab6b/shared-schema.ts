@@ -20,7 +20,7 @@ const SHOWN = 12;
 /** An event that the test injects during one of the node's host calls. */
 export interface Disturbance {
   readonly what: string;
-  /** The number of the call. */
+  /** The number of the host call during which the event happens. */
   readonly at: number;
   readonly happen: (schema: SharedSchema, call: keyof SchemaHost | keyof BackfillBatch) => void;
 }
@@ -182,7 +182,8 @@ export class SharedSchema {
 
   private async change(edit: (schema: Schema) => Schema): Promise<void> {
     await this.call('changeSchema');
-    // Discard this attempt, as if some node were not ready for the change or another change had won the race.
+    // Call `edit` once and discard its result. The real server also calls it again if some node is not ready for the
+    // change, or if another change came first.
     edit(this.schema);
     await this.call('changeSchema');
     const edited = edit(this.schema);

@@ -23,7 +23,10 @@ const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('exactly-once del
 
 const TRANSACTIONS = 20;
 
-/** The id of the random stream that decides whether to run the long feed. It differs from every round's number. */
+/**
+ * The id of the stream of random numbers that decides whether the `longFeed` scenario runs. It is large, so that it
+ * differs from the other streams, which are numbered by round.
+ */
 const LONG_FEED = 1_000_000;
 const CHOICE: Purpose = purpose('changes: copying');
 const FAULTS: readonly TargetFault[] = [

@@ -200,7 +200,7 @@ async function randomRanges(context: ScenarioContext): Promise<void> {
   const shapes = new Draws(context, CHOICE, 1);
   const origin = drawFirstTimestamp(context);
   const { keys: written, history: all } = randomHistory(context, TRANSACTIONS, origin);
-  // The feed can have bounds. An empty start is the same as none.
+  // The feed may cover only a part of the key space. An empty start key means the same as no start key.
   const bounds = [shapes.oneOf([undefined, written[1]]), ...SPLITS.map((position) => written[position]!)];
   const feedEnd = shapes.oneOf([undefined, written.at(-1)]);
   const between = (first: number, last: number, noStart?: Uint8Array): KeyRange => {

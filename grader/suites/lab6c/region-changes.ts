@@ -250,8 +250,9 @@ export const fewReads = gradedTest('lab6c', 'few-reads', {
 });
 
 /**
- * Checks that a feed does not rescan the region. If there are locks, a feed that starts at timestamp 95 does not
- * advance, and its first call finds no change. Even then, its next call must not repeat the initial scan.
+ * Checks that a feed scans the whole region only in its first call. This includes a feed that starts at timestamp 95
+ * while there are locks at 90: its first call finds no change and cannot advance the resolved timestamp, but its second
+ * call must still not scan again.
  */
 async function countReads(context: ScenarioContext, lockCount: number, from: bigint): Promise<void> {
   const keys = MANY_KEYS.slice(0, SOME);

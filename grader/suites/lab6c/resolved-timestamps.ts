@@ -201,7 +201,9 @@ const inOnePhase: Begin = async (region) => async () => {
   return commit;
 };
 
-/** The transaction has its lock and its commit timestamp before the call, and commits during the call. */
+/**
+ * A transaction that locks its key and gets its commit timestamp before the feed's call, and commits during the call.
+ */
 const inTwoPhases: Begin = async (region) => {
   const start = region.allocate();
   await region.apply(storedValue('a', '1', start), lockedBy('a', start));
@@ -212,7 +214,10 @@ const inTwoPhases: Begin = async (region) => {
   };
 };
 
-/** The transaction began before the call. It locks the key and commits it within the call. */
+/**
+ * A transaction that gets its start timestamp before the feed's call, and both locks and commits its key during the
+ * call.
+ */
 const inBothPhases: Begin = async (region) => {
   const start = region.allocate();
   return async () => {

@@ -1,6 +1,6 @@
 /**
- * Situations that random faults rarely create, one after the other, on a small load. One client writes, so the expected
- * result of every read is known.
+ * Runs a sequence of scripted failures that random faults rarely produce, under a small load. Only one client writes,
+ * so the expected result of every read is known.
  */
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
@@ -33,10 +33,16 @@ const RAW_KEY = bytesOf('raw');
 const FAST_COMMITS = { usesOnePhaseCommit: true, usesAsyncCommit: true };
 
 const HIBERNATED_AFTER_MS = 1_200;
-/** Longer than an election timeout, so that the deposed leader gives up its reads. */
+/**
+ * How long a deposed leader stays cut off after it resumes. This is longer than an election timeout, so that it gives
+ * up its pending reads.
+ */
 const DEPOSED_MS = 1_500;
 const CLOCK_OFFSET_MS_MAX = 20_000;
-/** Longer than a failover, so that only its lease stops a deposed scheduler, and not its durable bound. */
+/**
+ * How far ahead the scheduler reserves timestamps on disk. This is longer than a failover, so that a deposed scheduler
+ * still has timestamps left, and only the expiry of its lease keeps it from handing them out.
+ */
 const TIMESTAMP_BATCH_MS = 10_000;
 const READ_DELAYS_MS = [10, 15, 20, 25, 30, 40];
 const STEP_MS_MAX = 20_000;
@@ -125,7 +131,10 @@ class Steps {
     await Promise.all([...reads, context.simulation.sleep(DEPOSED_MS).then(reconnect)]);
   }
 
-  /** The next leader answers an old snapshot from the version cache that it has built as a follower. */
+  /**
+   * Crashes the region's leader while a transaction is open. The next leader must serve that transaction's snapshot
+   * correctly from the version cache that it built as a follower.
+   */
   async crashLeader(): Promise<void> {
     const value = await this.write(FEW_KEYS);
     await this.checkScan(FEW_KEYS, value);
@@ -153,7 +162,7 @@ class Steps {
     for (const [i, key] of FEW_KEYS.entries()) checkValue(key, value, found[i]);
   }
 
-  /** The scan begins before the region splits. */
+  /** Writes many keys and scans them at once, so that the scan begins before their region splits. */
   async scanManyKeys(): Promise<void> {
     await this.checkScan(MANY_KEYS, await this.write(MANY_KEYS));
   }
@@ -182,7 +191,10 @@ class Steps {
     }
   }
 
-  /** The second burst needs the capacity that the first one must have released. */
+  /**
+   * Writes two bursts of large values. A store limits the large commands in flight, so the second burst completes only
+   * if the first has released its share of that limit.
+   */
   async writeLargeValues(): Promise<void> {
     const value = new Uint8Array(LARGE_VALUE_BYTES);
     for (let burst = 0; burst < 2; burst++)

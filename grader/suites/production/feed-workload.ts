@@ -25,7 +25,10 @@ const FEED = purpose('production: feed');
 
 export const FEED_COVERAGE = ['the feed delivered a transaction', 'the feed fell behind the safe point'];
 
-/** The answer of a feed that was complete up to `from` before. */
+/**
+ * One answer of the change feed. `from` is the timestamp up to which the feed had delivered all changes before this
+ * answer.
+ */
 interface Delivery extends ResolvedChanges {
   readonly from: bigint;
 }
@@ -34,7 +37,10 @@ interface Delivery extends ResolvedChanges {
  * Follows the change feed of all transactions, also those of SQL, and compares it with what the stores have committed.
  */
 export class FeedWorkload {
-  /** By commit timestamp and key. Garbage collection deletes records, so they are collected when they are written. */
+  /**
+   * All committed changes, keyed by key and commit timestamp. They are recorded when a store writes them, because
+   * garbage collection may delete them later.
+   */
   private readonly committed = new Map<string, Change>();
   private readonly deliveries: Delivery[] = [];
   private readonly client: SimulatedClient;
@@ -46,7 +52,7 @@ export class FeedWorkload {
   private readers = 0;
   private rounds = 0;
 
-  /** Create it before the first transaction. */
+  /** Construct the workload before the first transaction runs, so that it sees every commit. */
   constructor(
     private readonly context: ScenarioContext,
     private readonly cluster: ProductionCluster,
@@ -66,7 +72,9 @@ export class FeedWorkload {
   }
 
   /**
-   * The first store that has a record has applied its entry. Later copies may come from snapshots, without the value.
+   * Records the changes that a store's write batch commits. Only the first store to write a change counts: that store
+   * has applied the log entry and so has the value, whereas later stores may get the write record from a snapshot,
+   * without the value.
    */
   private collect(batch: WriteBatch, { tree }: SimulatedDisk): void {
     for (const operation of batch) {
@@ -122,7 +130,10 @@ export class FeedWorkload {
     }
   }
 
-  /** Begins again at the safe point, as `typekv changefeed` advises. */
+  /**
+   * Restarts the feed at the safe point of garbage collection after it has fallen behind that point, as
+   * `typekv changefeed` advises.
+   */
   private skipTo(safePoint: bigint): void {
     this.context.cover('the feed fell behind the safe point');
     this.restartAt(safePoint);

@@ -27,13 +27,15 @@ import { LARGE_COMMAND_BYTES, type ProductionCluster } from './production-cluste
 const KEYS = purpose('production: keys');
 const SIZE = purpose('production: size of a value');
 
-/** A store admits two commands of this size at a time, and the third one waits. */
+/**
+ * The size of a large value. A store lets two writes of this size be in flight at a time, and makes a third one wait.
+ */
 export const LARGE_VALUE_BYTES = 12 * LARGE_COMMAND_BYTES;
 
 export class KeyWorkloads {
   readonly raw: ClientWorkload;
   readonly transactional: ClientWorkload;
-  /** The keys of `raw`. */
+  /** The keys that the workload of raw requests uses. */
   readonly rawKeys: readonly Uint8Array[];
   /** While this is set, all values are large. */
   private writesLarge = false;
@@ -105,7 +107,7 @@ class OneKeyTransactions implements WorkloadClient {
     return this.client.id;
   }
 
-  /** Every other read needs no timestamp. */
+  /** Reads a key. The calls alternate between a transaction and `getNewest`, which needs no timestamp. */
   get(key: Uint8Array): Promise<CallResult<Uint8Array | null>> {
     const name = `get ${printBytes(key)}`;
     if (++this.reads % 2 === 0) return this.run(name, async (transaction) => (await transaction.get(key)) ?? null);
@@ -141,7 +143,10 @@ class OneKeyTransactions implements WorkloadClient {
     });
   }
 
-  /** Only reads throw `Unavailable`, so nothing was written. */
+  /**
+   * Runs a client operation, and reports an `Unavailable` error as a refusal. That is safe because only reads throw
+   * this error, so nothing was written.
+   */
   private operation<Result>(name: string, run: () => Promise<CallResult<Result>>): Promise<CallResult<Result>> {
     return this.client.operation(`transaction: ${name}`, () =>
       run().catch((error: unknown) => {

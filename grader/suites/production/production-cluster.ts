@@ -22,13 +22,15 @@ const FOUNDERS = [1, 2, 3];
 
 export const REPLICAS = 3;
 
-/** The lifetime of a transaction. A garbage collection takes twice as long. */
+/**
+ * The maximum lifetime of a transaction. The garbage collector waits twice this time before it deletes old versions.
+ */
 const LIFETIME_MS = 3_000;
 
-/** See `SchedulerConfig`. */
+/** The scheduler considers a store down if it has heard nothing from it for this long. */
 export const STORE_DOWN_AFTER_MS = 3_000;
 
-/** See `StoreConfig`. */
+/** A command with at least this many bytes of keys and values counts as large. See `StoreConfig`. */
 export const LARGE_COMMAND_BYTES = 400;
 
 export interface ProductionCluster extends TransactionCluster {
@@ -36,11 +38,16 @@ export interface ProductionCluster extends TransactionCluster {
 }
 
 export interface ProductionOptions {
-  /** See `SchedulerConfig`. Default: one second. */
+  /**
+   * How far ahead the scheduler reserves timestamps with one disk write (see `SchedulerConfig`). Default: one second.
+   */
   readonly timestampBatchMs?: number;
   /** The capacity of the version cache, in keys. Default: each seed draws one. */
   readonly cachedKeys?: number;
-  /** Draws the offset of a store's clock. Only a clock that was never read can get one. Default: no offsets. */
+  /**
+   * Draws the offset of a store's clock. It is called before the stores start, because a clock's offset cannot be set
+   * once the clock has been read. Default: no offsets.
+   */
   readonly clockOffsetMs?: () => number;
 }
 

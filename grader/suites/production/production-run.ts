@@ -31,10 +31,15 @@ const IDLE_MS = [0, 1_500, 3_000];
 const LONGEST_FAULT_MS = 2_000;
 const LEADER_FAULT_MS = 2_500;
 
-/** The ids of the clients that request timestamps in every run. The first three clients are raw ones. */
+/**
+ * The ids of the clients that request timestamps in every run. Clients 1 to 3 send only raw requests, which need none.
+ */
 const TRANSACTION_CLIENTS = [4, 5, 6, 7, 8, 9];
 
-/** After the faults have ended. A move that a fault has interrupted is continued when its operator has timed out. */
+/**
+ * The time that the cluster has to finish all region moves after the faults have ended. It must be long enough for the
+ * scheduler to time out an interrupted move and continue it.
+ */
 const SETTLED_WITHIN_MS = 30_000;
 
 export async function runProduction(context: ScenarioContext): Promise<void> {
@@ -47,7 +52,8 @@ export async function runProduction(context: ScenarioContext): Promise<void> {
   const fromMs = nowMs(context);
   const idleMs = draws.oneOf(IDLE_MS);
   const untilMs = fromMs + 2 * BUSY_MS + idleMs;
-  // The scheduler makes only sensible changes. An operator also splits at any key, and removes any peer.
+  // The scheduler makes only sensible changes to regions. So add a simulated administrator, who also splits at
+  // arbitrary keys and removes arbitrary peers.
   const operator = new RegionOperator(context, group, {
     untilMs: draws.oneIn(2) ? untilMs : 0,
     mix: ['change peer', 'split', 'transfer', 'transfer'],
@@ -68,9 +74,12 @@ function nowMs({ simulation }: ScenarioContext): number {
 }
 
 /**
- * Faults that are worse than the random ones. A disk becomes so slow that a round takes longer than a heartbeat
- * interval, and its store may crash with entries that it has sent and not written. And a store stays down until the
- * scheduler replaces its peers. In half of the runs, the scheduler's leader fails for longer than an election timeout.
+ * Draws faults that are more severe than the usual random ones:
+ *
+ * - A disk becomes so slow that handling one Raft ready takes longer than a heartbeat interval. Its store may crash
+ *   after sending entries that it has not written.
+ * - A store stays down until the scheduler replaces its peers.
+ * - In half of the runs, the scheduler's leader fails for longer than an election timeout.
  */
 function longFaults(draws: Draws, { stores, replicated }: StoreGroup, fromMs: number, untilMs: number): Fault[] {
   const faults: Fault[] = [];
@@ -92,7 +101,10 @@ function longFaults(draws: Draws, { stores, replicated }: StoreGroup, fromMs: nu
   return faults;
 }
 
-/** After a pause, or in a partition with some clients, the old leader gets requests that it must not answer. */
+/**
+ * Draws a fault for a leader: a crash, a pause, or a partition that leaves it with some clients. In the last two cases,
+ * the deposed leader receives requests that it must not answer.
+ */
 function leaderFault(draws: Draws, store: number, fromMs: number): Fault {
   const window = { fromMs, toMs: fromMs + LEADER_FAULT_MS };
   const clients = draws.some(TRANSACTION_CLIENTS, 2).map(clientAddress);
@@ -128,7 +140,10 @@ class Clients {
     await Promise.all([this.transactions.open(), this.sql?.open()]);
   }
 
-  /** The arguments are virtual times. A workload that waits for an answer does not delay the others. */
+  /**
+   * Runs all workloads until `untilMs`, with a break from `idleFromMs` to `idleUntilMs`; these are virtual times. A
+   * workload that waits for an answer does not delay the others.
+   */
   async run(idleFromMs: number, idleUntilMs: number, untilMs: number): Promise<void> {
     const { context, keys, transactions, sql, feed } = this;
     const bursts = { run: (endMs: number) => this.runBursts(endMs) };
@@ -165,7 +180,10 @@ class Clients {
   }
 }
 
-/** Every move ends, also one of the scheduler's members, and the disks agree with the committed entries. */
+/**
+ * Waits until all membership changes have finished, in the regions and in the scheduler's own Raft group. Then checks
+ * that the disks agree with the committed entries.
+ */
 async function settle(context: ScenarioContext, group: StoreGroup): Promise<void> {
   const scheduler = group.replicated!;
   const isSettled = (): boolean =>

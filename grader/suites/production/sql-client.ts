@@ -16,7 +16,9 @@ const UNKNOWN_OUTCOME = 'No answer to the commit';
 const TIMEOUT_MS = 3_000;
 
 export interface ScriptOptions {
-  /** The codes of other errors that the statements may have, without an effect. */
+  /**
+   * Further MySQL error codes to accept for these statements. Such an error means that the transaction had no effect.
+   */
   readonly refusals?: readonly number[];
   readonly timeoutMs?: number;
 }
@@ -34,7 +36,7 @@ export class SqlClient {
     return this.client.id;
   }
 
-  /** The name in the trace of the last call of `run`. */
+  /** Identifies the latest call of `run` in the trace. */
   get lastOperation(): ClientOperation {
     return { actor: this.client.actor, operation: this.operations };
   }

@@ -46,7 +46,7 @@ export class Notes implements SqlTable {
     const value = bytesOf(text);
     const appended = `body = CONCAT(body, '${text}')`;
     const write = (statement: string, input: KeyValueInput): Promise<boolean> =>
-      // A statement that affects no row has read that the row is missing.
+      // If the statement affected no row, record it as a read that found the row missing.
       this.record(client, draws, statement, input, (rows) => [
         rows[0]![0] === '0' ? read(id, []) : { input, output: {} },
       ]);
@@ -78,8 +78,9 @@ export class Notes implements SqlTable {
   }
 
   /**
-   * @param write what the statement may have done if its outcome is unknown
-   * @param done what it has done, given its result
+   * Runs a statement, and records it in the history for the linearizability check.
+   * @param write the write that the statement may have made, recorded if its outcome is unknown
+   * @param done converts the statement's result into the operations to record
    */
   private async record(
     client: SqlClient,
@@ -153,7 +154,7 @@ export class Accounts implements SqlTable {
       draws.oneOf([
         ['BEGIN', update(`-${amount}`, `id = ${from}`), update(`${amount}`, `id = ${to}`), 'COMMIT'],
         [update(both, `id IN (${from}, ${to})`)],
-        // This condition needs a scan.
+        // `id + 0` prevents a lookup by primary key, so this statement scans the table.
         [update(both, `id + 0 IN (${from}, ${to})`)],
       ]),
     );
@@ -161,14 +162,17 @@ export class Accounts implements SqlTable {
     if (kind === 'refused') this.possible--;
   }
 
-  /** The stores compute the aggregates. */
+  /** Checks the totals with an aggregate query, which the SQL server pushes down to the stores. */
   private async sum(client: SqlClient, draws: Draws): Promise<void> {
     const before = this.acknowledged;
     const result = await client.run(draws, ['SELECT COUNT(*), SUM(balance), SUM(transfers) FROM accounts']);
     if (result.kind === 'answered') this.checkSums(result.response[0]![0]!.map(Number), before);
   }
 
-  /** @param before the transfers that were acknowledged before the query began */
+  /**
+   * Checks the number of accounts, their total balance and their count of transfers.
+   * @param before the number of transfers that were acknowledged before the query began
+   */
   private checkSums([count, total, counted]: readonly number[], before: number): void {
     const expected = ACCOUNT_IDS.length * FIRST_BALANCE;
     check(
@@ -212,7 +216,10 @@ export class Accounts implements SqlTable {
 const USER_IDS = [1, 2, 3, 4];
 const NAMES = ['ann', 'bob', 'eve'];
 
-/** More rows than names compete for the entries of a unique index. */
+/**
+ * A table with a unique index on `name`. There are more row ids than names, so writes often compete for the same index
+ * entry.
+ */
 export class Users implements SqlTable {
   readonly setup = [
     'CREATE TABLE users (id INT PRIMARY KEY, name VARCHAR(8) NOT NULL, writer TEXT, UNIQUE KEY by_name (name))',

@@ -17,7 +17,7 @@ export const SQL_COVERAGE = ['a SQL node crashed', 'a new index was compared wit
 const SERVERS = 2;
 const CLIENTS = 4;
 
-/** About a sixth of the times of a real server. */
+/** The intervals and timeouts for schema changes. They are about a sixth of those of a real server. */
 const TIMES: SchemaTimes = {
   refreshMs: 200,
   adoptMs: 1_500,
@@ -33,7 +33,10 @@ const DROP_INDEX = 'DROP INDEX by_balance ON accounts';
 /** MySQL's codes for an index that exists already, and for one that does not exist. */
 const INDEX_REFUSALS = [1061, 1091];
 
-/** Each operation has its own draws, so that it stays the same if a shrunk run leaves others out. */
+/**
+ * An upper bound for the operations of one client, used to give each operation its own stream of random numbers. An
+ * operation then stays the same when shrinking removes other operations from a failing run.
+ */
 const OPERATIONS_MAX = 100_000;
 
 /** Clients of SQL servers. One of them creates and drops an index, while the others read and write. */
@@ -77,7 +80,8 @@ export class SqlWorkload {
   }
 
   /**
-   * Clients begin transactions until the virtual time `untilMs`. The result does not wait for a change of the index.
+   * Lets the clients begin transactions until the virtual time `untilMs`. The returned promise does not wait for a
+   * running `CREATE INDEX` or `DROP INDEX`.
    */
   async run(untilMs: number): Promise<void> {
     const { context, notes, tables, administrator } = this;
@@ -122,13 +126,19 @@ export class SqlWorkload {
     if (await this.define(draws, this.hasIndex ? DROP_INDEX : CREATE_INDEX)) this.hasIndex = !this.hasIndex;
   }
 
-  /** @returns whether the outcome is known */
+  /**
+   * Runs a statement that creates or drops the index.
+   * @returns whether its outcome is known
+   */
   private async define(draws: Draws, statement: string): Promise<boolean> {
     const options = { refusals: INDEX_REFUSALS, timeoutMs: TIMES.changeMs };
     return (await this.administrator.run(draws, [statement], options)).kind !== 'unknown';
   }
 
-  /** Waits until queries use the index. If its server has crashed, a change must be finished by another one. */
+  /**
+   * Creates the index if it is missing, and waits until queries use it. If a server crashed during a schema change,
+   * this succeeds only after another server has finished that change.
+   */
   private async untilIndexed(): Promise<void> {
     const { administrator, accounts } = this;
     await this.indexChanges;

@@ -38,7 +38,9 @@ export function explainIllegal<State, Input, Output>(
 
 class FirstIllegalReturn<State, Input, Output> {
   longestPrefix: Operation<Input, Output>[] = [];
-  /** The check of the prefix up to return `high`, once that prefix has been checked. */
+  /**
+   * The check of the shortest prefix that was found illegal so far. That prefix ends with the return at index `high`.
+   */
   private illegal: PartitionCheck<State, Input, Output> | undefined;
   private readonly returns: readonly number[];
   /**

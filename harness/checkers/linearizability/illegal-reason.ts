@@ -4,11 +4,12 @@ import type { CompiledHistory } from './search/compiled-history';
 import { NONE } from './search/facts';
 
 /**
- * Explains in words why no linearization contains the return of `stuck[0]`. If two or three operations are enough to
- * show this, it names them.
+ * Explains in words why the result of the operation `stuck[0]` is impossible in any linearization. If two or three
+ * operations are enough to show this, the explanation names them.
  *
- * The rest of `stuck` are the operations that were open at that return. `history` ends at that return, and `operations`
- * have their final outcomes.
+ * @param history the history up to the return of `stuck[0]`
+ * @param operations the operations with their final outcomes
+ * @param stuck the illegal operation, followed by the operations that were still running when it returned
  */
 export function whyStuck<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -30,8 +31,8 @@ export function whyStuck<State, Input, Output>(
 }
 
 /**
- * Explains why the reader cannot have seen one of its values. Undefined if this cannot be shown with two or three
- * operations.
+ * Explains why the operation `reader` cannot have read a value that it returned. Undefined if this cannot be shown with
+ * two or three operations.
  */
 function whyNotHeld(history: CompiledHistory, reader: number, name: (rank: number) => string): string | undefined {
   const derived = history.facts.derived.get(reader) ?? [];

@@ -116,8 +116,9 @@ describe('budgets', () => {
   }
 
   /**
-   * A history that needs an expensive search: concurrent swaps replace the 0 that the last swap expects. The zone test
-   * (`zones.ts`) cannot decide it, because the last swap also writes a 0.
+   * Builds a history that needs an expensive search. A chain of concurrent compare-and-sets replaces the value 0, which
+   * the final compare-and-set expects. The fast check in `zones.ts` cannot decide this history, because two operations
+   * write 0.
    */
   function hardHistory(length: number): CasOperation[] {
     const chain = Array.from({ length }, (_, link) => cas(link, link + 1, link, 1000 + link));

@@ -42,7 +42,10 @@ export class PartitionCheck<State, Input, Output> {
     return { low: 0, high: firstIllegalByZones(this.history) ?? last };
   }
 
-  /** After the verdict `linearizable`: a linearization, without indeterminate operations that are not needed. */
+  /**
+   * Returns the operations in a legal order, omitting those with an unknown outcome that this order does not need. Call
+   * this only after the verdict `linearizable`.
+   */
   linearization(): Operation<Input, Output>[] {
     const { operations } = this.history.timeline;
     const ranks = this.search === undefined ? linearizationByZones(this.history) : this.search.linearization();

@@ -38,7 +38,7 @@ function log(terms: readonly number[], data = 'x'): NodeView['log'] {
   return { length: terms.length, terms: [...terms], data: terms.map(() => bytesOf(data)) };
 }
 
-/** The changes of a history of views. */
+/** Converts a sequence of node views into changes, by pairing each view with the previous view of the same node. */
 function changesOf(views: readonly Partial<NodeView>[]): NodeChange[] {
   const last = new Map<number, NodeView>();
   return views.map((some) => {
@@ -131,7 +131,7 @@ test('elected by a majority: a voter that lost its vote in a crash can give anot
   ] as const;
   expect(violatedBy([lost, again, { node: 2, term: 2, vote: 1, incarnation: 2 }, wins])).toEqual([]);
   expect(violatedBy([{ ...lost, vote: 1 }, again, wins])).toEqual(['elected by a majority']);
-  // The node's disk has the term of the lost vote, but not the vote.
+  // In this case the node had persisted term 2 before its crash, but not its vote in that term.
   const disk = emptyLog({ term: 2, vote: 0, commit: 0 });
   const entered = { ...again, term: 2, vote: 0 };
   expect(violatedBy([lost, entered, { ...entered, vote: 1 }, wins], disk)).toEqual([]);
@@ -177,7 +177,7 @@ test('entries from the leader: a node that is not the leader of this term has an
     'entries from the leader',
   ]);
   expect(violatedBy([{ node: 2 }, leader(1, 1, { log: log([1]) }), { node: 2, log: log([1]) }])).toEqual([]);
-  // The leader crashed after it had sent the entry.
+  // The entry is legal if another node has it on disk: its leader may have crashed right after sending it.
   expect(violatedBy([{}, { log: log([1]) }], { ...emptyLog(), has: () => true })).toEqual([]);
 });
 

@@ -66,8 +66,8 @@ export interface Violation {
    */
   readonly wrong?: WrongOperation;
   /**
-   * If the anomaly is a cycle: its dependencies. Each begins at the transaction at which the previous one ends; the
-   * first closes the cycle.
+   * If the anomaly is a cycle, its dependencies in order. Each begins at the transaction at which the previous one
+   * ends, and the first begins where the last ends.
    */
   readonly cycle?: readonly Dependency[];
 }

@@ -53,7 +53,8 @@ export class RecordCheck {
     );
     this.checkSame(found, region, index, who);
     const first = before.applyState.appliedIndex;
-    // If the store skipped the splits by installing a snapshot, they create no regions on this store.
+    // If the store installed a snapshot instead of applying the split entries, it does not create the new regions, so
+    // there is nothing to check.
     if (after.applyState.truncatedIndex > first) return;
     const history = this.expected.map.history(regionId)!;
     for (let i = first + 1; i <= index; i++) this.checkCreated(history.at(i)?.created, { regionId, index: i }, who);

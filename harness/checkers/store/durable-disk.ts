@@ -41,8 +41,9 @@ export class DurableDisk implements DurableLog {
   }
 
   /**
-   * The region's states in one version of the disk's data. They are cached, because most are read at least twice: after
-   * the batch, and when it becomes durable. A state that two versions share is the same object.
+   * The Raft state and the apply state of the region in one version of the disk's data. The result is cached, because
+   * most versions are read at least twice: after a batch is written, and when it becomes durable. A state that is
+   * unchanged between two versions is returned as the same object.
    */
   statesOf(tree: MemTree): RegionStates {
     let states = this.known.get(tree);

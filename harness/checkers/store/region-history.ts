@@ -19,7 +19,7 @@ export interface RegionAt {
   readonly region: Region;
   /** The data of the region's keys. */
   readonly data: MemTree;
-  /** The writes of the entry. A command with another epoch than the region, or for other keys, writes nothing. */
+  /** The writes that the entry made. Empty if its command had the wrong region epoch, or keys outside the region. */
   readonly writes: readonly WriteOperation[];
   /** The new region, if the entry is a split. */
   readonly created?: Region;
@@ -61,7 +61,7 @@ export class RegionHistory {
     return this.states[index - this.first];
   }
 
-  /** The writes of the entries between two indexes, in either order. */
+  /** The writes of the entries after the lower of the two indexes, up to and including the higher one. */
   writesBetween(one: number, other: number): readonly WriteOperation[] {
     if (one === other) return [];
     const [from, to] = [Math.min(one, other), Math.max(one, other)];

@@ -14,8 +14,8 @@ import { RegionHistory, only } from './region-history';
 const FIRST_INDEX = initialLog().applyState.appliedIndex;
 
 /**
- * All regions of a cluster, as their committed entries say. The newest states of the regions always cover all keys, and
- * no key is in two of them: only splits change ranges.
+ * All regions of a cluster, as computed from their committed log entries. Together, the newest states of the regions
+ * cover every key exactly once, because only splits change ranges.
  */
 export class RegionMap {
   private readonly histories = new Map<number, RegionHistory>();
@@ -55,7 +55,7 @@ export class RegionMap {
     return this.newest.overlapping({});
   }
 
-  /** The newest state of the region that has a key. */
+  /** The newest state of the region whose range contains the key. */
   find(key: Uint8Array): Region {
     return this.newest.find(key)!;
   }

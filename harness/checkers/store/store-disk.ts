@@ -64,8 +64,9 @@ export class StoreDisk {
   }
 
   /**
-   * Whether this peer wrote the durable part of the region's log. If the region has no durable record, only a peer
-   * without log entries can have written it.
+   * Whether the region's durable log belongs to this peer, and not to an earlier peer on the same store. The region's
+   * durable record names the owner. If there is no record, or only a tombstone, the log counts as this peer's only if
+   * it is empty, because a new peer has no entries until it has a record.
    */
   private isDurable(regionId: number, peerId: number): boolean {
     const record = this.durableRecord(regionId);

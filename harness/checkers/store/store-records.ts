@@ -75,7 +75,7 @@ export class StoreRecords {
     return this.index.overlapping({});
   }
 
-  /** The region that has a key. */
+  /** The region on this store whose range contains the key. */
   owner(key: Uint8Array): Region | undefined {
     return this.index.find(key);
   }

@@ -49,7 +49,7 @@ function withEntry(state: KeyValueMapState, key: string, value: string | null): 
   return new Map(entries.sort((left, right) => (left[0] < right[0] ? -1 : 1)));
 }
 
-/** The result of a get or a scan in `state`, in the form of `answerOf`. */
+/** The result that a get or a scan must return in `state`, encoded as a string that can be compared with `answerOf`. */
 function answerIn(state: KeyValueMapState, input: KeyValueMapInput): string {
   if (input.kind !== 'scan') return valueOf(state.get(binaryString(input.key)));
   const start = binaryString(input.start);

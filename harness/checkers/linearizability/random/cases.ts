@@ -11,7 +11,10 @@ import {
   type RandomWorkload,
 } from './workload';
 
-/** A model with a workload for it. The types are hidden, so that one list can contain all cases. */
+/**
+ * A model, together with a random workload for it. The type parameters are `unknown`, so that one list can contain the
+ * cases of all models.
+ */
 export interface RandomCase {
   readonly name: string;
   readonly model: SequentialModel<unknown, unknown, unknown>;

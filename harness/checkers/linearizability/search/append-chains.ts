@@ -77,8 +77,8 @@ export class AppendChains {
   }
 
   /**
-   * The value of the location before the only append that establishes the fact. Undefined if there are several
-   * possibilities.
+   * If exactly one append can have produced the value that `fact` stands for, returns the value before that append.
+   * Undefined if there are several possibilities.
    */
   private onlyPredecessor(fact: number, appends: readonly number[]): string | undefined {
     const { values, establishedBy, initialValue } = this.facts;
@@ -92,7 +92,10 @@ export class AppendChains {
     return this.mayBeEmpty(location) ? undefined : '';
   }
 
-  /** Whether the location may ever contain an empty value. If not, the first append is always to an absent value. */
+  /**
+   * Whether the location may ever contain the empty string, as opposed to being absent. If not, a value that consists
+   * of a single append's text must have been appended to an absent value.
+   */
   private mayBeEmpty(location: number): boolean {
     if (this.facts.initialValue(location) === '=' || this.indexes[location]!.ending('=').length > 0) return true;
     const fact = this.facts.values.find(location, '=');
@@ -114,7 +117,7 @@ class SuffixIndex {
     else ranks.push(rank);
   }
 
-  /** The length of the text that `rank` appends. */
+  /** The length of the text that the operation with this rank appends. */
   lengthOf(rank: number): number {
     return this.lengths.get(rank)!;
   }

@@ -14,7 +14,8 @@ import { NO_STATE } from './state-table';
  */
 export class Candidates {
   /**
-   * Sets that never need clearing: an entry is in the set if it equals `mark`, the number of the current configuration.
+   * Sets that never need clearing. Element `i` is in a set if `set[i]` equals `mark`, a counter that is incremented for
+   * each step of the search.
    */
   private readonly classSeen: Int32Array;
   private readonly factNeeded: Int32Array;
@@ -132,14 +133,15 @@ export class Candidates {
   }
 
   /**
-   * **Pruning rule: a determinate write, other than the target, that no open operation needs.** This is like
-   * `isUseless`, but the write cannot be removed. If no other write of the location is open, or another write would
-   * lose the value permanently, no such write precedes the target. This write can then move directly after the target.
+   * **Pruning rule: postpone a write with a known outcome that no open operation needs.** The rule does not apply to
+   * the target, the remaining operation that returns first. Unlike in `isUseless`, the write cannot be removed, but it
+   * can move directly after the target if no other write of its location precedes the target. That is certain if no
+   * other write of the location is open, or if another write would lose the value permanently.
    *
-   * **An operation that leaves garbage** (see `Facts`) can always move: directly after the target, or directly before
-   * the next write of its location. `PrunedSearch` places it there when it tries that write; reads in between would be
-   * illegal, and appends leave garbage. Garbage directly before a write moves with that write, so it does not affect
-   * the two rules for writes.
+   * **An operation that leaves garbage** (a value that no read sees; see `Facts`) can always be postponed: to directly
+   * after the target, or to directly before the next write of its location. `PrunedSearch` places it there when it
+   * tries that write. Reads in between would be illegal, and appends in between leave garbage too. Garbage directly
+   * before a write moves with that write, so it does not affect the two rules for writes.
    */
   private canWait(rank: number): boolean {
     const { facts } = this.history;

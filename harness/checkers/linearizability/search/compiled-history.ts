@@ -21,7 +21,10 @@ export interface CompiledHistory {
    * step.
    */
   readonly next: (state: number, rank: number) => number;
-  /** The fact about a location that holds in a state. Undefined if no operation reads or writes this value. */
+  /**
+   * The number of the fact "`location` contains this value" (see `Facts`), for the value that `state` has there.
+   * Undefined if no operation reads or writes this value.
+   */
   readonly factAt: (state: number, location: number) => number | undefined;
   readonly valueAt: (state: number, location: number) => string;
 }

@@ -22,7 +22,8 @@ export class Configuration {
   isLinearized(rank: number): boolean {
     if (rank < this.target) return true;
     const { timeline } = this;
-    // An operation that is not open yet cannot be linearized. Its slot in `bits` may still belong to another operation.
+    // An operation that is not open yet (see `Timeline`) has not been linearized. Do not read its bit, which may still
+    // belong to another operation.
     if (rank < timeline.determinate && timeline.openSince[rank]! > this.target) return false;
     const bit = this.bitOf(rank);
     return (this.bits[bit >> 5]! & (1 << (bit & 31))) !== 0;
@@ -35,7 +36,10 @@ export class Configuration {
     this.path.push(rank);
   }
 
-  /** Moves the target past all linearized operations, and frees their slots. */
+  /**
+   * Advances `target` to the first operation that is not linearized yet. Clears the bits of the operations that it
+   * passes, so that later operations can reuse them.
+   */
   advance(): void {
     const { timeline } = this;
     while (this.target < timeline.determinate) {

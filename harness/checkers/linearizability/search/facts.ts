@@ -19,8 +19,8 @@ export interface Facts {
   readonly locationOf: readonly number[];
   readonly valueOf: readonly string[];
   /**
-   * For each fact: the operations that require it in every linearization. Indeterminate ones among them occur in every
-   * linearization.
+   * For each fact: the operations that can take effect only while it holds. An operation with an unknown outcome is
+   * listed only if it must take effect in every linearization.
    */
   readonly requiredBy: readonly (readonly number[])[];
   /** For each fact: all operations that may establish it. Appends are included only if the fact is required. */

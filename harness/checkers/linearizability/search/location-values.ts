@@ -25,7 +25,10 @@ export class LocationValues {
     return this.valueOf.length;
   }
 
-  /** The fact that a read requires. */
+  /**
+   * Marks the value that a read returned as required, and returns the number of the fact "the location contains this
+   * value".
+   */
   require(effect: Effect & { readonly kind: 'read' }): number {
     const fact = this.fact(this.location(effect.location), effect.value);
     this.isRequired[fact] = true;

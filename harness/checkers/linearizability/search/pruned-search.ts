@@ -29,8 +29,8 @@ export class PrunedSearch {
   /** The number of visited configurations. */
   steps = 0;
   /**
-   * The highest target (see `Timeline`) that the search has reached. The history is linearizable up to, but not
-   * including, the return of that operation.
+   * How far the search has got, as the index of an operation in `Timeline.operations`. The history is linearizable up
+   * to, but not including, the return of that operation.
    */
   furthestTarget = 0;
   private readonly configuration: Configuration;
@@ -70,7 +70,10 @@ export class PrunedSearch {
     return this.verdict;
   }
 
-  /** After the verdict `linearizable`: the ranks of a linearization, in order. */
+  /**
+   * The operations in the legal order that the search found, each given by its index in `Timeline.operations`. Call
+   * this only after the verdict `linearizable`.
+   */
   linearization(): readonly number[] {
     return this.configuration.path;
   }

@@ -5,8 +5,9 @@ import { ILLEGAL, type SequentialModel } from '../model';
 export const NO_STATE = -1;
 
 /**
- * The states so far, as numbers, and the transitions of each class of operations. The model computes each transition
- * only once, so that a slow model does not slow down the search. The initial state is 0.
+ * Numbers the model states that the search has reached, and caches the transitions between them per class of equivalent
+ * operations. The model computes each transition only once, so that a slow model does not slow down the search. The
+ * initial state has the number 0.
  */
 export class StateTable<State, Input, Output> {
   private readonly states: State[] = [];

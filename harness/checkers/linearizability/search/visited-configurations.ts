@@ -19,7 +19,10 @@ export class VisitedConfigurations {
   private heads = new Int32Array(64).fill(NONE);
   private size = 0;
 
-  /** Bits are in words of 32: first those of the determinate operations, then those of the indeterminate ones. */
+  /**
+   * Creates an empty set. Each configuration's bit set has `words` words of 32 bits. The first `determinateWords` of
+   * them are for operations with a known outcome, and the rest for those with an unknown outcome.
+   */
   constructor(
     private readonly determinateWords: number,
     private readonly words: number,

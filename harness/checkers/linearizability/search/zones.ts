@@ -39,9 +39,9 @@ export function decideByZones(history: CompiledHistory): 'linearizable' | 'illeg
 }
 
 /**
- * The index of the first return at which the zone test finds the history illegal. Undefined if this depends on facts
- * derived from later reads, or if an operation such as a failed compare-and-set may have other effects before its
- * output is known.
+ * The index of the first return at which the zone test (`decideByZones`) finds the history illegal. Undefined if the
+ * test can show this only with facts derived from later reads. Also undefined if the history has an operation, such as
+ * a failed compare-and-set, whose effects are uncertain until it returns.
  */
 export function firstIllegalByZones(history: CompiledHistory): number | undefined {
   const { determinate, returnedAt } = history.timeline;
@@ -57,7 +57,10 @@ function isIllegalBy(history: CompiledHistory, time: number): boolean {
   return readsTheFuture(history, time) || zonesOf(history, time).some((ofLocation) => conflict(ofLocation));
 }
 
-/** After the verdict `linearizable`: the ranks in the order of a linearization. */
+/**
+ * Returns the operations in a legal order, each given by its index in `Timeline.operations`. Call this only if
+ * `decideByZones` returned `linearizable`.
+ */
 export function linearizationByZones(history: CompiledHistory): number[] {
   const { facts, timeline } = history;
   const zones = zonesOf(history, Infinity).flat();
@@ -91,8 +94,8 @@ function zonesOf(history: CompiledHistory, time: number): Zone[][] {
 }
 
 /**
- * Whether the requirements of an operation are known at `time`. Derived ones depend on later reads, so they are known
- * only at the end.
+ * Whether it is known at `time` which values an operation requires. The requirements of an append are derived from
+ * later reads, so they count as known only at the end of the history.
  */
 function isKnownBy(facts: Facts, rank: number, time: number): boolean {
   return time === Infinity || !facts.derived.has(rank);

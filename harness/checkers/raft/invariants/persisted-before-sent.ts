@@ -61,7 +61,10 @@ function isAboutLaterTerm({ msgType, reject }: Message): boolean {
   return msgType === MessageType.MsgPreVote || (msgType === MessageType.MsgPreVoteResp && !reject);
 }
 
-/** The node that the sender must have voted for. */
+/**
+ * The candidate for which the sender of this message must have voted: itself for a vote request, the receiver for a
+ * granted vote. `undefined` for other messages.
+ */
 function voteOf({ msgType, reject, from, to }: Message): number | undefined {
   if (msgType === MessageType.MsgRequestVote) return from;
   return msgType === MessageType.MsgRequestVoteResponse && !reject ? to : undefined;
@@ -69,7 +72,8 @@ function voteOf({ msgType, reject, from, to }: Message): number | undefined {
 
 function checkEntries(message: Message, { matchTerm }: Basis, durable: DurableLog): void {
   const { index } = message;
-  // A store that applies entries in its synced batch can have compacted the log before the message leaves.
+  // Without `matchTerm` there is nothing to check: the entry is no longer in the log. This can happen if a store
+  // applies entries in the batch that persists them, and compacts the log before it sends the response.
   if (matchTerm === undefined || durable.has(index, matchTerm)) return;
   const missing = durable.lastIndex < index ? `ends at ${durable.lastIndex}` : `does not have entry ${index}`;
   const found = durable.termAt(index) === undefined ? missing : 'has another entry there';

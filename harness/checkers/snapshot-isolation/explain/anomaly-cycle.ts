@@ -20,9 +20,9 @@ export interface Link {
 }
 
 /**
- * Finds the cycle of dependencies that a violation belongs to. It first searches the transactions that had started by
- * the time of the violation. The history is legal before the violation, so any cycle among them must contain one of the
- * violation's transactions.
+ * Finds the cycle of dependencies that a violation belongs to. It first searches only the transactions that had started
+ * by the time of the violation. The history is legal before the violation, so any cycle among these transactions must
+ * contain one that the violation names.
  */
 export function cycleOf(
   transactions: readonly Transaction[],

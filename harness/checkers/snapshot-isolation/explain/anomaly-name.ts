@@ -49,7 +49,8 @@ function wasSeenBefore(history: TransactionHistory, { transactions: [readerId], 
   const { footprints } = history;
   const reader = history.transactions.find(({ id }) => id === readerId)!;
   const value = footprints.find(({ transaction }) => transaction === writer)!.writes.get(key);
-  // Several transactions may have deleted the key.
+  // If the missed version is a delete, it is impossible to tell who has seen it, because several transactions may have
+  // deleted the key.
   if (typeof value !== 'string') return false;
   return footprints.some(
     ({ transaction, reads }) => transaction.endedAt < reader.beganAt && reads.get(key)?.value === value,

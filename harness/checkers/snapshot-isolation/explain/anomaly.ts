@@ -11,11 +11,11 @@ export interface Anomaly {
   readonly transactions: readonly AnomalyTransaction[];
   /** The committed versions that these transactions read or wrote, by key, in the order of their timestamps. */
   readonly versions: readonly AnomalyVersion[];
-  /** Why each transaction comes before the next one. They form a cycle if there is one. */
+  /** The dependencies that order the transactions. If the anomaly is a cycle of dependencies, these are its edges. */
   readonly dependencies: readonly AnomalyDependency[];
-  /** All timestamps of the transactions and the versions, ascending. */
+  /** The start and commit timestamps of all listed transactions and versions, in ascending order. */
   readonly moments: readonly string[];
-  /** Sentences: what was expected, and what is known about the lock. */
+  /** Sentences that say what was expected, and whether the transactions found each other's lock on the key. */
   readonly explanation: readonly string[];
 }
 

@@ -31,7 +31,8 @@ test('a blind write waits for the readers of the version that it replaces, and o
     transaction(2, [3, 4], [writes('y', '2')]),
     transaction(3, [5, 6], [reads('x', null), reads('y', '2')]),
   ];
-  // Transaction 1 reads what 2 wrote, so 2 is first; 3 still finds nothing in x.
+  // Transaction 2 commits first, because 1 and 3 read its write. Transaction 3 comes before 1, because it did not see
+  // the write of 1 to x.
   expect(commits(waiting)).toEqual([2, 3, 1]);
 });
 

@@ -10,8 +10,9 @@ export interface LikelyExecution {
   /** The position of each transaction's commit, by the index of the transaction. */
   readonly commitAt: Int32Array;
   /**
-   * The first pair of versions whose guessed order failed: their writers overlapped, or the second replaced the first
-   * before one of its readers had a snapshot. `undefined` if all reads found their values.
+   * The first two versions of a key for which the guessed order turned out wrong. Either their writers overlapped, or
+   * the second version was committed before a reader of the first had taken its snapshot. `undefined` if all reads
+   * found their values.
    */
   readonly conflict: OpenPair | undefined;
   /** The cost in steps: the number of graph vertices, keys and readers that were visited. */

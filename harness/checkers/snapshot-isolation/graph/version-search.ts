@@ -19,9 +19,9 @@ export type Inference =
 /**
  * Searches for an order of the versions of each key for which the graph has no cycle.
  *
- * If one order of two versions would close a cycle, the other order holds, which may make further orders impossible.
- * When nothing more follows, the search tries the open pairs: first all of them in some likely orders, then pair by
- * pair in both orders.
+ * It first infers what it can: if one order of two versions would close a cycle, the other order must hold, and this
+ * may rule out further orders. For the pairs that are still unordered, it tries a few likely orders of all pairs at
+ * once. If those fail, it backtracks, trying both orders of one pair at a time.
  */
 export class VersionSearch {
   /** The cost in steps: the number of bit set words, pairs and readers that were visited. */
@@ -54,8 +54,9 @@ export class VersionSearch {
   }
 
   /**
-   * Searches for an order of the pairs that `infer` has left open.
-   * @returns no open pairs on success, or the cycle of the first attempt if every attempt has one
+   * Searches for an order of the pairs of versions that `infer` could not order.
+   * @returns `open` with no pairs if an order without a cycle exists; the first cycle found if every order has one; or
+   *   `unknown` if the step budget is exhausted
    */
   decide(pairs: readonly OpenPair[]): Inference {
     if (this.isAcyclicIn(pairs, this.likelyOrder)) return { kind: 'open', pairs: [] };

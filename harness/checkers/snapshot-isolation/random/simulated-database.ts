@@ -19,7 +19,7 @@ export interface OpenTransaction {
 interface StoredVersion {
   readonly committedAt: bigint;
   readonly value: string | null;
-  /** A client that does not see the version until a position in real time. */
+  /** If set, this client does not see the version until the logical time `until`. */
   readonly hiddenFrom?: { readonly client: number; readonly until: number };
 }
 

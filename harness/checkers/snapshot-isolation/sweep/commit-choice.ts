@@ -4,13 +4,13 @@ import { type SweepFailure, type ReadOf, Sweep } from './sweep';
 import type { TimestampEvent } from './timestamp-order';
 
 /**
- * Decides which indeterminate transactions committed: those whose writes were read. If a value has one writer, the read
- * leaves no choice. If it has several, as deletes do, the writers are tried one by one, and only after a sweep without
- * the writer has failed.
+ * Decides which transactions with an unknown outcome have committed: those whose writes were read. If only one
+ * transaction wrote the value that was read, it must have committed. If several did, as is common for deletes, the
+ * check first runs without them, and only if it fails assumes one after another that they committed.
  */
 export class CommitChoice {
   private readonly sweep: Sweep;
-  /** Of all failed sweeps, the one that got to the highest timestamp. */
+  /** The failure with the highest timestamp among all attempts so far. It is reported if no attempt succeeds. */
   private furthest: SweepFailure | undefined;
 
   constructor(

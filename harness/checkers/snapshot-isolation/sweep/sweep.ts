@@ -132,7 +132,8 @@ export class Sweep {
     for (const read of footprint.reads.values()) {
       if (!this.isLatest(read) && this.commitForReadOf(read)) this.forcing.push({ reader, read });
     }
-    // Compare in a second pass, because a commit that one read forces may make an earlier read wrong.
+    // Check the reads in a second pass. The first pass commits the writers whose values were read, and such a commit
+    // may make an earlier read of this transaction wrong.
     for (const read of footprint.reads.values()) {
       if (this.isLatest(read)) continue;
       const violation = explainMismatch((key) => this.latest.get(key), this.sources, footprint, read);
