@@ -7,10 +7,10 @@ import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BothHosts } from './testing/both-hosts';
 
-/** One out of this many tests is run. The nightly test runs them all. */
+/** Only every n-th graded test is compared here; this constant is n. The nightly test compares all of them. */
 const SAMPLE = 8;
 
-/** A mutant whose failing run has three stores and gets shrunk. */
+/** The mutant for comparing how failures are shrunk. Its failing run has three stores. */
 const MUTANT = 'lab2b/reads-share-a-reader';
 
 describeInBrowser('the grader', () => {

@@ -34,7 +34,10 @@ const FILES: Readonly<Record<keyof Checkout, string>> = {
   withLaterStubs: '#tools/stubs/later-stubs',
 };
 
-/** Loads the file of the function. Call it only in a checkout. */
+/**
+ * Returns the checkout-only function `name`, after loading the file that defines it. Call this only in a checkout of
+ * TypeKV.
+ */
 export function fromCheckout<Name extends keyof Checkout>(name: Name): Checkout[Name] {
   // Uses `require`, because the compiler hook does not see a dynamic `import()`.
   // eslint-disable-next-line @typescript-eslint/no-require-imports

@@ -1,4 +1,6 @@
-/** The exit codes of the command line. Only `cli/` knows them: the folders below return data or throw. */
+/**
+ * The exit codes of the command line. Only code in `cli/` uses them. Lower layers return data or throw errors instead.
+ */
 export const EXIT = {
   /** The solution earned all points, or the command succeeded. */
   pass: 0,

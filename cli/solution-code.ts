@@ -1,4 +1,4 @@
-/** Loads given code into this process, linked to the parts of a solution. */
+/** Loads modules of TypeKV into this process, so that their imports of lab code resolve to a chosen solution. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -45,8 +45,9 @@ function lacks(home: string, { folder }: Part): boolean {
 }
 
 /**
- * Creates a module loader for these parts, which works like that of a grade.
- * @param ownFolders the folders of given code that are loaded again. All other modules are shared with the process
+ * Creates a module loader that resolves imports of lab code to `folders`, in the same way as the grader's loader.
+ * @param ownFolders the folders of TypeKV whose modules this loader loads afresh. All other TypeKV modules are shared
+ *   with the rest of the process
  */
 export function loadModules(
   folders: PartFolders,

@@ -36,7 +36,10 @@ export interface StoreCode {
 
 export interface AssemblyOptions {
   readonly config: StoreConfig;
-  /** The requests that the store serves. Each value includes those before it. */
+  /**
+   * The kinds of requests that the store serves. `transactions` includes `raw`, and `changes` (change feeds) includes
+   * both.
+   */
   readonly serves: 'raw' | 'transactions' | 'changes';
   /** Runs pieces of SQL queries next to the data. Default: none. */
   readonly coprocessor?: Coprocessor | undefined;
@@ -47,11 +50,14 @@ export interface AssemblyOptions {
 }
 
 export interface AssemblyEnvironment extends StoreFile.StoreEnvironment {
-  /** Only if the stores replicate the scheduler. Each store can then become a member of its Raft group. */
+  /**
+   * The settings for taking part in the scheduler's Raft group. Present only if the stores replicate the scheduler; any
+   * store can then become a member of that group.
+   */
   readonly member?: SchedulerMember | undefined;
 }
 
-/** A store's share of the replicated scheduler. */
+/** What a store needs to be a member of the Raft group that replicates the scheduler. */
 export interface SchedulerMember
   extends
     Pick<GroupFile.SchedulerGroupOptions, 'wasInitialized' | 'scheduler'>,
@@ -87,13 +93,17 @@ export class AssembledStore {
     this.group = member && this.schedulerGroup(member, Store);
   }
 
-  /** Opens the disks. @returns the requests of clients. @throws what `Store.start` throws */
+  /**
+   * Opens the store's disks, and starts it.
+   * @returns the handlers for client requests
+   * @throws any error of `Store.start`
+   */
   async start(): Promise<Partial<StoreCalls>> {
     await (this.group === undefined ? this.store.start() : Promise.all([this.store.start(), this.group.start()]));
     return { ...this.rawCalls(), ...this.transactionCalls() };
   }
 
-  /** Raft messages that arrived together. */
+  /** Delivers a batch of incoming Raft messages, each to the store's regions or to the scheduler's Raft group. */
   receive(messages: readonly RaftMessage[]): void {
     const isOfGroup = ({ regionId }: RaftMessage): boolean => regionId === GROUP_REGION_ID;
     if (this.group === undefined || !messages.some(isOfGroup)) return this.store.receive(messages);
@@ -177,7 +187,10 @@ export class AssembledStore {
     );
   }
 
-  /** @returns stops the collector */
+  /**
+   * Starts the garbage collector.
+   * @returns a function that stops it
+   */
   private collectGarbage(member: SchedulerMember, scheduler: SchedulerClient): () => void {
     const { RegionRequests } = this.code.load<typeof RegionRequestsFile>('#cluster/client/region-requests');
     const { GarbageCollector } = this.code.load<typeof GarbageCollectorFile>(

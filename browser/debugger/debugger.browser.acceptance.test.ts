@@ -38,7 +38,7 @@ function mistakenElections(): DebuggedRun {
 }
 
 describeInBrowser('the debugger', () => {
-  // A browser on a busy machine is slow.
+  // The timeout is long, because a browser is slow on a busy machine.
   jest.setTimeout(120_000);
   const folder = mkdtempSync(join(tmpdir(), 'typekv-debugger-'));
   const complaints: string[] = [];

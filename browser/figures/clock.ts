@@ -42,7 +42,9 @@ export class FigureClock {
     return next;
   }
 
-  /** The virtual time that lies `seconds` real seconds before `at`, at the speed of the scene. */
+  /**
+   * The virtual time that playback passes `seconds` real seconds before it reaches `at`, at the scene's normal speed.
+   */
   before(at: number, seconds = 1): number {
     return Math.max(0, at - seconds * this.speed * MICROSECONDS_PER_MILLISECOND);
   }

@@ -17,7 +17,7 @@ import { bundle } from '../build/bundle';
 import { SCENES } from './scenes/all';
 
 describeInBrowser('the figures', () => {
-  // A browser on a busy machine is slow.
+  // The timeout is long, because a browser is slow on a busy machine.
   const folder = mkdtempSync(join(tmpdir(), 'typekv-figures-'));
   const complaints: string[] = [];
   let browser: BrowserContext;

@@ -141,7 +141,7 @@ export class LiveRun implements Stage {
 
 /** Leaves out the events that a scene does not show. */
 class ShownEvents {
-  /** The numbers of the omitted messages that are still in flight. */
+  /** The ids of the messages that are hidden from the figure and still in flight. */
   private readonly omitted = new Set<number>();
 
   constructor(private readonly scene: Pick<Scene, 'region' | 'omits'>) {}

@@ -21,7 +21,8 @@ export interface Scene {
   /** Selects messages that are not drawn, because they would clutter the picture. */
   readonly omits?: (message: SentMessage) => boolean;
   /**
-   * The scripts of the recorded runs. The page asks a question beside the figure, and each possible answer has one run.
+   * The scripts of the recorded runs. The text beside the figure asks the reader a question, and there is one run for
+   * each possible answer.
    */
   readonly recordings: readonly [Script, ...Script[]];
   /** The time in the first recording at which the still picture is taken, in virtual milliseconds. */
@@ -77,7 +78,7 @@ export interface StageButton {
 /** Something that a store has, as a small box: an entry of its log, a region, a version of a key. */
 export interface Box {
   readonly text: string;
-  /** Boxes with the same number have the same colour: a term, a region. */
+  /** Selects the colour: boxes with the same number have the same colour. It is, for example, a term or a region id. */
   readonly color: number;
   /** `open`: not committed yet. `volatile`: not on the disk yet. */
   readonly state?: 'open' | 'volatile';

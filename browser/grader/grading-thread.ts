@@ -36,8 +36,8 @@ export class GradingThread {
   }
 
   /**
-   * Whether the thread can run a task with these options. It caches compiled code, so its first task fixes whether
-   * loops are instrumented.
+   * Whether the thread can run a task with these options. A thread caches compiled code, so all its tasks must use the
+   * same `watchesLoops` setting as its first task.
    */
   canRun({ watchesLoops }: RunOptions): boolean {
     return !this.hasRun || watchesLoops === this.watchesLoops;
@@ -56,8 +56,8 @@ export class GradingThread {
   }
 
   /**
-   * Counts one second of silence. Counting checks instead of reading a clock avoids false timeouts in a throttled
-   * background tab.
+   * Records that the thread has been silent for another second. The time is counted in calls of this method, not read
+   * from a clock, which avoids false timeouts when the browser throttles a background tab.
    */
   countSecond(): void {
     this.silentSeconds++;

@@ -12,9 +12,15 @@ import { GradingThread, type WorkerThread } from './grading-thread';
  * yields, or that the machine is busy.
  */
 const CHECK_MS = 1_000;
-/** After this many seconds of silence, a second thread is started to locate the loop. */
+/**
+ * If a thread sends no heartbeat for this many seconds, a second thread runs the same task to locate a possible endless
+ * loop.
+ */
 const SUSPECT_SECONDS = 2;
-/** The time limit for a thread with instrumented loops. It reports an endless loop after two seconds. */
+/**
+ * The time limit, in seconds of silence, for a thread whose code is instrumented to detect endless loops. Such a thread
+ * normally reports an endless loop itself, after two seconds.
+ */
 const WATCHED_SECONDS_MAX = 6;
 
 /**
@@ -26,14 +32,17 @@ const WATCHED_SECONDS_MAX = 6;
  */
 export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   gone = false;
-  /** Called as soon as the probe has found a loop. The task may still end within its limit. */
+  /**
+   * Called as soon as the probe (a second thread that reruns the task with instrumented loops) has found a loop that
+   * does not yield. The task may still finish within its time limit.
+   */
   onLoop: (stack: readonly StackFrame[]) => void = () => undefined;
   private finish: ((end: TaskEnd<TaskResult>) => void) | undefined;
   private onProgress: (progress: number) => void = () => undefined;
   private readonly checks: ReturnType<typeof setInterval>;
   private thread: GradingThread;
   private probe: GradingThread | undefined;
-  /** Where the probe has found a loop. */
+  /** The stack of the loop that the probe (a second thread that reruns the task) has found, if any. */
   private loop: readonly StackFrame[] | undefined;
   private task: GradeTask | undefined;
 
@@ -61,8 +70,9 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   }
 
   /**
-   * @param spinSeconds the time limit for code that never yields. It is below the default if the grade has already
-   *   found an endless loop; the task then runs with instrumented loops from the start
+   * Runs a task in this worker.
+   * @param spinSeconds the time limit for code that never yields. The caller passes less than the default if an earlier
+   *   task of this grade had an endless loop. The task then runs with instrumented loops from the start
    */
   run(
     task: GradeTask,
@@ -109,8 +119,8 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   }
 
   /**
-   * Handles a message from the probe. If the probe finishes the task, the machine was merely busy, and its result is
-   * used.
+   * Handles a message from the probe, the second thread that reruns the task to locate a loop. If the probe finishes
+   * the task, the first thread was silent only because the machine was busy, and the probe's result is used.
    */
   private receiveFromProbe(message: FromWorker<TaskResult>): void {
     if (message.kind === 'spinning') {

@@ -39,8 +39,8 @@ export function onUnhandledRejection(report: (reason: unknown) => void): void {
 }
 
 export async function hostTurn(): Promise<void> {
-  // The browser reports rejections in a separate task. That task can run later than the first message, but always
-  // before the second.
+  // Wait for two messages, because the browser reports unhandled rejections in a task of its own. That task can run
+  // after the first message arrives, but always runs before the second does.
   await message();
   await message();
   for (const reason of rejections.splice(0)) reportRejection(reason);

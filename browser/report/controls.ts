@@ -13,8 +13,8 @@ export function enableCopy(): void {
 }
 
 /**
- * Copies the command with the clipboard API. A page that was opened from disk may not have access to it, and falls back
- * to the selection.
+ * Copies the command with the clipboard API. A page that was opened from disk may not have access to that API. The
+ * fallback is to select the command's text, and to copy it with `execCommand`.
  */
 async function copy(command: HTMLElement): Promise<void> {
   try {

@@ -31,8 +31,8 @@ function markOf(event: ReportEvent, disk: boolean): { color: string; width: numb
 }
 
 /**
- * Draws labels where there is space: above the marks of a scripted test's calls, and above those of disk writes if
- * these are shown.
+ * Draws text labels above the tick marks of events, where there is space. Labelled events are the calls that a scripted
+ * test makes, and disk writes if they are shown.
  */
 export function drawLabels(frame: Frame, times: readonly number[]): void {
   const { context, layout, palette, view, width, x } = frame;

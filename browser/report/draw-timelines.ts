@@ -103,7 +103,7 @@ interface Label {
   readonly ground: string;
 }
 
-/** The possible labels, from the longest to the shortest. */
+/** The possible labels for a span of a store's timeline, from the longest to the shortest. */
 function labelsOf(span: TimelineSpan): string[] {
   const { role, term } = span.status;
   const shorter =
@@ -126,7 +126,7 @@ function drawLabel(
   context.fillText(text, left + 6, top + height / 2 + 4.5);
 }
 
-/** The commit index under the band, wherever it changed and there is space. */
+/** Draws a store's commit index below its lane's band, wherever the index changed and there is space. */
 function drawCommits(frame: Frame, { bandBottom }: Lane, spans: readonly TimelineSpan[]): void {
   const { context, palette, x } = frame;
   context.font = font(10.5);

@@ -8,7 +8,7 @@ import { lineOf, type TransmissionLine } from './transmission-line';
 const WITH_HEADS_MAX = 900;
 /** If there are more lines than this, they are drawn thin and pale, so that dense areas are visible. */
 const IN_FULL_MAX = 400;
-/** Up to this many lines have labels, where there is space. */
+/** If the picture has at most this many message lines, they get labels where there is space. */
 const WITH_LABELS_MAX = 100;
 /** The possible positions of a label along its line, the best first: 0 is the line's start, 1 its end. */
 const LABEL_PLACES = [0.5, 0.28, 0.72];

@@ -19,7 +19,7 @@ const FAULTS_HEIGHT = 4;
 export class Overview {
   private readonly canvas = byId<HTMLCanvasElement>('overview');
   private readonly context = this.canvas.getContext('2d')!;
-  /** The part that does not change when the window moves. */
+  /** A cached drawing of the parts of the overview that do not change when the visible time window moves. */
   private background: HTMLCanvasElement | undefined;
   private readonly drawSoon = oncePerFrame(() => this.draw());
 

@@ -20,7 +20,10 @@ export class Palette {
 const OWN_COLOR = new Set(['append', 'vote', 'heartbeat', 'snapshot', 'operations']);
 const SPARE_COLORS = ['other-1', 'other-2', 'other-3'];
 
-/** The name of a message group's colour, given all groups of the run. */
+/**
+ * The name of the colour for a group of messages.
+ * @param groups all message groups of the run; groups without a fixed colour get spare colours in this order
+ */
 export function colorOfGroup(group: string, groups: readonly string[]): string {
   if (OWN_COLOR.has(group)) return group;
   const others = groups.filter((other) => !OWN_COLOR.has(other));

@@ -160,7 +160,7 @@ function detailLists(states: readonly ActorState[], current: string): HTMLElemen
   );
 }
 
-/** The cells of a client's row, or of a row for each peer of a store. */
+/** The table rows for an actor, as lists of cells: one row for a client, or one row per peer for a store. */
 function rowsFor(state: ActorState, columns: readonly string[]): HTMLElement[][] {
   if (state.kind === 'client') return [[cell(state.actor), operationCell(state)]];
   return state.peers.map((peer, i) => [cell(i === 0 ? state.actor : ''), ...peerCells(peer, columns)]);

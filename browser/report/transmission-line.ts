@@ -36,7 +36,7 @@ function edge(lane: Lane, lower: boolean): number {
 
 type Ends = Omit<TransmissionLine, 'transmission'>;
 
-/** Pixels between the cross of a lost message and the band that it did not reach. */
+/** The gap, in pixels, between the cross that marks a lost message and the receiver's band. */
 const SHORT_OF_BAND = 7;
 
 /**

@@ -22,7 +22,7 @@ export class View {
   readonly hiddenGroups = new Set<string>();
   showsDisk: boolean;
   onlyPast = false;
-  /** The run with its events on the current axis. */
+  /** The run, with its events positioned on the current axis (virtual time or step numbers). */
   run: RunModel;
   axis: ReportAxis;
   /**
@@ -70,8 +70,8 @@ export class View {
   }
 
   /**
-   * An event's position on the axis, and its virtual time if the axis does not show it. In a scripted test, virtual
-   * time is of little use.
+   * Formats an event's position on the axis. On the step axis, the virtual time is appended, except for a scripted
+   * test, where virtual time is of little use.
    */
   placeOf(index: number): string {
     const place = this.place(this.events[index]!.at);

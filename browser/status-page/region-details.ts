@@ -3,7 +3,7 @@ import { element } from '#browser/report/element';
 import { printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 
-/** Longer keys are truncated. */
+/** The maximum number of bytes of a key that are shown. Longer keys are truncated. */
 const MAX_KEY_BYTES = 60;
 
 export function keyRange({ startKey, endKey }: RegionStatus): string {

@@ -12,8 +12,8 @@ interface Card {
   readonly process: ProcessState | undefined;
   readonly rates: StoreRates | undefined;
   /**
-   * The number of entries by which the store lags behind the leaders of its regions; `undefined` if one of the leaders
-   * does not know.
+   * The number of log entries by which the store lags behind the leaders of its regions; `undefined` if one of these
+   * leaders does not know the store's progress.
    */
   readonly lag: number | undefined;
 }

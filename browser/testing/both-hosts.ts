@@ -34,12 +34,16 @@ export class BothHosts {
     await this.browser.close();
   }
 
-  /** @param folder of the solution, which has a folder for each part */
+  /**
+   * Grades a solution on the command line's workers and in the browser, and returns both results.
+   * @param folder the solution's folder, which has a subfolder for each part
+   */
   async grade(folder: string, tests: readonly PlannedSeeds[], { confirm } = { confirm: false }): Promise<BothResults> {
     const folders = Object.fromEntries(PART_FOLDERS.map((part) => [part, join(folder, part)]));
     const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id), ...seeds }));
     const runs = await runTests(this.node, folders, planned, { confirm });
-    // Clone the results, because the browser's results are cloned on their way here, too.
+    // Clone the results from Node, so that they are comparable with the browser's results, which were cloned when they
+    // were sent to this process.
     return {
       node: runs.map((run) => structuredClone(resultOf(run))),
       browser: await this.browser.grade(folder, tests, { confirm }),

@@ -17,7 +17,10 @@ import type { GradingRequest, GradingResult, PlannedSeeds } from './grading';
 const HOME = '/typekv';
 
 export interface BrowserGrader {
-  /** @param folder of the solution, which has a folder for each part */
+  /**
+   * Grades a solution in the browser.
+   * @param folder the solution's folder, which has a subfolder for each part
+   */
   grade(
     folder: string,
     tests: readonly PlannedSeeds[],

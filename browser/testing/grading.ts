@@ -29,8 +29,8 @@ export function resultOf(run: TestRun): object {
 }
 
 /**
- * Removes stack traces, which each JavaScript engine formats differently. They occur in messages, and in the notes
- * about readers.
+ * Removes stack traces from a trace event, because each JavaScript engine formats them differently. They occur in error
+ * messages, and in the field `by`, which says what code opened a storage reader.
  */
 function withoutStacks(event: { readonly data: Readonly<Record<string, unknown>> }): object {
   return { ...event, data: { ...event.data, message: undefined, by: undefined } };

@@ -63,7 +63,8 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
       : copy(source, await open(placeOf(flags), flags.copyTo), flags));
   } catch (error) {
     if (error instanceof NoTransactions) throw new UsageError(`A change feed needs transactions: ${error.message}.`);
-    // Compare the name: the reader loads its own copy of the error class, so `instanceof` would fail.
+    // Compare the error's name: the change feed reader is loaded with its own copy of the class `PositionTooOld`, so
+    // `instanceof` would fail.
     if (!(error instanceof RequestRefused) && (error as Error).name !== 'PositionTooOld') throw error;
     const { message } = error as Error;
     printError(`The feed cannot continue: ${message}.`);

@@ -36,7 +36,10 @@ export async function openTable(source: ClusterClient, name: string, solution: s
   return new TableRows(client, found, read);
 }
 
-/** @throws UsageError if `check` finds that this solution cannot read the rows */
+/**
+ * Runs `check`, which tests whether the solution's SQL code can decode the table's rows.
+ * @throws UsageError if it cannot
+ */
 function checkRows(check: () => void): void {
   try {
     check();

@@ -57,7 +57,8 @@ async function stop(flags: ActionFlags): Promise<ExitCode> {
 
 /** Prints the address of the status page. */
 async function openPage(flags: ActionFlags): Promise<ExitCode> {
-  // Ask the cluster first: its file may be left over from a cluster that no longer runs.
+  // First check that the cluster answers: the file with its address may be left over from a cluster that no longer
+  // runs.
   await askCluster(flags, 'GET', '/status');
   print(pageAddress(readControlFile(flags.directory)!));
   return EXIT.pass;

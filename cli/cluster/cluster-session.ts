@@ -129,7 +129,10 @@ export class ClusterSession {
     return this.stop(code ?? (await ended));
   }
 
-  /** @returns an exit code if no store runs afterwards */
+  /**
+   * Starts the stores.
+   * @returns an exit code if they failed to start; otherwise `undefined`
+   */
   private async start(): Promise<ExitCode | undefined> {
     await this.checkStatusPort();
     try {
@@ -252,7 +255,8 @@ export class ClusterSession {
   }
 
   private printNews(): void {
-    // Another machine may have joined, or may have removed one of this machine's stores.
+    // Resume any pending removal of stores: since the last check, another machine may have joined the cluster, or may
+    // have removed one of this machine's stores.
     if (this.cluster.record.network !== undefined) this.changes.resume();
     // Print no summary if the cluster spans several machines: this process does not know the remote leaders.
     const summary = this.cluster.others.addresses.size > 0 ? undefined : this.news.summary();

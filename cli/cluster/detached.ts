@@ -108,7 +108,8 @@ function wordsOf({
 async function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatus> {
   for (;;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    // Check which process answers: if another cluster already runs in the directory, the new one will exit.
+    // The status includes a process id. Check it below, because the answer may come from another cluster that already
+    // runs in this directory. In that case, the process that we started will exit.
     const status = await callCluster<ClusterStatus & { readonly process: number }>(directory, 'GET', '/status').catch(
       () => undefined,
     );

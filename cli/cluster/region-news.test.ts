@@ -32,7 +32,7 @@ test('after the end of a store, one line says when the last of its regions has a
   for (const id of [1, 4, 5]) news.leads(id === 5 ? 2 : 1, region(id, 5), 0);
   news.ended(1, 1_000);
   expect(news.leads(2, region(1, 6), 1_500)).toBeUndefined();
-  // A late message of the old leader.
+  // A late message from the old leader is ignored.
   expect(news.leads(1, region(4, 5), 1_600)).toBeUndefined();
   expect(news.leads(3, region(4, 6), 2_200)).toBe('All 3 regions have a leader again, after 1.2 s.');
   expect(news.leads(2, region(4, 7), 2_300)).toBeUndefined();

@@ -48,7 +48,10 @@ function loadGrading(): typeof GradingFile {
   return require('#cli/grade/grading') as typeof GradingFile;
 }
 
-/** Loads the in-process pool lazily. Only a debugger needs it, and it imports the whole simulation. */
+/**
+ * Loads the in-process pool lazily, because it imports the whole simulation and is needed only for grading under a
+ * JavaScript debugger.
+ */
 function loadInProcessPool(): GradePool {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return (require('#cli/in-process-pool') as { inProcessPool(): GradePool }).inProcessPool();

@@ -94,7 +94,10 @@ async function roundsFor(
   return fromCheckout('queuedRounds')(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
 }
 
-/** The state of a soak: the totals of the finished rounds, and the current round. */
+/**
+ * The state of a soak test, which runs the tests with batch after batch ("rounds") of new seeds: the totals of the
+ * finished rounds, and the current round.
+ */
 class SoakSession {
   private readonly begun = process.hrtime.bigint();
   private readonly totals = new Map<string, TestResult>();
@@ -105,7 +108,7 @@ class SoakSession {
     private readonly flags: SoakFlags,
   ) {}
 
-  /** Completes after a round with a failure. */
+  /** Runs one round of new seeds after another, and completes only after a round in which a test failed. */
   async runRounds(): Promise<ExitCode> {
     for (let round = 0; ; round++) {
       await this.rounds.run(roundOf(this.selection.tests, this.flags.seedBase, round));
@@ -182,7 +185,10 @@ class SoakSession {
   }
 }
 
-/** The folders of the parts to test. With `--later-stubs`, they are copies. */
+/**
+ * The folders of the parts to test. With `--later-stubs`, they are temporary copies in which the files of all later
+ * parts are replaced by stubs.
+ */
 async function foldersOf(
   solution: Solution,
   { parts, assumed }: Selection,

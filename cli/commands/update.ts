@@ -57,7 +57,7 @@ function updateTo(file: string, install: boolean): ExitCode {
   }
 }
 
-/** Brings the files of this TypeKV into the project in the current folder. */
+/** Updates the student's project in the current folder with the files of the running version of TypeKV. */
 async function update(install: boolean): Promise<ExitCode> {
   const project = resolve('.');
   const base = readBase(project);

@@ -34,7 +34,8 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
 }
 
 function onlyTest({ tests }: Selection): PlannedTest {
-  // Prefer simulation tests, but the other kinds may also have running stores. The page reports if a test has none.
+  // Prefer tests whose method is `simulation`. Scripted and exploration tests are accepted too, because they may also
+  // run stores. If the chosen test runs none, the debugger's page says so.
   const byMethod = ['simulation', 'scripted', 'exploration'].map((method) =>
     tests.filter(({ test }) => test.kind === 'simulated' && test.method === method),
   );

@@ -19,9 +19,9 @@ export interface DebuggedRun {
 }
 
 /**
- * A request from the page to the worker. The worker is stateless with respect to branches: each request carries the
- * whole list of decisions, so the page can go back, try something else, and compare. The answer repeats the number in
- * `question`. A new request cancels the one that is still running.
+ * A request from the page to the worker. Each request carries the whole list of the user's decisions, and the worker
+ * need not remember earlier ones. So the page can go back, try something else, and compare. `question` is the request's
+ * number, which the answer repeats. A new request cancels the one that is still running.
  */
 export type ToDebugger = { readonly question: number } & Question;
 
@@ -139,9 +139,12 @@ export interface Moment {
   readonly links: readonly LinkState[];
   /** The available decisions that affect the whole cluster, such as healing the network. */
   readonly offers: readonly Offer[];
-  /** Missing while the run has not ended. */
+  /** How the run has ended. Missing while it is still running. */
   readonly end?: End | undefined;
-  /** All decisions of the run, if the worker made some of them. */
+  /**
+   * All decisions of the run. Present only if the worker has added decisions itself, as it does for an `election`
+   * request.
+   */
   readonly decisions?: readonly DecisionAt[];
 }
 
@@ -154,9 +157,9 @@ export interface StepEvent extends ReportEvent {
 }
 
 /**
- * The line of the student's code that sent a message, made a write, or opened or closed a reader:
- * `labs/lab2b/peer.ts:81`. An entry without any of the numbers below is for a line whose attempt to send a message
- * ended the run.
+ * The line of the student's code that sent a message, wrote to disk, or opened or closed a storage reader:
+ * `labs/lab2b/peer.ts:81`. If `message`, `write` and `reader` are all missing, the line tried to send a message, and
+ * that attempt ended the run.
  */
 export interface ActingLine {
   readonly actor: string;
@@ -178,8 +181,8 @@ export interface Offer {
 
 export interface PendingEvent {
   /**
-   * The id by which decisions name the event. It is the name of the event's channel, because only the first event of
-   * each channel can be chosen: `store 1 → store 2`, `store 2 timer`.
+   * The id by which decisions refer to the event: the name of the queue ("channel") in which it waits, such as
+   * `store 1 → store 2` or `store 2 timer`. This is unique, because only the first event of each queue can be chosen.
    */
   readonly id: string;
   /** The kind of event. `test` is a step of the test itself, and has no lane in the diagram. */
@@ -194,7 +197,7 @@ export interface PendingEvent {
   readonly summary: string;
   /** When the event is scheduled to happen, in virtual microseconds. */
   readonly at: number;
-  /** How many events of the same channel wait behind it. */
+  /** How many more events wait behind this one in the same queue, such as the messages from one store to another. */
   readonly behind: number;
   readonly offers: readonly Offer[];
 }

@@ -11,7 +11,10 @@ const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
 
 const TEST = /\.(?:test|bench)\.ts$/;
 
-/** The TypeScript files of a folder, without tests: path below `folder` with `/` → text. */
+/**
+ * Reads the TypeScript files of a folder, except tests. Returns their texts by path; the paths are relative to `folder`
+ * and use `/`.
+ */
 export function sourcesIn(folder: string): Readonly<Record<string, string>> {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
   const sources = paths

@@ -1,6 +1,6 @@
 /**
- * The site in the project of a student: the rendered pages of the package, in which the files of `labs/` are those of
- * the project.
+ * Builds the documentation site for a student's project. It uses the prerendered pages of the npm package, and inserts
+ * the student's own files into the pages that show `labs/`.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

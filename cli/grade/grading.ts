@@ -117,7 +117,8 @@ class Grading {
     const tests = runTests(this.pool, this.folders, this.known.plans, {
       progressed: (run) => this.progress.update(run),
       finished: (run) => this.testFinished(run),
-      // A second run in a debugger would stop at every breakpoint again.
+      // With `--in-process`, do not rerun a failing seed to confirm the failure: under a debugger, the second run would
+      // stop at every breakpoint again.
       confirm: this.flags.inProcess !== true,
       explaining: (left) => this.progress.shrinking(left),
       keepsOutput: this.printsRuns,
@@ -134,7 +135,8 @@ class Grading {
 
   private startTypeCheck(): void {
     const { selection, flags } = this;
-    // A suite that is not a part has no code of its own, so type-check the parts that it loads.
+    // A test suite that is not a part of the course has no student code of its own. For such a suite, type-check the
+    // parts that it loads.
     const parts = selection.parts.flatMap((suite) =>
       suite.loads === undefined ? [suite] : PARTS.filter(({ folder }) => folder in this.folders),
     );
@@ -149,14 +151,17 @@ class Grading {
     if (this.printsRuns) process.stdout.write(printRun(run));
   }
 
-  /** Whether to print each run. That is readable only if there is one run per test. */
+  /**
+   * Whether to print the output of each run. This is done only with `--seed` or `--replay`: with more than one run per
+   * test, the output would be unreadable.
+   */
   private get printsRuns(): boolean {
     return this.flags.seed !== undefined || this.flags.replay !== undefined;
   }
 
   /**
-   * Handles Ctrl-C, and keeps the results of the finished tests. If all tests have finished, it cancels only the type
-   * check and the reports that miss the deadline.
+   * Handles Ctrl-C, and keeps the results of the finished tests. If all tests have already finished, it only cancels
+   * the type check and sets a short deadline for writing the remaining reports.
    */
   private interrupt(): void {
     this.types?.cancel();

@@ -26,7 +26,7 @@ export class KnownResults {
   private readonly remembered: RememberedResults | undefined;
   private readonly failedSeeds: FailedSeeds;
 
-  /** Construct this before any worker gets a task. */
+  /** Call this constructor before any grading worker gets a task, as the cache `RememberedResults` requires. */
   constructor(
     solution: Solution,
     folders: PartFolders,

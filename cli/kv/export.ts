@@ -17,7 +17,7 @@ interface Progress {
   readonly timestamp: string | undefined;
   readonly entries: number;
   readonly last: DumpEntry | undefined;
-  /** The size of the complete lines. */
+  /** The total size in bytes of the complete lines in the file. A truncated last line does not count. */
   readonly bytes: number;
 }
 

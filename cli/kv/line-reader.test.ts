@@ -7,7 +7,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 import { LineReader } from './line-reader';
 
-// The tests override TERM, because the terminal that runs them may not support line editing.
+// Override the environment variable TERM, because the terminal in which these tests run may not support line editing.
 const { TERM } = process.env;
 beforeAll(() => void (process.env.TERM = 'xterm'));
 afterAll(() => void (process.env.TERM = TERM ?? ''));
@@ -70,7 +70,7 @@ test('what is typed while a line runs belongs to the next line, in order', async
 
 test('Ctrl-C discards the whole line, and says how to end the shell if there is none', async () => {
   const shell = new TypedShell();
-  // The cursor is in the middle of the line.
+  // Move the cursor into the middle of the line, and then press Ctrl-C.
   await shell.type(`wrong\x1b[D\x1b[D${CTRL_C}`);
   expect(shell.output).not.toContain('To end');
   await shell.type(CTRL_C);

@@ -35,14 +35,17 @@ export class LineReader {
     this.lines.on('SIGINT', () => this.interrupted());
   }
 
-  /** @returns whether the lines were interrupted by Ctrl-C while one of them ran */
+  /**
+   * Runs the input lines until `exit` or the end of the input.
+   * @returns whether the user pressed Ctrl-C while a line was running, which also ends the loop
+   */
   async run(): Promise<boolean> {
     const { terminal } = this.options;
     this.prompt();
     for await (const line of this.lines) {
       if (IS_EXIT.test(line)) return this.end(false);
       const print = await this.untilInterrupted(this.options.run(line));
-      // Show the text that the user typed ahead again, after the prompt.
+      // If the user has typed ahead, erase that text before the result is printed. The next prompt shows it again.
       if (terminal && this.lines.line !== '') {
         cursorTo(terminal, 0);
         clearLine(terminal, 0);

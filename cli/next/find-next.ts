@@ -40,7 +40,7 @@ export async function findNext(
   return undefined;
 }
 
-/** Groups the tests of a part by the tasks on its page, in page order. */
+/** Groups the tests of a part by the task of the lab's instructions that they check, in the order of these tasks. */
 function tasksOf(tests: readonly PlannedTest[]): readonly (readonly PlannedTest[])[] {
   const numbers = tests.map(({ test }) => taskOfTest(test.id));
   return [...new Set(numbers)]
@@ -64,7 +64,8 @@ class PartGrading {
     const tests = this.options.tests.filter(({ test }) => test.part === this.part.name);
     for (const task of tasksOf(tests.filter(({ test }) => test.kind === 'simulated'))) {
       failed.push(...(await this.resultsOf(task)).filter(({ failure }) => failure !== undefined));
-      // In a part with stubs, the first failing task is shown anyway, so skip the tests of later tasks.
+      // If a test failed because code is still a stub, that failure will be shown first in any case. So skip the tests
+      // for the later tasks of the lab's instructions.
       if (failed.map(kindOf).some(isMissing)) break;
     }
     // Tests on real sockets run last, because their results are not cached.

@@ -9,7 +9,7 @@ interface Shown {
   readonly count: number;
 }
 
-/** How many hints of its page a student has seen for a test. */
+/** Remembers how many of the hints for a failing test the student has already seen. */
 export class ShownHints {
   private readonly cache: SolutionCache<Shown>;
 

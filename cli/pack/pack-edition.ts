@@ -54,8 +54,9 @@ function checkoutFiles(): readonly string[] {
 }
 
 /**
- * @param output of `npm pack --json`: an array of packages until npm 11, and an object with the packages by their names
- *   since npm 12
+ * Lists the files that npm would pack.
+ * @param output the output of `npm pack --json`. Up to npm 11, it is an array of packages. Since npm 12, it is an
+ *   object with the packages by name
  */
 export function listedFiles(output: string): readonly string[] {
   // npm 10 runs `prepare` in spite of `--ignore-scripts`, and prints its name first.

@@ -5,8 +5,8 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
 
 /**
- * Loads the graded tests of a folder, or returns `undefined` if it has no test file. Unlike the catalogue, this also
- * works while a part is being added.
+ * Loads the graded tests of a folder, or returns `undefined` if it has no test file. It reads the file directly, not
+ * through the grader's catalogue of tests, so it also works for a new part that is still incomplete.
  */
 export function loadSuite(folder: string): readonly GradedTest[] | undefined {
   if (!existsSync(join(PROJECT_ROOT, suiteFile(folder)))) return undefined;

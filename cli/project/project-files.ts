@@ -22,9 +22,10 @@ interface PackageFile {
 }
 
 /**
- * The text of each file of a new project. `update` merges the differences between two versions of them.
+ * The text of each file of a new student project, by path. The `update` command compares these files between two
+ * versions of TypeKV, and merges the differences into the project.
  *
- * @param name of the project
+ * @param name the name of the project
  * @param dependency where npm finds TypeKV: `file:.typekv/typekv-0.2.0.tgz`
  */
 export async function projectFiles(name: string, dependency: string): Promise<ReadonlyMap<string, string>> {
@@ -120,7 +121,7 @@ interface LaunchFile {
 function debuggerSettings(): object {
   const text = textOf('.vscode/launch.json').replaceAll('}/typekv"', '}/node_modules/typekv/typekv"');
   const launch = JSON.parse(text) as LaunchFile;
-  // A project has only one kind of tests.
+  // Remove jest's `--selectProjects unit` from the arguments, because a student's project has only one kind of tests.
   const argsOf = (args: readonly string[]): readonly string[] =>
     args.filter((word) => !['--selectProjects', 'unit'].includes(word));
   return { ...launch, configurations: launch.configurations.map((each) => ({ ...each, args: argsOf(each.args) })) };

@@ -5,7 +5,10 @@ import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 
-/** The folder of a project that belongs to TypeKV: the package as a file, and what `update` needs. */
+/**
+ * The folder in which TypeKV keeps its own files inside a student's project: its package archive, and the original
+ * project files that `update` merges against.
+ */
 export const OWN_FOLDER = '.typekv';
 
 const NAME = 'given-files.json';

@@ -1,13 +1,16 @@
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { type PlannedTest, isSeedless } from '#grader/run/plan/plan';
 
-/** The number of seeds in a round of a soak, as a multiple of those in a grade. A grade runs few seeds to be fast. */
+/** A round of a soak test runs this many times as many seeds as a normal grade, which uses few seeds to be fast. */
 const GRADES_PER_ROUND = 10;
 
-/** The minimum number of seeds of a test in a full round. A test with few seeds by default gets more of them. */
+/** In a full-size round of a soak test, each test runs at least this many seeds, even if it has few by default. */
 const ROUND_SEEDS_MIN = 100;
 
-/** The first rounds are smaller: output appears soon, and a short soak reaches all tests. */
+/**
+ * The sizes of the first rounds of a soak test, as fractions of a full round. They are small so that output appears
+ * soon, and so that even a short soak test reaches all tests.
+ */
 const FIRST_SHARES = [1 / 8, 1 / 4, 1 / 2];
 
 /**
@@ -30,6 +33,7 @@ function planRound(plan: PlannedTest, seedBase: number, round: number): PlannedT
     0,
   );
   const next = { ...plan, firstSeed: seedBase + before, seeds: seedsOf(round) };
-  // For a suite without points, coverage is not required per round: the soak reports it for all rounds at the end.
+  // In a suite that gives no points, a single round need not reach the test's coverage goals. The soak test reports the
+  // coverage of all rounds together at the end.
   return isWithoutPoints(plan.test.part) ? { ...next, isCoverageOptional: true } : next;
 }

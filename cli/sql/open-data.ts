@@ -33,7 +33,10 @@ export interface SqlData {
   readonly client: TransactionClient;
   /** Tells the user where the data is stored. */
   readonly description: string;
-  /** The parts of lab4 that the reference provides for data in memory, because the solution lacks them. */
+  /**
+   * If the data is kept in memory: the parts of lab4 that were taken from the reference solution, because the student's
+   * solution lacks them.
+   */
   readonly fromReference?: readonly string[];
   /** The security settings of the cluster. */
   readonly security?: Security;

@@ -20,8 +20,8 @@ export interface Protection {
 }
 
 /**
- * The protection that a server needs. On loopback, it needs only the password, if the cluster has one. If other
- * machines can reach it, it needs a certificate and a password.
+ * Determines the password and the TLS certificate of a SQL server. On a loopback address, the server needs no
+ * certificate, and a password only if the cluster has a token. If other machines can reach it, it needs both.
  * @param cluster the security settings of the cluster
  */
 export function protectionOf(

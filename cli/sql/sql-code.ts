@@ -15,7 +15,10 @@ export interface SqlCode {
 /** The parts that the given code in `sql/` calls. */
 const SQL_PARTS = ['lab6a', 'lab6b'];
 
-/** @throws UsageError: see `findParts` */
+/**
+ * @throws UsageError if there is no such solution, or if it lacks a SQL part and there is no reference (see
+ *   `findParts`)
+ */
 export function sqlParts(solution: string): FoundParts {
   return findParts(solution, SQL_PARTS, 'The SQL server');
 }
@@ -25,7 +28,10 @@ export function sqlModules(folders: PartFolders, log: (line: string) => void): M
   return loadModules(folders, ['sql'], log);
 }
 
-/** @throws UsageError: see `findParts` */
+/**
+ * @throws UsageError if there is no such solution, or if it lacks a SQL part and there is no reference (see
+ *   `findParts`)
+ */
 export function loadSqlCode(solution: string, log: (line: string) => void): SqlCode {
   const { folders, fromReference } = sqlParts(solution);
   const { load } = sqlModules(folders, log);

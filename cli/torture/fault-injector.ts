@@ -134,8 +134,8 @@ export class FaultInjector {
     this.full.add(storeId);
     await this.without([storeId], async () => {
       await sleep(lastsMs);
-      // A store that wrote nothing meanwhile is still running. Kill it, because the disk limit ends only with the
-      // process.
+      // A store stops only if it tries to write to its full disk, so it may still be running. Kill it, because the
+      // limit that simulates the full disk lasts as long as the process.
       await cluster.kill(storeId);
       this.full.delete(storeId);
       await this.restart([storeId]);

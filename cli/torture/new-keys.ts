@@ -4,7 +4,7 @@ import { bytesOf } from '#kit/bytes';
 import type { Findings } from './findings';
 import { rawKey } from './key-space';
 
-/** Large enough for regions to grow and split. */
+/** Padding for each value, so that regions grow large enough to split. */
 const PADDING = '.'.repeat(400);
 const SCAN_LIMIT = 50;
 
@@ -47,7 +47,8 @@ export class NewKeys {
     const before = new Set(
       [...this.outcomes].filter(([key, outcome]) => outcome === 'answered' && key >= from).map(([key]) => key),
     );
-    // The range also contains keys of other workloads.
+    // A scan of all keys needs a limit above the number of puts, because the range also contains keys of other
+    // workloads.
     const result = await this.kv.scan({
       startKey: bytesOf(from),
       limit: limit === Infinity ? this.outcomes.size + SCAN_LIMIT : limit,
@@ -59,7 +60,10 @@ export class NewKeys {
     return true;
   }
 
-  /** @param end the last key that was read; undefined if there were no more */
+  /**
+   * Compares the result of a scan with the keys whose puts were acknowledged, and records each violation.
+   * @param end the last key that the scan returned; `undefined` if the scan reached the end of the keys
+   */
   private compare(expected: ReadonlySet<string>, found: ReadonlyMap<string, string>, end: string | undefined): void {
     for (const key of expected)
       if ((end === undefined || key <= end) && !found.has(key))

@@ -1,4 +1,4 @@
-/** An answer to a request, in milliseconds since the beginning of the run. */
+/** When a request was sent and when it was answered, in milliseconds since the beginning of the run. */
 export interface Answer {
   readonly calledAt: number;
   readonly answeredAt: number;
@@ -14,7 +14,10 @@ export interface Absence {
 
 export interface Recovery {
   readonly killedAt: number;
-  /** The time until every probe had an answer to a request that it sent after the kill. `Infinity` if one had none. */
+  /**
+   * The time from the kill until every probe (a client that keeps reading one part of the key space) got an answer to a
+   * request that it sent after the kill. `Infinity` if some probe never did.
+   */
   readonly tookMs: number;
   /** Whether a majority of each region's peers was running the whole time. */
   readonly hadMajority: boolean;

@@ -214,7 +214,10 @@ export class Torture {
   }
 }
 
-/** Timeouts without retries: to find the scheduler, each member is asked individually. */
+/**
+ * Client timeouts that allow only one attempt. They are used to find the current scheduler, by asking each member of
+ * the scheduler's Raft group separately.
+ */
 const ONE_TRY = { tryTimeoutMs: 500, timeoutMs: 0 };
 
 const COLUMNS = 80;

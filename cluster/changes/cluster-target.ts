@@ -4,16 +4,16 @@ import { bytesOf, concatBytes, textOf } from '#kit/bytes';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
 
 /**
- * The origin with which a copier marks its writes. One value is enough, because a feed only checks whether a write has
- * an origin.
+ * The `origin` value that marks a write as copied from another cluster's change feed. One value is enough for all
+ * source clusters, because a feed only checks whether a write has an origin.
  */
 export const COPY_ORIGIN = 1;
 
 const NAME_KEY = concatBytes(COPIER_PREFIX, bytesOf('name'));
 
 /**
- * Returns the name of a source cluster. A target cluster stores its position in the feed under this name. The first
- * copier that calls this function creates the name.
+ * Returns the unique name of the cluster from which changes are copied, and creates the name on first use. A target
+ * cluster uses this name to store how far it has copied that source's change feed.
  * @param client a client of the source cluster, without a key prefix
  */
 export function clusterName(client: TransactionClient): Promise<string> {

@@ -34,7 +34,8 @@ export class FeedSession {
     private readonly feed: Pick<RegionFeed, 'next'>,
     private confirmed: ChangePosition,
   ) {
-    // The reader may have received only some of the changes at `confirmed.timestamp`, so start just before it.
+    // The reader may have received only some of the changes that were committed at `confirmed.timestamp`, so treat only
+    // the earlier timestamps as resolved.
     this.resolved = confirmed.timestamp - 1n;
   }
 

@@ -1,6 +1,9 @@
 import { Backoff } from './backoff';
 
-/** The durations of `count` waits. @param draw returns the minimum or the maximum of a random number */
+/**
+ * Returns the durations of `count` consecutive backoff delays.
+ * @param draw replaces the random generator: it returns the smallest or the largest value below `bound`
+ */
 async function delays(count: number, draw: (bound: number) => number): Promise<number[]> {
   const slept: number[] = [];
   const backoff = new Backoff({ sleep: async (ms) => void slept.push(ms), random: draw });

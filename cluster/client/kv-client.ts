@@ -57,8 +57,9 @@ export class KvClient {
    * The first `limit` entries from `startKey` on and before `endKey`, in ascending order. The scan is atomic within a
    * region, but not across regions.
    *
-   * A store answers only if the region still has the version in the request, and so the range that is cached here. So
-   * the scan continues at the end of that range: a split in the middle of a scan neither loses nor repeats keys.
+   * A store answers only if the region's version still equals the one in the request, which means that the region's key
+   * range is the one that this client has cached. The scan can therefore continue at the end of that range, and a split
+   * in the middle of a scan neither loses nor repeats keys.
    */
   async scan({ cf = '', startKey, endKey = this.end, limit }: KvScan): Promise<CallResult<KeyValue[]>> {
     const found: KeyValue[] = [];

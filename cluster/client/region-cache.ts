@@ -100,7 +100,8 @@ export class RegionCache {
       const found = await this.source(key);
       if (this.isCurrent(doubtful) && isOlder(doubtful.region, found)) this.add(found);
     } catch (error) {
-      // If the source itself failed, the next request looks the region up again, waits, and reports the error.
+      // If the look-up failed with an error other than `Unavailable`, drop the cached region. The next request then has
+      // to wait for a new look-up, and so reports the error to its caller.
       if (!(error instanceof Unavailable)) this.forget(doubtful);
     }
   }

@@ -1,7 +1,9 @@
 import type { End, StepEvent } from '#cli/debug/messages';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 
-/** One variant of a run, defined by the user's decisions. */
+/**
+ * A branch in the debugger: one variant of a run, defined by the user's decisions about which events and faults happen.
+ */
 export interface Branch {
   readonly name: string;
   /** The name of the branch from which this one forked. */

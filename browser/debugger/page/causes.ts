@@ -6,15 +6,17 @@ import { type Mark, causeAt } from './mark';
 import { standstill } from './standstill';
 
 /**
- * The steps that probably contain the solution's bug. They come before the step at which the failure is detected.
+ * Finds the steps in which the solution's bug probably took effect. They come before the step at which the failure is
+ * detected.
  * @param trace the trace up to the end of the run
- * @param operations the client calls that violate the property
+ * @param operations the client calls that violate the checked property
  */
 export function causesOf(trace: readonly StepEvent[], operations: readonly ClientOperation[]): readonly Mark[] {
   const end = trace.at(-1)!;
   if (end.data['property'] === 'liveness') return standstill(trace);
-  // An answer is certainly wrong only if it is the single violating call. If several calls contradict each other, any
-  // of them can be the wrong one. A transaction has many answers, and we see only its last one.
+  // An answer is certainly wrong only if its call is the only one that violates the property. If several calls
+  // contradict each other, any of them can be the wrong one. Under snapshot isolation nothing is certain either: a
+  // transaction gets many answers, and only its last one is seen here.
   const isProven = operations.length === 1 && end.data['property'] !== 'snapshot isolation';
   const answers = isProven ? 'sends an answer that cannot be right' : 'answers a call of the counterexample';
   const ofCalls = operations.flatMap(({ actor, operation }) => {
@@ -83,9 +85,9 @@ function describeSent({ actor, data: { to, type, summary } }: StepEvent): string
 }
 
 /**
- * Whether a message can be ruled out as the cause of the failure. That is so if a client sent it, because clients have
- * no bugs. It is also so if a store sent before it persisted, because that bug does not depend on the message that the
- * store received.
+ * Whether a message can be ruled out as the cause of the failure. A client's message can, because clients have no bugs.
+ * Any message can if the failure is that a store sent something before persisting its state, because that bug does not
+ * depend on which message the store had received.
  */
 function isCorrect({ actor }: StepEvent, end: StepEvent): boolean {
   return isClientActor(actor) || end.data['property'] === 'persisted before sent';

@@ -13,7 +13,7 @@ export interface Difference {
 
 interface Side {
   readonly trace: readonly StepEvent[];
-  /** The step up to which this branch is compared. */
+  /** The last step of this branch that is included in the comparison. */
   readonly step: number;
 }
 

@@ -41,7 +41,10 @@ export class Connection {
     );
   }
 
-  /** @param searching called with the number of runs while a search runs */
+  /**
+   * Sends a request to the worker, and returns its answer.
+   * @param searching if the request is a search: called repeatedly with the number of runs that it has tried so far
+   */
   ask<Asked extends Question>(question: Asked, searching?: (runs: number) => void): Promise<AnswerTo<Asked>> {
     this.working = searching ?? this.repeating;
     this.settle?.fail(new Refused('Another question came first.'));

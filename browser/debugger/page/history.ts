@@ -66,8 +66,8 @@ class History {
   }
 
   /**
-   * The x coordinate of a column's centre. Earlier events are placed at the left edge. The last column ends at the line
-   * that marks the present.
+   * The x coordinate of the centre of the column for position `at`. Events that precede the first column are placed at
+   * the left edge. The last column ends at the line that marks the present.
    */
   private x(at: number): number {
     const { now, column, left } = this.geometry;

@@ -47,7 +47,10 @@ export class Keyboard {
     event.preventDefault();
   }
 
-  /** Selects the previous or next pending event in the picture. If a store is selected, selects its first event. */
+  /**
+   * Selects the previous or next pending event in the picture. If a store is selected instead of an event, selects that
+   * store's first pending event.
+   */
   private choose(direction: 1 | 0 | -1): void {
     const { session } = this;
     const events = this.picture.events;
@@ -63,7 +66,7 @@ export class Keyboard {
     const { moment, chosenEvent, chosen } = session;
     const stores = moment.stores.map(({ actor }) => actor);
     const own = stores.find((actor) => actor === chosenEvent?.actor || actor === chosenEvent?.from);
-    // Pressing the key again selects the next store.
+    // If a store is already selected, the key selects the next store.
     const next = stores[(stores.indexOf(chosen?.id ?? '') + 1) % stores.length];
     const store = own ?? next;
     if (store !== undefined) session.choose({ kind: 'store', id: store });

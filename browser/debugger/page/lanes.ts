@@ -1,7 +1,7 @@
 import type { PendingEvent } from '#cli/debug/messages';
 import { textWidth } from '#browser/figures/picture/text-width';
 
-/** The lane for the steps of the test itself. */
+/** The name of the diagram's lane for actions of the test script, which belong to no store or client. */
 export const TEST_LANE = 'test';
 
 const ROW = 27;
@@ -29,7 +29,7 @@ export interface Place {
   readonly left: number;
   readonly top: number;
   readonly width: number;
-  /** Whether the event shares its row, and so shows only its time. */
+  /** Whether the event shares its row with another event. It is then drawn small, and shows only its time. */
   readonly isSmall: boolean;
 }
 

@@ -69,7 +69,7 @@ class Page {
 
   private draw(): void {
     const { branch, moment } = this.session;
-    // A key press may arrive before the first state has loaded.
+    // There is nothing to draw yet if a key was pressed before the worker sent the first state.
     if (moment === undefined) return;
     if (!this.marks.continuesIn(branch.trace)) this.marks = new Marks();
     this.marks.read(branch.trace, branch.end?.operations);
@@ -91,7 +91,7 @@ class Page {
     const [line = '', ...others] = (end?.message || (end === undefined ? OPEN_END : 'The test passes.')).split('\n');
     byId('why-line').textContent = line;
     const all = others.join('\n') || line;
-    // A line that ends with a colon only introduces the details, so expand them.
+    // If the first line of the failure message ends with a colon, it says little alone, so expand the full message.
     if (line.endsWith(':') && byId('why-all').textContent !== all) byId('why-line').closest('details')!.open = true;
     byId('why-all').textContent = all;
   }

@@ -43,7 +43,10 @@ export class Marks {
     return this.all.findLast(({ kind }) => kind === 'cause');
   }
 
-  /** The probable causes to show at a step: the nearby ones, or all of them at the end of the run. */
+  /**
+   * The steps that probably caused the failure, to be shown while the user is at `step`: those near `step`, or all of
+   * them if `step` is the end of the run.
+   */
   causesAt(step: number): readonly Mark[] {
     const isAtEnd = this.all.at(-1)?.kind === 'end' && this.all.at(-1)!.step === step;
     return this.all.filter((mark) => mark.kind === 'cause' && (isAtEnd || Math.abs(mark.step - step) <= NEAR));

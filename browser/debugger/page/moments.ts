@@ -4,7 +4,7 @@ import type { Branch } from './branch';
 import type { Connection } from './connection';
 import { firstAfter } from './window';
 
-/** The maximum number of cached moments. Each takes about 20 kB. */
+/** The maximum number of cached moments (states of the simulation between two events). Each takes about 20 kB. */
 const KEPT_MAX = 300;
 /** When the user steps back, the states of this many earlier steps are prefetched. */
 const READY = 8;
@@ -18,7 +18,10 @@ export class Moments {
 
   constructor(private readonly connection: Connection) {}
 
-  /** @param from the step that is shown now */
+  /**
+   * Returns the state of the simulation after `step` events of a branch.
+   * @param from the step that the page currently shows
+   */
   async at(branch: Branch, step: number, from: number): Promise<Moment> {
     // A cached moment does not include the trace. So use the cache only if this branch already has the trace up to the
     // step.
@@ -43,14 +46,14 @@ export class Moments {
   }
 }
 
-/** The cache key of a moment. It ignores later decisions, which cannot affect the moment. */
+/** The cache key of the state at `step`. It ignores decisions for later steps, which cannot affect that state. */
 function nameOf({ decisions }: Branch, step: number): string {
   return JSON.stringify([step, ...decisions.filter((one) => one.step <= step)]);
 }
 
 /**
- * The step to which "back" goes: the one just before the last step that had an effect. Most steps are timers without an
- * effect.
+ * The step to which the "back" button goes: the one just before the last step that had an effect. This skips many
+ * steps, because most are timers without an effect.
  */
 export function stepBefore({ trace, decisions }: Branch, step: number): number {
   const recorded = trace[firstAfter(trace, step) - 1]?.step ?? 0;

@@ -10,7 +10,10 @@ import { type Geometry, type Lane, Lanes, type Place, TEST_LANE } from './lanes'
 import type { Session } from './session';
 import { type Recent, recentSteps } from './window';
 
-/** The width of a step's column, in pixels. The beginning of a run has only a few columns. */
+/**
+ * The normal width of a step's column, in pixels. At the beginning of a run there are only a few columns, so they are
+ * widened, up to `COLUMN_MAX`.
+ */
 const COLUMN = 30;
 const COLUMN_MAX = 60;
 /**

@@ -116,8 +116,8 @@ export class Session {
 
   /** Carries out the user's decision. If it differs from how the branch continues, a new branch begins. */
   take({ decision, whyNot }: Offer): void {
-    // Refuse an impossible action, unless it is what happens next anyway. For example, a step of the test's own script
-    // cannot be run early, but can run when it is due.
+    // Refuse an action that is marked as impossible, unless it would happen next anyway. For example, an action of the
+    // test script cannot be run early, but can run when it is due.
     if (whyNot !== undefined && !same(decision, this.following)) return this.view.say(whyNot);
     this.move(() => this.decide(decision));
   }
@@ -134,8 +134,8 @@ export class Session {
   }
 
   /**
-   * The branch that continues after `step` with these decisions. At the end of the current branch, that branch is
-   * extended instead of forked.
+   * Returns a branch that equals the current one up to `step`, and then follows `decisions`. If `step` is the end of
+   * the current branch, that branch is extended instead of forked.
    */
   private fork(decisions: readonly DecisionAt[], step: number): Branch {
     const { branch } = this;
@@ -214,8 +214,8 @@ export class Session {
   }
 
   /**
-   * After a long jump, shows the destination immediately. Then it replays the run to highlight what the last step
-   * changed.
+   * For a jump over many steps: shows the destination immediately, and then replays the run to highlight what the last
+   * step changed.
    */
   private async arriveSoon(branch: Branch, moment: Moment): Promise<void> {
     this.arrive(branch, moment);
@@ -237,8 +237,7 @@ export class Session {
   }
 
   /**
-   * What to select after a user action: the next event on this branch. After a fault of a store, that store stays
-   * selected.
+   * What to select after a user action: the event that runs next on this branch, or else the earliest pending event.
    */
   private nextChoice(): Choice | undefined {
     const next = this.following;

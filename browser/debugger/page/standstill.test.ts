@@ -1,4 +1,7 @@
-/** Goal: in a run without progress, the marks say what is missing, and where. */
+/**
+ * Goal: for a run that stops making progress, the debugger marks the step at which it got stuck, and says which answer
+ * or message is missing.
+ */
 import type { StepEvent } from '#cli/debug/messages';
 
 import { Marks } from './marks';

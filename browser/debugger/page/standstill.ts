@@ -3,7 +3,10 @@ import { isClientActor } from '#harness/report/model/event-data';
 
 import { type Mark, causeAt } from './mark';
 
-/** The maximum number of marks. Further clients usually wait for the same thing. */
+/**
+ * The maximum number of steps that are marked as causes of a stuck run. More would add little, because stuck clients
+ * usually all wait for the same thing.
+ */
 const MARKS_MAX = 3;
 
 /**
@@ -125,7 +128,10 @@ function reasonOf(trace: readonly StepEvent[]): readonly Mark[] {
   );
 }
 
-/** Marks the last increase of a commit index; without Raft, the last answer. */
+/**
+ * Marks the last step at which a commit index increased. In a run without Raft, marks the last answer to a client
+ * instead.
+ */
 function lastProgress(trace: readonly StepEvent[]): readonly Mark[] {
   const commits = new Map<string, unknown>();
   let last: StepEvent | undefined;

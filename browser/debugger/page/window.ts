@@ -28,17 +28,18 @@ const NO_REPORT: FailureReport = {
 };
 
 /**
- * The last few steps before the current one. Computing them takes time proportional to their number, not to the length
- * of the run.
+ * The last few steps up to the current one, which the diagram shows. Computing them takes time proportional to their
+ * number, not to the length of the run.
  */
 export interface Recent {
   /**
-   * The model of these steps. An event's position is its column times `STEP_LENGTH`; events before the window are at 0.
+   * The model from which these steps are drawn. In it, an event's position is its column number times `STEP_LENGTH`.
+   * Events that precede the first column are at position 0.
    */
   readonly run: RunModel;
-  /** The steps of the columns 1, 2, … */
+  /** The step number that each column of the diagram shows, from left to right. */
   readonly steps: readonly number[];
-  /** The trace of the last step: indexes of `run.report.events`. */
+  /** The events of the last step, as indexes into `run.report.events`. */
   readonly lastStep: readonly number[];
 }
 
@@ -79,14 +80,14 @@ export function firstAfter(trace: readonly StepEvent[], step: number): number {
 }
 
 /**
- * How many events before the window are searched for messages and calls in flight. Older ones would start at the left
- * edge of the picture anyway.
+ * How many events before the first visible step are searched for messages and calls that are still in flight. Older
+ * ones would start at the left edge of the picture anyway.
  */
 const SEARCHED_EVENTS = 1_000;
 
 /**
- * The events before the window that still matter in it: the last status of each store, unanswered calls, and messages
- * in flight.
+ * The events before the first visible step that still affect the diagram: the last status of each store, unanswered
+ * calls, and messages in flight.
  */
 function stillTrue(trace: readonly StepEvent[], end: number): StepEvent[] {
   const found: StepEvent[] = [];
@@ -106,7 +107,10 @@ const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke
 /** The kinds of events that end a message or a call. */
 const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return']);
 
-/** A key for the subject of an event. A later event with the same key supersedes the earlier one. */
+/**
+ * A key for what an event is about: a peer's status, whether a store is running, a client operation, or a message. A
+ * later event with the same key supersedes an earlier one.
+ */
 function subjectOf({ actor, kind, data }: StepEvent): string {
   if (kind === 'status') return `${actor} status ${data['region'] ?? ''}`;
   if (STANDING.has(kind)) return `${actor} condition`;

@@ -21,7 +21,7 @@ import type { Decision } from '#harness/simulation/decisions/decision';
 import { assert } from '#kit/assert';
 import { PART_FOLDERS } from '#kit/parts';
 
-/** The worker's side of the protocol, in the process of a test. */
+/** A fake of the debugger's worker. It answers the page's requests inside the test process. */
 function threadFor(testId: string, solution: string): DebuggerThread {
   const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${solution}/${part}`])));
   const session = new Session({ test: testById(testId) as SimulatedTest, code, seed: 1, variation: {} });
@@ -49,7 +49,10 @@ export class ByHand {
     });
   }
 
-  /** Opens the page at the first leader, or when the stores have started. */
+  /**
+   * Opens the debugger at the step at which the first leader is elected. If no store becomes leader, opens it at step
+   * 0.
+   */
   static async open(testId: string, solution: string): Promise<ByHand> {
     const byHand = new ByHand(testId, solution);
     const { session } = byHand;

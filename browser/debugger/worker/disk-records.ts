@@ -7,7 +7,8 @@ import type { MemTree } from '#kit/engines/mem-tree';
 import { describeKey, describeRecord } from '#kit/store/describe-record';
 
 /**
- * A cache of the described records of each disk version, by column family and key. Most events do not change a disk.
+ * Caches the descriptions of the records in each version of a disk, by column family and key. This pays off because
+ * most events do not change a disk.
  */
 const described = new WeakMap<MemTree, ReadonlyMap<string, string>>();
 

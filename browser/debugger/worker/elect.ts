@@ -31,7 +31,8 @@ export async function elect(
   for (let steps = 0; steps < STEPS_MAX && run.result === undefined && !isInterrupted(); steps++) {
     const first = run.decided.next();
     const chosen = run.decided.channels().find((channel) => mayHappen(channel, actor, run.context));
-    // If the next event is a step of the test itself, just let it run: it can be neither chosen nor delayed.
+    // If the next event is an action of the test script, let it run without recording a decision: such an event can be
+    // neither chosen nor delayed.
     const isDecided = first?.subject !== undefined && chosen !== undefined && chosen.events[0] !== first;
     if (isDecided) decisions.push({ step: run.step + 1, do: 'run', event: chosen.name });
     run.decide(decisions);

@@ -8,7 +8,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 /** The extra delay of a message that the user delays, in milliseconds. */
 const DELAY_MS = 20;
 
-/** The events that can be chosen, and the next step of the test itself. */
+/** The events that the user can choose to run next. If an action of the test script is due next, it is listed first. */
 export function pendingEvents(decided: DecidedEvents): readonly PendingEvent[] {
   const next = decided.next();
   const ofTest = next !== undefined && next.subject === undefined ? [testStep(next)] : [];

@@ -17,7 +17,7 @@ export function onlyInMemory({ service, disk }: SimulatedNode<unknown>): readonl
       return lostInCrash(peer.inspect(), durable).map((text) => region + text);
     });
   } catch {
-    // The solution wrote this state, so it may be malformed.
+    // Decoding can fail, because the student's code wrote this state and it may be malformed. Then report nothing.
     return [];
   }
 }

@@ -24,7 +24,8 @@ export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
   try {
     if (service === undefined)
       return node.ownData instanceof RaftDisk ? [plainNodeOnDisk(node.ownData)] : peersOnDisk(node);
-    // In a scripted test, the service is the bare driver, without a host around it.
+    // In a scripted test, the node's service is the `RaftDriver` itself. In other tests, the service has the driver as
+    // a field.
     const driver = service instanceof RaftDriver ? service : service.driver;
     if (driver !== undefined) return [plainNode(driver.node.inspect())];
     const peers = service.store?.allPeers?.() ?? [];
@@ -39,7 +40,7 @@ export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
       };
     });
   } catch {
-    // The solution wrote this state, so it may be malformed.
+    // Reading can fail, because the student's code wrote this state and it may be malformed. Then show no peers.
     return [];
   }
 }

@@ -8,7 +8,7 @@ export interface TestedRun {
   readonly replay: ReplayFile;
   readonly title: string;
   readonly end: End;
-  /** What each decision did, in one line. */
+  /** One line of text for each decision, which says what the decision did. */
   readonly did: readonly string[];
 }
 
@@ -18,7 +18,7 @@ export interface TestedRun {
  */
 export function savedTest({ replay, title, end, did }: TestedRun): NamedFile {
   const [part = '', name = ''] = replay.test.split('/');
-  // The production suite has no folder in labs/.
+  // A test of the production suite belongs to no part, and so has no folder in labs/. Use the first part's folder then.
   const { folder } = PARTS.find((candidate) => candidate.name === part) ?? PARTS[0]!;
   const { decisions = [], ...variation } = replay.variation;
   const file = `${name}-debugged.test.ts`;

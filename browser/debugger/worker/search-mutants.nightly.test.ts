@@ -1,7 +1,8 @@
 /**
- * Goal: starting ten steps before a wrong solution's bug shows, the search finds the bug. From the same state, it finds
- * nothing in the reference. Method: start from shrunk runs in which mutants of all labs fail. A start with `decisions`
- * passes by itself, so there the search must add a decision to make the run fail.
+ * Goal: when it starts ten steps before the bug of a wrong solution shows, the debugger's search finds the bug. From
+ * the same state, it finds nothing in the reference solution. The tests start from shrunk runs in which mutants of all
+ * labs fail. A starting point that lists `decisions` is a passing run, so there the search must add a decision to make
+ * it fail.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -84,8 +85,8 @@ const STARTS: readonly Start[] = [
 ];
 
 /**
- * The maximum number of runs of a search. The reference gets fewer, because its search finds nothing and so uses them
- * all.
+ * The maximum number of runs that one search may try. The limit is lower for the reference solution, where the search
+ * finds nothing and so always reaches the limit.
  */
 const RUNS = { mutant: 100, reference: 40 };
 
@@ -114,7 +115,7 @@ test.each(STARTS)('$mutant is found, and nothing in the reference', async (start
   ).toBeUndefined();
   const { found } = await searchIn(join(home, 'reference'), start, RUNS.mutant);
   expect(found?.end.property).toBe(start.property);
-  // If the start has `decisions`, its run passes, so the search must have added a decision.
+  // A starting point that lists `decisions` is a passing run, so the search must have added a decision to make it fail.
   expect(found!.decisions.length > (start.decisions?.length ?? 0)).toBe(start.decisions !== undefined);
   expect((await searchIn(join(PROJECT_ROOT, 'reference'), start, RUNS.reference)).found).toBeUndefined();
 });

@@ -1,4 +1,7 @@
-/** Goal: the search finds a bug that the run of a seed does not show, and finds nothing in correct code. */
+/**
+ * Goal: by trying other decisions, the search finds a bug that the seed's unchanged run does not reveal. It finds
+ * nothing in correct code.
+ */
 import type { Searched } from '#cli/debug/messages';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';

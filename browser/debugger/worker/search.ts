@@ -11,8 +11,8 @@ import { endOf } from './end-of';
 import type { SteppedRunOptions } from './stepped-run';
 
 /**
- * The number of steps in which the search tries decisions. After them, events run in their normal order until the run
- * ends.
+ * The search tries alternative decisions only in this many steps after its starting point. After that, events run in
+ * their normal order until the run ends.
  */
 const WINDOW = 80;
 
@@ -76,7 +76,10 @@ export async function search(options: SearchOptions): Promise<Searched> {
   return { kind: 'searched', runs, states: hashes.size, depth: depth - 1 };
 }
 
-/** Runs to the end, and lists the candidate runs that add one decision after the last one. */
+/**
+ * Runs the test to its end with `decisions`. Also returns the decision lists to try next, each of which extends
+ * `decisions` by one alternative at a later step.
+ */
 async function runOnce(
   { test, code, seed, variation, onStart, step }: SearchOptions,
   decisions: readonly DecisionAt[],
@@ -94,7 +97,7 @@ async function runOnce(
   return { result: await runScenario(test, options), ways };
 }
 
-/** The alternatives to the next event at a step that could change the outcome. */
+/** The decisions that could change the outcome if they were made at `step`, instead of running the next event. */
 function otherDecisions(
   decided: DecidedEvents,
   step: number,

@@ -12,7 +12,7 @@ import { Session } from './session';
 import { unexpectedFaults } from './unexpected-faults';
 
 const SEED = 3;
-/** Few operations: a short run is enough. */
+/** Limits the clients to a few operations, because a short run is enough for these tests. */
 const SMALL = {
   operations: Object.fromEntries([1, 2, 3, 4].flatMap((client) => [1, 2].map((number) => [`${client}.${number}`, 0]))),
 };

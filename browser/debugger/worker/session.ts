@@ -44,8 +44,8 @@ export interface SessionOptions {
 }
 
 function nothingToDecide(id: string, end: End): string {
-  // A free run (stores and clients without a test script) is not graded, so do not suggest `grade`. Such a run has no
-  // events only if it failed at its start.
+  // A free run (stores and clients without a test script) is not graded, so the message must not suggest `grade`. If
+  // such a run has no events, it failed at its start.
   if (id.includes('/free-run-')) return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
   return (
@@ -61,8 +61,8 @@ export class Session {
   /** Whether a newer request has cancelled the current one. */
   isInterrupted: () => boolean = () => false;
   /**
-   * Called often while an answer is prepared, with the number of events that were repeated, or the number of runs of a
-   * search.
+   * A progress callback, called often while a request is handled. It gets the number of events that were replayed, or
+   * the number of runs that a search has tried.
    */
   working: (done: number) => void = () => undefined;
 
@@ -244,7 +244,7 @@ function linesOf(events: readonly TraceEvent[]): readonly ActingLine[] {
 
 function traceAfter(run: SteppedRun, knownSteps: number): readonly StepEvent[] {
   const trace: StepEvent[] = [];
-  // Step 0 holds the trace before the first event. It is sent only if the page knows no steps yet.
+  // Step 0 holds what was traced before the first event. Send it only if the page has not received any steps yet.
   for (let step = knownSteps === 0 ? 0 : knownSteps + 1; step <= run.step; step++)
     for (const event of reportEvents(run.traceOf(step))) trace.push({ ...event, step });
   return trace;

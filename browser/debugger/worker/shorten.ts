@@ -4,10 +4,16 @@ import { minimize } from '#harness/shrinking/minimize';
 import { isSameFailure } from '#harness/shrinking/same-failure';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 
-/** The maximum number of runs. A user makes few decisions, so this is enough to try removing each of them. */
+/**
+ * The maximum number of runs for finding out which decisions a failure needs. A user makes few decisions, so this is
+ * enough to try removing each of them.
+ */
 const RUNS_MAX = 60;
 
-/** The decisions that replace an event. Every other decision adds an event to the run. */
+/**
+ * The kinds of decisions that take the place of the next event. Every other kind inserts an additional event into the
+ * run.
+ */
 const INSTEAD: ReadonlySet<Decision['do']> = new Set(['run', 'drop']);
 
 /**

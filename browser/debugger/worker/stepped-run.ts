@@ -25,7 +25,7 @@ export class SteppedRun {
   result: RunResult | undefined;
   private readonly ended: Promise<void>;
   private decisions: readonly DecisionAt[];
-  /** The number of trace events after each step. */
+  /** For each step number, the length of the trace at the end of that step. */
   private readonly traced: number[] = [];
   private mayRun: () => boolean = () => false;
   private continueRun: () => void = () => undefined;
@@ -100,7 +100,10 @@ export class SteppedRun {
     this.traced[this.step] = this.context.simulation.trace.events().length;
   }
 
-  /** What step number `step` has added to the trace. 0: what happened before the first event. */
+  /**
+   * The events that step number `step` has added to the trace. For step 0, returns what was traced before the first
+   * step.
+   */
   traceOf(step: number): readonly TraceEvent[] {
     return this.context.simulation.trace.events().slice(step === 0 ? 0 : this.traced[step - 1], this.traced[step]);
   }

@@ -38,7 +38,8 @@ export class Figure {
   private readonly drawSoon = oncePerFrame(() => this.draw());
 
   /**
-   * @param root the element of the block, with the data attributes that the site writes
+   * @param root the figure's element in the page. The site generator has given it data attributes that describe the
+   *   figure
    */
   constructor(
     private readonly root: HTMLElement,
@@ -177,7 +178,9 @@ function row(name: string, content: readonly Node[]): HTMLElement {
 }
 
 /**
- * @param id identifies the button, or its successor, so that the focus can be restored when the controls are recreated
+ * Creates a button for the figure's controls.
+ * @param id stays the same when the controls are recreated, so that the focus can be restored to the corresponding new
+ *   button
  */
 function control(label: string, press: () => void, id: string): HTMLButtonElement {
   return button(label, { 'data-id': id }, press);

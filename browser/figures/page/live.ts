@@ -1,4 +1,7 @@
-/** The entry point for pages whose figures run the reference live. */
+/**
+ * The entry point for pages whose figures simulate the reference solution in the browser, instead of playing
+ * recordings.
+ */
 import { loadScript } from '#browser/host/load-script';
 import type { Frame } from '#browser/figures/messages';
 

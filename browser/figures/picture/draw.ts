@@ -21,7 +21,10 @@ const BOLD = 1.12;
 /** The number of colours for boxes in the style sheet. */
 const COLORS = 6;
 
-/** A picture that is narrower than this many pixels shows a shorter time span, down to the minimum fraction below. */
+/**
+ * If a picture is narrower than this many pixels, it shows a proportionally shorter time span, but at least the
+ * fraction `SMALL_SPAN` of the full span.
+ */
 const WHOLE_SPAN_WIDTH = 600;
 const SMALL_SPAN = 0.55;
 
@@ -119,8 +122,8 @@ class Drawing {
     return presses.map(({ actor, label }, i) => {
       const left = lefts[i]!;
       const text = actor === undefined ? label : `${label}: ${actor}`;
-      // A new press appears at the right edge, where its label has no room. So the first label may go to the left of
-      // its line.
+      // A new button press appears at the right edge of the picture, where its label has no room. So the label of the
+      // first visible press may be drawn to the left of that press's line.
       const room = (lefts[i + 1] ?? this.width) - left - 6;
       const before = left - (lefts[i - 1] ?? GUTTER) - 6;
       const isLeft = i === 0 && room < textWidth(text) * BOLD && before > room;
@@ -219,7 +222,10 @@ class Drawing {
   }
 }
 
-/** Shortens the result of a call: timestamps, and the full answer to an operator's order, would not help the reader. */
+/**
+ * Shortens the result of a client's call for display. It omits timestamps and long answers, such as those to
+ * administrative requests, which would not help the reader.
+ */
 function shortResult(outcome: string, result: string): string {
   if (result.endsWith('the client crashed')) return 'crashed';
   if (outcome !== 'answered') return outcome;

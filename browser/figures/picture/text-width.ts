@@ -1,4 +1,7 @@
-/** Pixels per character of the small text, a little more than most fonts need. */
+/**
+ * Estimated widths of wide, normal and narrow characters in the picture's small font, in pixels. They are a little more
+ * than most fonts need.
+ */
 const WIDE = 10;
 const NORMAL = 6.6;
 const NARROW = 3.8;

@@ -39,7 +39,10 @@ export function isShownKind(kind: string): boolean {
   return KINDS.some(([name]) => name === kind);
 }
 
-/** Two more kinds of rows, which are not trace events. */
+/**
+ * The kind numbers of the rows that record boxes and button presses. These are not trace events, so their numbers
+ * follow the indexes of `KINDS`.
+ */
 const BOXES = KINDS.length;
 const PRESS = BOXES + 1;
 
@@ -87,7 +90,7 @@ function valueOf(value: string | number | boolean = ''): string | number {
   return typeof value === 'number' && value >= 0 ? value : String(value);
 }
 
-/** The frames of a run, with a frame for each moment. */
+/** Decodes the packed rows of a recorded run into frames, one for each point in time at which something happened. */
 export function unpack(rows: readonly Row[], words: readonly Word[]): readonly Frame[] {
   const frames: Frame[] = [];
   let boxes: Frame['boxes'] = {};

@@ -4,7 +4,10 @@ import type { Frame, FrameButton, ToFigure } from '#browser/figures/messages';
 import { type Recording, unpack } from './pack';
 
 const FRAME_MS = 33;
-/** Playback starts this many seconds before the first press, so that the reader sees the state before it. */
+/**
+ * Playback starts this many seconds before the recording's first button press, so that the reader sees the state before
+ * that press.
+ */
 const LEAD_SECONDS = 2;
 
 /** Plays recorded runs. It has the same interface as a live run in a worker, but its buttons select a recording. */

@@ -10,7 +10,9 @@ import { textOf } from './text-of';
 const SETTLE_MS = 60;
 /** The clock drift of stores that must not start an election: their clocks run at a tenth of the normal speed. */
 const SLOW_CLOCK_PPM = -900_000;
-/** How long the rival store campaigns: long enough for two elections. */
+/**
+ * How long store 5 is the only store that starts elections, after it has returned. It is long enough for two elections.
+ */
 const RIVAL_TRIES_MS = 900;
 /** The button presses for steps (a), (b) and (c) in a recording. */
 const STEPS = [500, 900, 1_500].map((atMs) => ({ atMs, button: 'next step' }));
@@ -33,7 +35,8 @@ export const figure8: Scene = {
     const group = new SimulatedRaftGroup(stage.context, {
       nodes: 5,
       mode: 'ready',
-      // One entry per message, and one message at a time: the old entry travels before the new one.
+      // Send one log entry per message, and one message at a time, so that the entry of the old term reaches a follower
+      // before the entry of the new term does.
       config: { electionTicks: 10, heartbeatTicks: 3, maxAppendBytes: 1, maxInflightAppends: 1 },
       tickMs: 16,
       diskMs: () => 8,
@@ -47,7 +50,7 @@ export const figure8: Scene = {
   },
 };
 
-/** Lets only one store start elections. */
+/** Lets only `candidate` start elections, by slowing down the clocks of all other stores. */
 function onlyCandidate({ stores }: SimulatedRaftGroup, candidate: RaftStore): void {
   for (const store of stores) store.clock.set(0, store === candidate ? 0 : SLOW_CLOCK_PPM);
 }

@@ -7,7 +7,10 @@ import { entriesIn } from './disk-entries';
 import { textOf } from './text-of';
 
 const PAUSE_MS = 45;
-/** The presses of the power button in a recording. */
+/**
+ * The scripted presses of the store's power button in a recording: the first cuts the power, and the second restores
+ * it.
+ */
 const LOSS_OF_POWER = [430, 500].map((atMs) => ({ atMs, button: 'power 1' }));
 
 /** A store that acknowledges a write either before or after it is on disk. */

@@ -1,8 +1,8 @@
 import type { SentMessage } from '#browser/figures/scene';
 
 /**
- * The store configuration for the scenes about regions. The stores report and notice changes quickly, and never
- * hibernate.
+ * The store configuration for the scenes about regions. The stores report to the scheduler often, notice changes
+ * quickly, and never let idle regions hibernate.
  */
 export const REGIONS_CONFIG = {
   tickMs: 25,

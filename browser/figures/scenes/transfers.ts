@@ -15,7 +15,10 @@ export interface Bank {
   readonly clients: readonly [TransactionSession, TransactionSession];
 }
 
-/** Three stores with the accounts `a` and `b`, in two regions, each with 100. */
+/**
+ * Starts three stores with the bank accounts `a` and `b`. The accounts are in different regions, and each has a balance
+ * of 100.
+ */
 export async function startBank(stage: Stage, lockTtlMs: number): Promise<Bank> {
   const cluster = await startTransactions(stage.context, {
     stores: 3,

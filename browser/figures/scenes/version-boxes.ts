@@ -18,7 +18,7 @@ function valuesIn(disk: SimulatedDisk): readonly Box[] {
     const { userKey } = decodeVersionKey(key);
     const { kind, startTimestamp } = decodeWrite(value);
     const name = textOf(userKey);
-    // The newest version of a key comes first.
+    // The versions of a key are sorted newest first, so keep only the first put of each key.
     if (kind !== WriteKind.Put || newest.has(name)) continue;
     newest.set(name, {
       text: `${name}=${textOf(disk.tree.get('default', versionKey(userKey, startTimestamp))!)}`,

@@ -14,9 +14,12 @@ declare global {
 }
 
 export interface Assumed {
-  /** The names of the assumed parts. */
+  /**
+   * The names of the earlier parts of the course that are taken from the reference solution, instead of from the
+   * student's code.
+   */
   readonly parts: readonly string[];
-  /** The reference solution's files for the assumed parts. */
+  /** The files of the reference solution that replace the student's code for these earlier parts. */
   readonly files: Files;
 }
 
@@ -30,7 +33,10 @@ export class AssumedParts {
   private readonly box = element('input', { type: 'checkbox' });
   readonly choice = element('label', {}, this.box, ' Take earlier parts from the reference');
 
-  /** Updates the control for a part. It is hidden if the part has no earlier parts to assume. */
+  /**
+   * Updates the checkbox when `part` is selected. It is hidden if no earlier parts can be taken from the reference
+   * solution.
+   */
   showPart(part: Part): void {
     this.choice.hidden = !TYPEKV_HAS_REFERENCE || before(part).length === 0;
   }
@@ -48,7 +54,7 @@ export class AssumedParts {
   }
 }
 
-/** The earlier parts that are in other folders. */
+/** The parts that precede `part` in the course, except those that share its folder. */
 function before(part: Part): readonly Part[] {
   return PARTS.slice(0, PARTS.indexOf(part)).filter(({ folder }) => folder !== part.folder);
 }

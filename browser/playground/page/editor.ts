@@ -22,7 +22,7 @@ export interface EditorOptions {
 }
 
 interface OutsideChange {
-  /** The previous text, for a file that has not been opened yet. */
+  /** The file's text before the change. It is used only if the file has not been opened in the editor yet. */
   readonly before: string;
   readonly after: string;
   readonly canUndo: boolean;

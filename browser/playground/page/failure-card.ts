@@ -21,7 +21,10 @@ export interface FailureActions {
   run(id: string): void;
 }
 
-/** The result of one test. @param details `undefined` if the test passed, or if the grade still runs */
+/**
+ * Creates the card that shows the result of one test.
+ * @param details `undefined` if the test passed, or if grading is still in progress
+ */
 export function failureCard(
   test: TestResult,
   details: FailureDetails | undefined,
@@ -68,7 +71,7 @@ function message(text: string, { show }: FailureActions): HTMLElement {
   return element('pre', { class: 'message', tabindex: '0' }, ...linkedText(visibleText(text), show));
 }
 
-/** A link to the relevant section of the page, and a collapsed hint. */
+/** Renders the help for a failure: a link to the relevant section of the lab's instructions, and a collapsed hint. */
 function help({ docs, heading, beginning, hint, stub }: FailureHelp, { show }: FailureActions): HTMLElement {
   const link = element('a', { href: docs.replace(/^docs\//, '').replace('.md', '.html'), target: '_blank' }, heading);
   return element(

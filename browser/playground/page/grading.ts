@@ -26,7 +26,7 @@ interface Attempt {
   running?: RunningGrade;
 }
 
-/** Runs grades, and makes sure that results are shown only for the part and the code that were graded. */
+/** Grades the student's code, and makes sure that results are shown only for the part and the code that were graded. */
 export class Grading {
   private part: Part | undefined;
   /** The attempt whose results are shown. Late results of earlier attempts are ignored. */

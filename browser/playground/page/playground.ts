@@ -22,7 +22,7 @@ const IN_OTHER_TAB = 'The playground is open in another tab, too. This tab shows
 const MERGED =
   'The lines that differ are between <<<<<<< and >>>>>>>. Keep the ones that you want, and delete these markers.';
 
-/** Connects the files, the editor and the grades. */
+/** The playground's page. It connects the saved files, the editor and the grader. */
 export class Playground {
   private part = PARTS[0]!;
   private readonly storage = new VersionStorage(openStorage(), Math.random().toString(36).slice(2));
@@ -136,7 +136,7 @@ export class Playground {
   private replace(path: string, text: string): void {
     this.editor.replace(path, this.files.read(path), text);
     this.edited(path, text);
-    // The file may be new.
+    // Rebuild the row of file tabs, because the replaced file may be new and have no tab yet.
     this.openFile(this.editor.path);
   }
 

@@ -70,15 +70,16 @@ export class ResultView {
   }
 
   /**
-   * @param test the id of the only test that runs; `undefined` for all
-   * @param isSameCode whether the shown results are about the code that runs now. Only then the other tests keep their
+   * Prepares the view for a grade that is starting.
+   * @param test the id of the only test that runs; `undefined` if all run
+   * @param isSameCode whether the code is unchanged since the shown results. Only then do the other tests keep their
    *   results
    */
   begin(test: string | undefined, { isSameCode }: { readonly isSameCode: boolean }): void {
     this.say(test === undefined ? 'Running the tests …' : 'Running the test …');
     // Move the focus to the container, because the focused button may be removed.
     if (this.host.contains(document.activeElement)) this.host.focus();
-    // On a narrow screen, the results are below the code.
+    // Scroll to the results, because on a narrow screen they are below the editor.
     this.host.scrollIntoView({ block: 'nearest' });
     this.progress.value = 0;
     this.progress.hidden = false;
@@ -100,8 +101,8 @@ export class ResultView {
   }
 
   /**
-   * Handles a finished test. The first failure is shown immediately, because a grade can take long if the code has an
-   * endless loop. If such a loop is found later, it is shown instead.
+   * Handles a finished test. The first failure is shown immediately, because grading can take long if the code has an
+   * endless loop. If a later test fails with an endless loop, that failure replaces the one that is shown.
    */
   finished(test: TestResult): void {
     this.list(test);

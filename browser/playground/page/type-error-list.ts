@@ -22,7 +22,10 @@ const TYPES = {
   effect: 'The tests do not check types, but a type error may be the cause of a failure.',
 } as const;
 
-/** A syntax error causes false type errors, so these are shown only if the syntax is correct. */
+/**
+ * Renders the compiler's errors as a list. If there are syntax errors, only those are shown, because a syntax error
+ * causes spurious type errors.
+ */
 export function typeErrorList(all: readonly TypeError[], { show }: FailureActions): HTMLElement {
   const ofSyntax = all.filter(({ isSyntax }) => isSyntax);
   const [errors, { name, label, style, effect }] = ofSyntax.length > 0 ? [ofSyntax, SYNTAX] : [all, TYPES];

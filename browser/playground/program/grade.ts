@@ -25,7 +25,10 @@ import type {
   GradeRequest,
 } from './interface';
 
-/** Grades a part as `npx typekv grade` does, without the tests that need a process. */
+/**
+ * Grades a part as `npx typekv grade` does, but skips the tests that need a Node process and so cannot run in a
+ * browser.
+ */
 export async function gradePart(
   pool: GradePool,
   { part, test: only, assumed }: GradeRequest,
@@ -65,8 +68,8 @@ export async function gradePart(
 }
 
 /**
- * The ids of the tests in the order in which to work on them. Passed tests come last; they are included because they
- * can fail in a later single run.
+ * The ids of the tests, in the order in which the student should work on them. Passed tests come last. They are
+ * included because they can fail later, when the student reruns a single test.
  */
 function orderOf(tests: readonly TestResult[]): readonly string[] {
   const failed = tests.filter(({ failure }) => failure !== undefined);
@@ -130,8 +133,8 @@ function helpFor(failed: TestResult, { solution }: GradedCode): FailureHelp {
 }
 
 /**
- * The command that reproduces a failure. It names the seed, because the command line has no replay file of the shrunk
- * run. Shrinking that seed's run on the command line gives the same result.
+ * The shell command that reproduces a failure. It names the seed, because the playground writes no replay file of the
+ * shrunk run to disk. The command shrinks that seed's run again, with the same result.
  */
 function seedCommand({ test, smallestFailure }: TestRun, code: GradedCode): string {
   return replayCommand({ kind: 'seed', testId: test.id, seed: smallestFailure!.seed }, code);

@@ -21,7 +21,7 @@ export interface GradeRequest {
   readonly test: string | undefined;
   /** The solution: `lab1/raw-api.ts` → text. */
   readonly solution: Files;
-  /** The reference solution of the assumed parts. */
+  /** The files of the reference solution for the parts that are listed in `assumed`. */
   readonly reference: Files;
   /** Names of the parts that are taken from the reference. */
   readonly assumed: readonly string[];
@@ -30,7 +30,7 @@ export interface GradeRequest {
 export interface GradeEvents {
   /** @param share the fraction of the seeds that are done, from 0 to 1 */
   progressed(share: number): void;
-  /** All seeds of a test have run. A failure is not shrunk yet. */
+  /** Called when all seeds of a test have run. If the test failed, its failing run has not been shrunk yet. */
   finished(test: TestResult): void;
   /**
    * A test has not yielded for several seconds, but has no verdict yet.
@@ -72,7 +72,7 @@ export interface FailureDetails {
   readonly help: FailureHelp;
   /** The shrunk run. */
   readonly report: FailureReport | undefined;
-  /** The same run for the debugger. `undefined` if it has no events from which a person could choose. */
+  /** The shrunk run, for opening it in the debugger. `undefined` if it has no events to step through. */
   readonly run: FailedRun | undefined;
 }
 

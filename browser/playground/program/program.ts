@@ -17,9 +17,10 @@ import { WorkerSupply } from './worker-supply';
 
 declare global {
   /**
-   * @param program this program, as text
-   * @param given the given code, with its paths in the repository
-   * @param pages the files of `docs/` about the parts
+   * Creates the grader of the playground.
+   * @param program the source text of this script, from which the workers are started
+   * @param given the code that TypeKV provides to solutions, by path in the repository
+   * @param pages the files in `docs/` that describe the parts
    */
   var makePlaygroundGrader: (program: string, given: Files, pages: Files) => PlaygroundGrader;
 }
@@ -32,8 +33,8 @@ function below(folder: string, files: Files): Files {
 }
 
 /**
- * The source location of the loop: the first one that the failure message would name. `undefined` if the stack has no
- * code of the student.
+ * The source location of an endless loop: the first location in the student's code that the failure message would name.
+ * `undefined` if the stack has no frame in the student's code.
  */
 function placeOfLoop(stack: readonly StackFrame[]): string | undefined {
   const isSolution = (file: string): boolean => file.startsWith(`${HOME}/labs/`);

@@ -20,8 +20,8 @@ export class WorkerFrame {
   private unanswered = 0;
 
   /**
-   * @param program of the workers, as text
-   * @param lost called when the process of the frame has ended
+   * @param program the source text of the workers' script
+   * @param lost called when the frame's process has died
    */
   constructor(
     program: string,

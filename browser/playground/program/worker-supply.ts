@@ -12,7 +12,7 @@ export class WorkerSupply {
   private taken: WebWorker[] = [];
 
   /**
-   * @param program of the workers, as text
+   * @param program the source text of the workers' script
    * @param given the files that every solution needs
    */
   constructor(
@@ -49,8 +49,9 @@ export class WorkerSupply {
   }
 
   /**
-   * Handles the death of all workers after one of them ran out of memory. If several workers were busy, the culprit is
-   * unknown, so each task is retried, if necessary alone.
+   * Handles the death of the frame's process, which kills all workers. It happens when one of them runs out of memory.
+   * If several workers were busy, the culprit is unknown, so each of their tasks is retried, if necessary with no other
+   * task running.
    */
   private lost(): void {
     const all = [...this.taken, ...this.ready];

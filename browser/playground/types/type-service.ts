@@ -22,7 +22,7 @@ const OPTIONS: ts.CompilerOptions = {
   types: [],
 };
 
-/** The names that a solution may use besides the language. */
+/** Declarations of the globals that a solution may use in addition to those of ECMAScript itself. */
 const GLOBALS = `
 declare const console: Record<'log' | 'info' | 'warn' | 'error' | 'debug', (...values: unknown[]) => void>;
 declare function queueMicrotask(run: () => void): void;
@@ -41,7 +41,7 @@ export class TypeService implements TypeRequests {
   private readonly versions = new Map<string, number>();
   private readonly service = ts.createLanguageService(this.host());
 
-  /** @param files those of the compiler's library, and all that a solution can import */
+  /** @param files TypeScript's standard library declarations, and all files that a solution can import */
   constructor(files: Files) {
     this.write(files);
   }
@@ -133,6 +133,6 @@ function resolveImport(name: string, importer: string): string | undefined {
 function inFolder(name: string): string | undefined {
   if (!name.startsWith('#')) return undefined;
   const path = name.slice(1);
-  // Solutions for the first release import parts as `#lab1/…`.
+  // Solutions that were written for TypeKV's first release import parts as `#lab1/…`. Map these imports to `labs/`.
   return /^lab\d/.test(path) ? `labs/${path}` : path;
 }

@@ -32,11 +32,12 @@ interface Entry extends Omit<Activity, 'text'> {
 const MAX_ENTRIES = 100;
 
 /**
- * Equal events of several regions within this time share one entry: the death of a store can cause a hundred elections.
+ * If the same kind of event happens to several regions within this time, they share one entry of the activity log. The
+ * death of one store can cause a hundred elections.
  */
 const SAME_ENTRY_MS = 2_000;
 
-/** An entry names at most this many regions, and only counts the rest. */
+/** An entry of the activity log names at most this many regions, and only counts the rest. */
 const MAX_NAMED_REGIONS = 8;
 
 /** A log of the recent events in a cluster. */

@@ -95,7 +95,7 @@ class Merging {
     given.forEach((piece, i) => {
       if (this.base.has(piece.name) || this.own.has(piece.name)) return;
       const owner = piece.name.includes('.') ? piece.name.split('.')[0]! : undefined;
-      // The student has deleted the class.
+      // Do not add a new member to a class that the student has deleted.
       if (owner !== undefined && merged.every(({ name }) => name !== owner)) return;
       const previous = given.slice(0, i).findLast(({ name }) => merged.some((each) => each.name === name));
       merged.splice(merged.findIndex(({ name }) => name === previous?.name) + 1, 0, piece);

@@ -20,7 +20,7 @@ const WRITTEN = STUB.replace("throw new NotImplemented('lab1: get')", "return st
 
 const merge = (base: string, own: string, given: string) => mergeFile('labs/lab1/a.ts', { base, own, given });
 
-/** A change of the student or of TypeKV. */
+/** A change to a file, made by the student or by a newer TypeKV. */
 type Edit = (text: string) => string;
 const edit =
   (from: string, to: string): Edit =>

@@ -8,7 +8,10 @@ interface Import {
   readonly before: string;
   readonly module: string;
   readonly isType: boolean;
-  /** `NotImplemented`, or `encode as encodeKey`. `undefined` for an import of another form. */
+  /**
+   * The named imports, such as `NotImplemented` or `encode as encodeKey`. `undefined` if the statement has another
+   * form, such as a default import.
+   */
   readonly elements: readonly string[] | undefined;
   readonly text: string;
 }
@@ -48,7 +51,10 @@ export function mergeImports({ base, own, given }: ImportVersions, code: string)
   return print(newer.reduce<readonly Import[]>((imports, each) => addUsed(imports, each, used), kept));
 }
 
-/** Adds the names of a new import that the code uses but does not import yet. */
+/**
+ * Takes an import statement of the newer TypeKV (`given`), and adds to `imports` those of its names that the merged
+ * code uses but does not import yet.
+ */
 function addUsed(imports: readonly Import[], given: Import, used: ReadonlySet<string>): readonly Import[] {
   const names = namesOf(imports);
   const missing = (given.elements ?? [...namesOf([given]).keys()]).filter((element) => {

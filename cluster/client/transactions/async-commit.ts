@@ -64,8 +64,8 @@ export class AsyncCommit {
     const { commitTs, locks } = checked;
     if (commitTs > 0n) return this.commitAt(commitTs);
     if (locks !== undefined) return this.commitAt(commitTimestampOf(locks.map(({ minCommitTs }) => minCommitTs)));
-    // After the transaction's lifetime, garbage collection may have deleted its commit records. Missing records then
-    // prove nothing.
+    // If the transaction has exceeded its maximum lifetime, garbage collection may have deleted its commit records.
+    // Their absence then does not prove that it did not commit.
     if (this.requests.isTooOld()) return { kind: 'unknown' };
     // `checkLocks` has rolled back a key that had no lock. The transaction can never commit now, so it is safe to roll
     // back the other keys.

@@ -113,7 +113,10 @@ export class CommitRequests {
     });
   }
 
-  /** The TTL counts from the start timestamp, so a transaction that began long ago needs a longer one. */
+  /**
+   * The TTL for this transaction's locks, in milliseconds. A TTL counts from the start timestamp, so the time that has
+   * passed since then is added.
+   */
   private ttlMs(): number {
     return Math.ceil(this.options.runtime.now() - this.writes.beganAt) + this.options.lockTtlMs;
   }

@@ -8,7 +8,7 @@ export class KeptOpen {
     root.addEventListener('click', ({ target }) => {
       const summary = target instanceof Element ? target.closest('summary') : null;
       if (summary === null) return;
-      // The click handler runs before the browser toggles `open`.
+      // This handler runs before the browser toggles the `<details>` element, so `open` still has its old value.
       const wasOpen = (summary.parentElement as HTMLDetailsElement).open;
       if (wasOpen) this.names.delete(summary.textContent ?? '');
       else this.names.add(summary.textContent ?? '');

@@ -16,12 +16,12 @@ export interface StatesShown {
   readonly before: readonly StoreState[];
   readonly end: End | undefined;
   readonly lines: readonly ActingLine[];
-  /** The nearby steps that probably contain the mistake. */
+  /** The steps near the current one that probably caused the failure. */
   readonly causes: readonly Mark[];
   readonly session: Session;
 }
 
-/** The fields that have their own column. The others are listed below the table. */
+/** The fields of a Raft peer that have their own column in the table. Its other fields are listed below the table. */
 const COLUMNS = ['term', 'vote', 'commit', 'applied'];
 
 /** The panel that shows what the last step did, and the state of each store with its changes highlighted. */
@@ -73,7 +73,7 @@ function happened({ run, lastStep }: Recent, end: End | undefined, actingLines: 
   const shown = lastStep.filter((index) => !NOT_LISTED.has(run.report.events[index]!.kind));
   const lines = shown.map((index) => {
     const event = run.report.events[index] as StepEvent;
-    // The full failure message is already at the top of the page.
+    // Keep the item for the end of the run short: the full failure message is already at the top of the page.
     if (isSimulation(event.actor) && END_KINDS.has(event.kind))
       return element('li', {}, `The run ends here: ${event.kind}, ${event.data['property']}.`);
     const line = lineOf(event, actingLines);

@@ -10,7 +10,10 @@ import { markItem } from './mark-item';
 const MARKS_MAX = 300;
 const DIFFERENCES_MAX = 40;
 
-/** The branches with their decisions, and the important steps of this branch. */
+/**
+ * The panel that lists the branches (variants of the run) with the user's decisions, and the notable steps of the
+ * current branch.
+ */
 export function stepPanel(session: Session, marks: readonly Mark[]): readonly HTMLElement[] {
   const { branches, branch, step } = session;
   const here = marks.findLastIndex((mark) => mark.step <= step);

@@ -7,7 +7,10 @@
  * concurrent if neither includes the other.
  */
 export interface Version {
-  /** The file's text, or `null` if the file was reset to its stub. It then follows updates of the site's stubs. */
+  /**
+   * The file's text, or `null` if the file was reset to its stub. With `null`, the file always shows the site's current
+   * stub, even after the site is updated.
+   */
   readonly text: string | null;
   /** The id of a tab → the number of its edits that the text includes. */
   readonly vector: Readonly<Record<string, number>>;
@@ -28,7 +31,7 @@ export function latestVersions(versions: readonly Version[]): readonly Version[]
   return latest.sort((left, right) => right.writtenAtMs - left.writtenAtMs);
 }
 
-/** The vector of an edit in `tab` that replaces all of `parents`. */
+/** The version vector of a new version that is written in `tab` and supersedes all versions in `parents`. */
 export function vectorAfter(parents: readonly Version[], tab: string): Version['vector'] {
   const vector: Record<string, number> = {};
   for (const [id, edits] of parents.flatMap((parent) => Object.entries(parent.vector)))

@@ -4,7 +4,10 @@ import type { Files } from '../../program/interface';
 
 /** A place to which files are copied: the playground, or a folder. */
 export interface Destination {
-  /** The end of the sentence "You have other code …": `in the playground`. */
+  /**
+   * Names the destination in the confirmation dialog. It completes the sentence "You have other code …", for example
+   * with `in the playground`.
+   */
   readonly where: string;
   /** `undefined` if there is no such file. */
   read(path: string): Promise<string | undefined>;
@@ -32,7 +35,7 @@ export async function replaceFiles(files: Files, stubs: Files, destination: Dest
   const selected = endangered.length === 0 ? [] : await askWhichToReplace(endangered, destination.where);
   const [written, kept]: [string[], string[]] = [[], []];
   for (const path of paths) {
-    // The student may have written code in another window while the question was open.
+    // Read the file again: the student may have edited it in another window while the confirmation dialog was open.
     const text = await destination.read(path);
     if (isWritten(path, text) && !selected.includes(path)) kept.push(path);
     else if (text !== files[path]) {

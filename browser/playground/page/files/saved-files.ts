@@ -77,13 +77,16 @@ export class SavedFiles {
     });
   }
 
-  /** @param merged the versions that the text includes besides the shown one */
+  /**
+   * Saves `text` as a new version of the file, which supersedes the version that this tab shows.
+   * @param merged further versions that were merged into `text`, and that the new version also supersedes
+   */
   private writeAfter(path: string, text: string, merged: readonly Version[]): void {
     const equal = this.storage.versionsOf(path).filter((version) => this.textOf(path, version) === this.read(path));
     const shown = this.shown.get(path);
     const vector = vectorAfter([...(shown === undefined ? [] : [shown]), ...equal, ...merged], this.storage.tab);
     this.shown.set(path, { text: text === this.stubs[path] ? null : text, vector, writtenAtMs: Date.now() });
-    // The storage may have room again for the files that did not fit before.
+    // Also retry the files that could not be saved earlier: the browser's storage may have room for them now.
     for (const each of new Set([path, ...this.unsaved])) {
       this.storage.add(each, this.shown.get(each)!);
       this.compare(each, latestVersions(this.storage.versionsOf(each)));

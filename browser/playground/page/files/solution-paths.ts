@@ -3,11 +3,11 @@ import { PART_FOLDERS } from '#kit/parts';
 import type { Files } from '../../program/interface';
 
 /**
- * The files of the parts in a folder or an archive, which can be `labs/`, a folder around it, or a whole checkout of
- * TypeKV.
+ * Selects the files of a solution from an imported folder or archive. The import can be `labs/`, a folder that contains
+ * it, or a whole checkout of TypeKV.
  *
- * @param files path → content, with any folders before that of the part
- * @returns `lab1/raw-api.ts` → content
+ * @param files the contents by path. A path may have any number of folders before the part's folder, such as `lab1/`
+ * @returns the contents by paths such as `lab1/raw-api.ts`
  */
 export function solutionFiles<Content>(files: ReadonlyMap<string, Content>): ReadonlyMap<string, Content> {
   const found = [...files].flatMap(([path, content]) => {
@@ -17,7 +17,8 @@ export function solutionFiles<Content>(files: ReadonlyMap<string, Content>): Rea
     return [{ home: folders.slice(0, at).join('/'), path: folders.slice(at).join('/'), content }];
   });
   const homes = [...new Set(found.map(({ home }) => home))];
-  // A checkout has the parts in several folders; prefer `labs/`.
+  // A checkout has several folders that contain `lab1/`, `lab2a/` and so on, such as `labs/` and `reference/`. Prefer
+  // `labs/`.
   const home = homes.find((each) => each.split('/').at(-1) === 'labs') ?? homes[0];
   return new Map(found.filter((file) => file.home === home).map(({ path, content }) => [path, content]));
 }

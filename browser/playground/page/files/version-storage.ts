@@ -77,8 +77,9 @@ export function pathOf(key: string): string | undefined {
 }
 
 /**
- * Converts a plain text of release 0.1.0 to a version. It has no vector, so its hash serves as the tab id. If a page of
- * that release changes the text, the result is a concurrent version.
+ * Converts a file that release 0.1.0 saved as plain text into a `Version`. That release stored no version vector, so
+ * one is made up, with the text's hash as the tab id. If a tab that still runs that release changes the text, the
+ * result is therefore a concurrent version.
  */
 function plainVersion(text: string): Version {
   let hash = 0;
